@@ -1,6 +1,5 @@
 package kontiki.node.host;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import kontiki.kvstore.cli.KvCommand;
@@ -271,8 +270,7 @@ public final class CommandTable {
       return help.commandList();
     }
     StringBuilder text = new StringBuilder();
-    List<String> groups = new ArrayList<>(List.of(CLUSTER, MACHINES, TOOLS, COMPONENTS));
-    for (String group : groups) {
+    for (String group : List.of(CLUSTER, MACHINES, TOOLS, COMPONENTS)) {
       text.append('\n').append(group).append(":\n");
       for (Entry row : ENTRIES) {
         if (row.group().equals(group)) {

@@ -3,11 +3,8 @@ package kontiki.node.host;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeSet;
-import java.util.concurrent.Callable;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.cli.CtlConnectionOptions;
 import kontiki.orchestrator.client.ApiClient;
@@ -20,10 +17,8 @@ import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code kontiki ctl why}: explains why a pod is on its node or is pending. It is kept apart from
@@ -41,8 +36,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl why pod/web-6d4cf56db6-7x2lp",
       "  kontiki ctl why pod web-0 -n shop -o json"
     })
-public final class ExplainSchedulingCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class ExplainSchedulingCommand extends HostCommand {
   @Mixin private CtlConnectionOptions cluster = new CtlConnectionOptions();
 
   @Option(
@@ -60,8 +54,6 @@ public final class ExplainSchedulingCommand implements Callable<Integer> {
   @Parameters(arity = "1..2", paramLabel = "pod/NAME", description = "The pod.")
   private List<String> arguments = List.of();
 
-  public ExplainSchedulingCommand() {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (output != null && !output.equals("json")) {
@@ -75,13 +67,12 @@ public final class ExplainSchedulingCommand implements Callable<Integer> {
     try (ApiClient client = ApiClient.connect(config)) {
       SchedulingExplanation explanation =
           SchedulingExplainer.explain(client, cluster.namespace(config), pod(), settings);
-      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter out = out();
       if (output == null) {
         print(out, explanation);
       } else {
         out.println(Json.text(explanation));
       }
-      out.flush();
       return 0;
     }
   }
@@ -119,16 +110,14 @@ public final class ExplainSchedulingCommand implements Callable<Integer> {
   }
 
   private static String line(SchedulingExplanation.NodeScore candidate) {
-    Map<String, Long> scores = new LinkedHashMap<>();
-    new TreeSet<>(candidate.points().keySet())
-        .forEach(plugin -> scores.put(plugin, candidate.points().getOrDefault(plugin, 0L)));
     return candidate.node()
         + "  "
         + candidate.total()
         + " = "
-        + scores.entrySet().stream()
-            .filter(one -> one.getValue() != 0)
-            .map(one -> one.getKey() + " " + one.getValue())
-            .collect(Collectors.joining(" + "));
+        + new TreeMap<>(candidate.points())
+            .entrySet().stream()
+                .filter(one -> one.getValue() != 0)
+                .map(one -> one.getKey() + " " + one.getValue())
+                .collect(Collectors.joining(" + "));
   }
 }

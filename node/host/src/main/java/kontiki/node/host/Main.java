@@ -3,7 +3,6 @@ package kontiki.node.host;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,10 +54,8 @@ public final class Main implements Runnable {
     spec.versionProvider(new Version());
   }
 
-  private static OptionSpec.Builder option(String description, String... names) {
-    String first = names[0];
-    String[] more = Arrays.copyOfRange(names, 1, names.length);
-    return OptionSpec.builder(first, more)
+  private static OptionSpec.Builder option(String description, String name, String... aliases) {
+    return OptionSpec.builder(name, aliases)
         .type(boolean.class)
         .initialValue(false)
         .description(description);

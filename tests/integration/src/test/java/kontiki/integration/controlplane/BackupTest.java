@@ -22,6 +22,7 @@ import kontiki.node.host.Main;
 import kontiki.node.host.backup.ClusterBackup;
 import kontiki.node.host.cluster.CertificatePlanner;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
@@ -64,7 +65,8 @@ class BackupTest {
             List.of(),
             "10.244.0.0/16",
             "10.96.0.0/16",
-            "cluster.local"));
+            "cluster.local"),
+        ExternalTrafficSettings.NONE);
   }
 
   private static PkiDirectory certificates(ClusterSpec spec) throws IOException {

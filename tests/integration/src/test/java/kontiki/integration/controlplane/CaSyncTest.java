@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
@@ -67,7 +68,16 @@ class CaSyncTest {
               "10.96.0.0/16",
               "cluster.local");
       ClusterSpec spec =
-          new ClusterSpec("i", "m", directory, 1, 1, ProcessMode.SHARED, Optional.empty(), network);
+          new ClusterSpec(
+              "i",
+              "m",
+              directory,
+              1,
+              1,
+              ProcessMode.SHARED,
+              Optional.empty(),
+              network,
+              ExternalTrafficSettings.NONE);
       LocalCertificateRenewer renewer = new LocalCertificateRenewer(spec.layout(), pki, CLOCK);
       return new ControlPlaneHost(pki, renewer, new CaSyncLoop(spec, pki, renewer, CLOCK));
     }

@@ -15,6 +15,7 @@ import kontiki.kvstore.api.pb.Member;
 import kontiki.node.host.cluster.CertificatePlanner;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.EtcdJoinState;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.machine.ConditionPoller;
@@ -56,7 +57,8 @@ class EtcdMembershipChangeTest {
             List.of(),
             "10.244.0.0/16",
             "10.96.0.0/16",
-            "cluster.local"));
+            "cluster.local"),
+        ExternalTrafficSettings.NONE);
   }
 
   /** Starts the process of an etcd member as the supervisor would. */

@@ -105,7 +105,15 @@ class NodeJoinTest {
     DiscoveredCluster target = new TokenDiscovery(server, token, pins).discover();
     ClusterSpec spec =
         new ClusterSpec(
-            "i", "m", directory, 0, 1, ProcessMode.SHARED, Optional.empty(), site(server));
+            "i",
+            "m",
+            directory,
+            0,
+            1,
+            ProcessMode.SHARED,
+            Optional.empty(),
+            site(server),
+            ExternalTrafficSettings.NONE);
     PkiDirectory own = PkiDirectory.empty(spec.layout().pki());
     JoinCertificateRequester order = new JoinCertificateRequester(own, "n1", _ -> {});
     own.trust(CertificateSet.API_SERVER, target.caPem());
@@ -223,7 +231,8 @@ class NodeJoinTest {
             1,
             ProcessMode.SHARED,
             Optional.empty(),
-            spec.network());
+            spec.network(),
+            ExternalTrafficSettings.NONE);
     LocalCertificateRenewer keeper =
         new LocalCertificateRenewer(plane.layout(), cluster.pki(), clock);
     try (ApiClient admin = cluster.admin()) {

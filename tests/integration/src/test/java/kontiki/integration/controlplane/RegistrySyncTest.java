@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.registry.RegistrySettings;
@@ -49,7 +50,8 @@ class RegistrySyncTest {
         1,
         ProcessMode.SHARED,
         Optional.empty(),
-        network);
+        network,
+        ExternalTrafficSettings.NONE);
   }
 
   private static RegistrySettingsStore files(ClusterSpec machine) {

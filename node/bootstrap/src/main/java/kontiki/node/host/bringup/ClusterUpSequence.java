@@ -91,7 +91,7 @@ public final class ClusterUpSequence {
       ClusterCgroups.setCpuWeight();
       supervisor.begin();
       try {
-        new ReadinessWaiter(spec, certificates, printer).await(() -> result(images));
+        new ReadinessWaiter(spec, certificates, printer).await(images);
       } catch (IOException failure) {
         notReady.handle(failure);
       }
@@ -249,7 +249,7 @@ public final class ClusterUpSequence {
   }
 
   /** Returns a task's result, or rethrows its original exception. */
-  private static <T> T result(Future<T> task) throws IOException, InterruptedException {
+  static <T> T result(Future<T> task) throws IOException, InterruptedException {
     try {
       return task.get();
     } catch (ExecutionException failed) {
@@ -259,10 +259,5 @@ public final class ClusterUpSequence {
         case null, default -> throw new IOException("a step failed", failed);
       }
     }
-  }
-
-  /** Supplies a value, blocking until it is available. */
-  interface BlockingSupplier<T> {
-    T value() throws IOException, InterruptedException;
   }
 }

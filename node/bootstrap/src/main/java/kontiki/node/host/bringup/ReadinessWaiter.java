@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
@@ -23,7 +24,6 @@ import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.node.host.images.BuiltInImageImporter;
 import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.machine.ContainerdSetup;
-import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.ComponentLogFile;
 import kontiki.node.host.supervise.ComponentPhase;
@@ -69,8 +69,7 @@ final class ReadinessWaiter {
   }
 
   /** Returns when every component is healthy and every node is ready. */
-  void await(ClusterUpSequence.BlockingSupplier<List<Path>> images)
-      throws IOException, InterruptedException {
+  void await(Future<?> images) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     CompletableFuture<Void> imports = new CompletableFuture<>();
     boolean importing = false;
@@ -115,13 +114,12 @@ final class ReadinessWaiter {
   private KubeConfig kubeconfig() throws IOException {
     return spec.hasControlPlane()
         ? new KubeconfigGenerator(pki, spec.network()).admin()
-        : KubeConfig.load(layout.kubeconfig(spec.network().node() + "-kubelet"));
+        : KubeconfigGenerator.hostKubeconfig(spec);
   }
 
   /** Returns the running supervisor's reports, ignoring a state file left by an earlier one. */
   private List<ComponentReport> reports() throws IOException {
-    boolean isFresh =
-        SupervisorStateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive).isPresent();
+    boolean isFresh = SupervisorStateFile.runningSupervisor(layout.state()).isPresent();
     List<ComponentReport> reports = isFresh ? SupervisorStateFile.read(layout.state()) : List.of();
     reports.forEach(report -> restartsBefore.putIfAbsent(report.name(), report.restarts()));
     return reports;
@@ -205,12 +203,11 @@ final class ReadinessWaiter {
   }
 
   /** Waits in the background for the supervisor to import the built-in images. */
-  private void awaitImport(
-      ClusterUpSequence.BlockingSupplier<List<Path>> images, CompletableFuture<Void> imports) {
+  private void awaitImport(Future<?> images, CompletableFuture<Void> imports) {
     Thread.ofVirtual()
         .start(() -> {
           try {
-            var _ = images.value();
+            var _ = ClusterUpSequence.result(images);
             if (!ConditionPoller.until(TIMEOUT, () -> BuiltInImageImporter.arePresent(spec))) {
               throw new IOException("see " + layout.log(ProcessTopology.SUPERVISOR));
             }

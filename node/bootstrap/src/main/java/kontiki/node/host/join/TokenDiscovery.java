@@ -87,14 +87,8 @@ public final class TokenDiscovery {
       try (InputStream body = response.body()) {
         if (response.statusCode() != 200) {
           throw new IOException(
-              endpoint
-                  + " returned status "
-                  + response.statusCode()
-                  + " for "
-                  + ClusterInfo.NAME
-                  + ": is it a control plane created by '"
-                  + ProgramName.NAME
-                  + " init'?");
+              "%s returned status %s for %s: is it a control plane created by '%s init'?"
+                  .formatted(endpoint, response.statusCode(), ClusterInfo.NAME, ProgramName.NAME));
         }
         byte[] bytes = body.readNBytes((int) JsonLimits.REQUEST.bytes());
         return Json.parseObject(bytes, JsonLimits.REQUEST).ensureObject("data");

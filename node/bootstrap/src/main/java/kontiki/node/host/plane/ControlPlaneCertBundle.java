@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -15,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import javax.crypto.Cipher;
+import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import kontiki.node.host.cluster.ProgramName;
@@ -22,6 +21,7 @@ import kontiki.node.host.cluster.SecretEncryptionKeys;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.SetCopy;
+import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * The certificates and keys that an additional control plane needs from the first: the CA, CA key
@@ -35,6 +35,7 @@ public final class ControlPlaneCertBundle {
       "run '" + ProgramName.NAME + " init phase upload-certs' on a control plane to get a new key";
 
   private static final String CIPHER = "AES/GCM/NoPadding";
+  private static final String MAC = "HmacSHA256";
   private static final int KEY_BYTES = 32;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
@@ -49,6 +50,17 @@ public final class ControlPlaneCertBundle {
     byte[] key = new byte[KEY_BYTES];
     new SecureRandom().nextBytes(key);
     return HexFormat.of().formatHex(key);
+  }
+
+  /** Derives a key for {@link #encrypt} from a secret. The label keeps different uses apart. */
+  public static String deriveKey(byte[] secret, String label) {
+    try {
+      Mac mac = Mac.getInstance(MAC);
+      mac.init(new SecretKeySpec(secret, MAC));
+      return HexFormat.of().formatHex(mac.doFinal(label.getBytes(StandardCharsets.US_ASCII)));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK does not support " + MAC, e);
+    }
   }
 
   /** Returns whether a string has the format of a certificate key. */
@@ -66,7 +78,7 @@ public final class ControlPlaneCertBundle {
         throw new IOException(
             pki.authority(set).resolveSibling(missing.get()) + " is missing: restore it");
       }
-      add(ca, files);
+      add(set, ca.texts(), files);
     }
     files.put(SERVICE_ACCOUNT_PUBLIC_KEY, Files.readAllBytes(pki.serviceAccountPublicKey()));
     files.put(SERVICE_ACCOUNT_PRIVATE_KEY, Files.readAllBytes(pki.serviceAccountKey()));
@@ -81,19 +93,19 @@ public final class ControlPlaneCertBundle {
   public static Map<String, byte[]> readLeaves(PkiDirectory pki) {
     Map<String, byte[]> files = new TreeMap<>();
     for (CertificateSet set : CertificateSet.values()) {
-      add(SetCopy.ofLeaves(pki, set), files);
+      add(set, SetCopy.ofLeaves(pki, set).texts(), files);
     }
     return files;
   }
 
-  private static void add(SetCopy copy, Map<String, byte[]> files) {
-    copy.texts()
-        .forEach((name, text) ->
-            files.put(
-                copy.set().directory() + "_" + name, text.getBytes(StandardCharsets.US_ASCII)));
+  /** Adds a set's files to a bundle, each under a name that starts with the set's. */
+  public static void add(CertificateSet set, Map<String, String> texts, Map<String, byte[]> files) {
+    texts.forEach((name, text) ->
+        files.put(set.directory() + "_" + name, text.getBytes(StandardCharsets.US_ASCII)));
   }
 
-  private static SetCopy copyOf(CertificateSet set, Map<String, byte[]> files) {
+  /** Returns the files that {@link #add} has added for a set. */
+  public static Map<String, String> textsOf(CertificateSet set, Map<String, byte[]> files) {
     String prefix = set.directory() + "_";
     Map<String, String> texts = new TreeMap<>();
     files.forEach((name, content) -> {
@@ -101,7 +113,7 @@ public final class ControlPlaneCertBundle {
         texts.put(name.substring(prefix.length()), new String(content, StandardCharsets.US_ASCII));
       }
     });
-    return new SetCopy(set, texts);
+    return texts;
   }
 
   /** Adds the imported certificates of the sets that have an external CA. */
@@ -116,7 +128,7 @@ public final class ControlPlaneCertBundle {
   /** Writes the bundle into a PKI directory that does not have these files yet. */
   public static void write(Map<String, byte[]> files, PkiDirectory pki) throws IOException {
     for (CertificateSet set : CertificateSet.values()) {
-      SetCopy copy = copyOf(set, files);
+      SetCopy copy = new SetCopy(set, textsOf(set, files));
       Optional<String> missing = copy.missing();
       if (missing.isPresent()) {
         throw notUploaded(set.directory() + "_" + missing.get());
@@ -144,10 +156,7 @@ public final class ControlPlaneCertBundle {
   }
 
   private static void writePrivate(Path file, String text) throws IOException {
-    Files.deleteIfExists(file);
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    Files.writeString(file, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8), DurableFiles.OWNER_ONLY);
   }
 
   /** Encrypts each file and returns the data for a Secret. */

@@ -64,11 +64,7 @@ public final class ControlPlaneRemover {
    * local files are deleted.
    */
   public KubeConfig kubeconfigForOthers() throws IOException {
-    List<String> others =
-        SavedApiServerAddresses.read(spec).stream()
-            .filter(server -> !server.equals(spec.network().server()))
-            .map(server -> "https://" + server)
-            .toList();
+    List<String> others = SavedApiServerAddresses.otherUrls(spec);
     return new KubeconfigGenerator(pki(), spec.network()).admin().withServers(others);
   }
 
@@ -80,8 +76,7 @@ public final class ControlPlaneRemover {
    * @throws IOException if the member still responds or does not exist
    */
   public String remove(String name) throws IOException, InterruptedException {
-    try (ApiClient api =
-            ApiClient.connect(KubeConfig.load(KubeconfigGenerator.hostKubeconfig(spec)));
+    try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(spec));
         EtcdMembership members = EtcdMembership.connect(etcdEndpoints(), pki())) {
       List<Node> nodes = api.resource(Node.class).list(ListOptions.ALL).items();
       List<Member> lost =

@@ -6,12 +6,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -27,7 +23,6 @@ import kontiki.pki.ca.PkiDirectory;
 public final class EncryptionKeySync {
   private static final String NAMESPACE = "kube-system";
   private static final String NAME = "kontiki-encryption";
-  private static final String MAC = "HmacSHA256";
 
   /** The status of a stale update, or of creating an object that already exists. */
   private static final int CONFLICT = 409;
@@ -68,13 +63,8 @@ public final class EncryptionKeySync {
       return Optional.ofNullable(text).map(SecretEncryptionKeys::parse);
     } catch (IOException | IllegalArgumentException undecryptable) {
       throw new IOException(
-          "cannot decrypt the Secret "
-              + NAMESPACE
-              + "/"
-              + NAME
-              + " with "
-              + pki.serviceAccountKey()
-              + ": this key must be the same on all control planes",
+          "cannot decrypt the Secret %s/%s with %s: this key must be the same on all control planes"
+              .formatted(NAMESPACE, NAME, pki.serviceAccountKey()),
           undecryptable);
     }
   }
@@ -131,12 +121,6 @@ public final class EncryptionKeySync {
   }
 
   private String deriveWrappingKey() throws IOException {
-    try {
-      Mac mac = Mac.getInstance(MAC);
-      mac.init(new SecretKeySpec(Files.readAllBytes(pki.serviceAccountKey()), MAC));
-      return HexFormat.of().formatHex(mac.doFinal(NAME.getBytes(StandardCharsets.US_ASCII)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK does not support " + MAC, e);
-    }
+    return ControlPlaneCertBundle.deriveKey(Files.readAllBytes(pki.serviceAccountKey()), NAME);
   }
 }

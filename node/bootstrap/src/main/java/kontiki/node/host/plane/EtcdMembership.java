@@ -26,10 +26,7 @@ import kontiki.kvstore.api.pb.MemberPromoteRequest;
 import kontiki.kvstore.api.pb.MemberRemoveRequest;
 import kontiki.kvstore.api.pb.MemberUpdateRequest;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
-import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.EtcdJoinState;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.GrpcChannels;
@@ -72,42 +69,23 @@ public final class EtcdMembership implements AutoCloseable {
 
   /** Returns the client URL of the member on a host. */
   public static String clientUrl(String address) {
-    return "https://" + IpAddresses.withPort(address, ClusterNetworkDefaults.clientPort(1));
+    return ClusterNetworkDefaults.clientUrl(address, 1);
   }
 
   /** Returns the peer URL of the member on a host. */
   public static String peerUrl(String address) {
-    return "https://" + IpAddresses.withPort(address, ClusterNetworkDefaults.peerPort(1));
+    return ClusterNetworkDefaults.peerUrl(address, 1);
   }
 
-  /**
-   * Returns the endpoints that a control plane uses: its own members, or a remote one while the
-   * local member is a learner, which serves no clients.
-   */
-  public static List<String> servingEndpoints(ClusterSpec spec) {
-    return spec.joined()
-        .flatMap(EtcdJoinState::voterEndpoint)
-        .map(List::of)
-        .orElseGet(() -> ClusterNetworkDefaults.etcdEndpoints(spec.members()));
-  }
-
-  private static KvClient open(List<String> urls, PkiDirectory pki) {
-    return open(urls, pki, REQUEST_TIMEOUT);
-  }
-
-  private static KvClient open(List<String> urls, PkiDirectory pki, Duration deadline) {
+  /** Opens a client for these members. The caller closes it. */
+  public static KvClient client(List<String> urls, PkiDirectory pki) {
     CertificateSet set = CertificateSet.STORE_CLIENT;
     TlsIdentity identity =
         TlsIdentity.load(pki.certificate(set, "kv"), pki.key(set, "kv"), pki.authority(set));
     return new KvClient(
         GrpcChannels.open(urls.stream().map(URI::create).toList(), identity),
-        deadline,
+        REQUEST_TIMEOUT,
         RetryPolicy.DEFAULT);
-  }
-
-  /** Opens a client for these members. The caller closes it. */
-  public static KvClient client(List<String> urls, PkiDirectory pki) {
-    return open(urls, pki);
   }
 
   /**
@@ -116,21 +94,15 @@ public final class EtcdMembership implements AutoCloseable {
    * @throws IOException if no member responds
    */
   public static List<Member> listMembers(List<String> urls, PkiDirectory pki) throws IOException {
-    return listMembers(urls, pki, REQUEST_TIMEOUT);
-  }
-
-  private static List<Member> listMembers(List<String> urls, PkiDirectory pki, Duration deadline)
-      throws IOException {
     try {
-      return requestMemberList(urls, pki, deadline);
+      return requestMemberList(urls, pki);
     } catch (StatusRuntimeException unreachable) {
       throw toIoException(noResponseMessage(urls), unreachable);
     }
   }
 
-  private static List<Member> requestMemberList(
-      List<String> urls, PkiDirectory pki, Duration deadline) {
-    try (KvClient memberClient = open(urls, pki, deadline)) {
+  private static List<Member> requestMemberList(List<String> urls, PkiDirectory pki) {
+    try (KvClient memberClient = client(urls, pki)) {
       return memberClient
           .cluster()
           .memberList(MemberListRequest.getDefaultInstance())
@@ -150,12 +122,11 @@ public final class EtcdMembership implements AutoCloseable {
    */
   public static EtcdQuorumStatus quorumStatus(List<String> urls, PkiDirectory pki)
       throws IOException {
-    List<Member> members = listMembers(urls, pki, REQUEST_TIMEOUT);
+    List<Member> members = listMembers(urls, pki);
     Set<Long> responding = ConcurrentHashMap.newKeySet();
     try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Member member : members) {
-        var _ =
-            executor.submit(() -> responds(member, pki) ? responding.add(member.getID()) : false);
+        var _ = executor.submit(() -> responds(member, pki) && responding.add(member.getID()));
       }
     }
     return new EtcdQuorumStatus(members, responding);
@@ -167,7 +138,7 @@ public final class EtcdMembership implements AutoCloseable {
       return false;
     }
     try {
-      return !listMembers(member.getClientURLsList(), pki, REQUEST_TIMEOUT).isEmpty();
+      return !listMembers(member.getClientURLsList(), pki).isEmpty();
     } catch (IOException unreachable) {
       return false;
     }
@@ -177,12 +148,11 @@ public final class EtcdMembership implements AutoCloseable {
   public static EtcdMembership connect(List<String> urls, PkiDirectory pki)
       throws IOException, InterruptedException {
     List<String> voting =
-        withRetries(noResponseMessage(urls), () -> requestMemberList(urls, pki, REQUEST_TIMEOUT))
-            .stream()
+        withRetries(noResponseMessage(urls), () -> requestMemberList(urls, pki)).stream()
             .filter(EtcdMembership::isVoter)
             .flatMap(member -> member.getClientURLsList().stream())
             .toList();
-    return new EtcdMembership(open(voting.isEmpty() ? urls : voting, pki));
+    return new EtcdMembership(client(voting.isEmpty() ? urls : voting, pki));
   }
 
   private static IOException toIoException(String context, StatusRuntimeException e) {
@@ -230,7 +200,7 @@ public final class EtcdMembership implements AutoCloseable {
     }
     for (Member member : all()) {
       if (member.getIsLearner()) {
-        promote(member);
+        promote(member, CHANGE_TIMEOUT);
       }
     }
     applyChange(
@@ -270,10 +240,6 @@ public final class EtcdMembership implements AutoCloseable {
     }
     promote(member.get(), CATCH_UP_TIMEOUT);
     return true;
-  }
-
-  private void promote(Member learner) throws IOException, InterruptedException {
-    promote(learner, CHANGE_TIMEOUT);
   }
 
   private void promote(Member learner, Duration timeout) throws IOException, InterruptedException {
@@ -316,7 +282,7 @@ public final class EtcdMembership implements AutoCloseable {
         all().stream().filter(member -> !member.getPeerURLsList().contains(peerUrl)).toList();
     if (leaving.isPresent() && !others.isEmpty()) {
       if (others.stream().noneMatch(EtcdMembership::isVoter)) {
-        promote(others.getFirst());
+        promote(others.getFirst(), CHANGE_TIMEOUT);
       }
       remove(leaving.get());
     }

@@ -21,22 +21,19 @@ public record EtcdQuorumStatus(List<Member> members, Set<Long> responding) {
     responding = Set.copyOf(responding);
   }
 
+  private List<Member> voters() {
+    return members.stream().filter(EtcdMembership::isVoter).toList();
+  }
+
   /** Returns how many voters can fail before quorum is lost. Negative if it is already lost. */
   int failureTolerance() {
-    long voters = members.stream().filter(EtcdMembership::isVoter).count();
-    long present =
-        members.stream()
-            .filter(EtcdMembership::isVoter)
-            .filter(member -> responding.contains(member.getID()))
-            .count();
-    return Math.toIntExact(present - (voters / 2 + 1));
+    long present = voters().stream().filter(member -> responding.contains(member.getID())).count();
+    return Math.toIntExact(present - (voters().size() / 2 + 1));
   }
 
   /** A member may restart if quorum survives it, or if it is the only voter and is healthy. */
   public boolean allowsRestart() {
-    return members.stream().filter(EtcdMembership::isVoter).count() == 1
-        ? failureTolerance() >= 0
-        : failureTolerance() > 0;
+    return voters().size() == 1 ? failureTolerance() >= 0 : failureTolerance() > 0;
   }
 
   public JsonObject toJson() {
@@ -66,7 +63,7 @@ public record EtcdQuorumStatus(List<Member> members, Set<Long> responding) {
 
   /** Returns a one-line summary. */
   public String text() {
-    List<Member> voters = members.stream().filter(EtcdMembership::isVoter).toList();
+    List<Member> voters = voters();
     StringBuilder text = new StringBuilder("Datastore: ");
     text.append(voters.size())
         .append(voters.size() == 1 ? " member, " : " members, ")

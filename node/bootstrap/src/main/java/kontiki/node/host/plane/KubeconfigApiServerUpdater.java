@@ -82,7 +82,7 @@ public final class KubeconfigApiServerUpdater {
   /** Runs until its thread is interrupted. */
   public void run() {
     try {
-      KubeConfig config = KubeConfig.load(KubeconfigGenerator.hostKubeconfig(spec));
+      KubeConfig config = KubeconfigGenerator.hostKubeconfig(spec);
       run(config, config.withServers(List.of("https://127.0.0.1:" + spec.network().serverPort())));
     } catch (IOException | IllegalArgumentException e) {
       LOG.error("cannot monitor the API servers: reason={}", e.getMessage());

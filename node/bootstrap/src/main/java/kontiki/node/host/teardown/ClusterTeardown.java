@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
@@ -126,13 +125,11 @@ public final class ClusterTeardown {
 
   /** Sends SIGTERM to the matching components, then SIGKILL after the grace period. */
   private void stop(String description, Duration grace, Predicate<String> nameFilter) {
-    Supplier<List<ProcessIdentity>> running =
-        () ->
-            processes.all().stream()
-                .filter(process ->
-                    ClusterProcessFinder.component(process).filter(nameFilter).isPresent())
-                .toList();
-    List<ProcessIdentity> found = running.get();
+    List<ProcessIdentity> found =
+        processes.all().stream()
+            .filter(
+                process -> ClusterProcessFinder.component(process).filter(nameFilter).isPresent())
+            .toList();
     if (found.isEmpty()) {
       return;
     }

@@ -5,12 +5,10 @@ import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
@@ -30,13 +28,9 @@ final class RuntimeLeftoverCleanup {
   static List<String> sandboxes(ClusterDataDirLayout layout, String node) throws IOException {
     Path directory =
         layout.runtimeDirectory(node).resolve("root/io.containerd.grpc.v1.cri/sandboxes");
-    List<String> sandboxes = new ArrayList<>();
-    if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> content = Files.newDirectoryStream(directory)) {
-        content.forEach(sandbox -> sandboxes.add(sandbox.getFileName().toString()));
-      }
-    }
-    return sandboxes;
+    return DirectoryTrees.list(directory).stream()
+        .map(sandbox -> sandbox.getFileName().toString())
+        .toList();
   }
 
   static void remove(ClusterSpec spec, Collection<String> sandboxes) throws IOException {
@@ -64,14 +58,9 @@ final class RuntimeLeftoverCleanup {
    * cannot be determined.
    */
   static void removeDeadSockets(Path directory, FileTime since) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return;
-    }
-    try (DirectoryStream<Path> sockets = Files.newDirectoryStream(directory)) {
-      for (Path socket : sockets) {
-        if (isDead(socket, since)) {
-          Files.deleteIfExists(socket);
-        }
+    for (Path socket : DirectoryTrees.list(directory)) {
+      if (isDead(socket, since)) {
+        Files.deleteIfExists(socket);
       }
     }
   }
@@ -93,15 +82,10 @@ final class RuntimeLeftoverCleanup {
 
   /** Removes only these sandboxes' files, because all runtimes on the host share the directory. */
   private static void removeCniResults(Collection<String> sandboxes) throws IOException {
-    if (!Files.isDirectory(CNI_RESULTS)) {
-      return;
-    }
-    try (DirectoryStream<Path> results = Files.newDirectoryStream(CNI_RESULTS)) {
-      for (Path result : results) {
-        String name = result.getFileName().toString();
-        if (sandboxes.stream().anyMatch(sandbox -> name.contains("-" + sandbox + "-"))) {
-          Files.deleteIfExists(result);
-        }
+    for (Path result : DirectoryTrees.list(CNI_RESULTS)) {
+      String name = result.getFileName().toString();
+      if (sandboxes.stream().anyMatch(sandbox -> name.contains("-" + sandbox + "-"))) {
+        Files.deleteIfExists(result);
       }
     }
   }

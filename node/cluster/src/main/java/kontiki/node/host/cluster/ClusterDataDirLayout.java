@@ -57,6 +57,11 @@ public record ClusterDataDirLayout(Path root) {
     return node(node).resolve("containerd");
   }
 
+  /** Returns containerd's directory of registry settings, with one subdirectory per host. */
+  public Path registryHosts(String node) {
+    return node(node).resolve("certs.d");
+  }
+
   /** Keep this path short: Unix socket paths are limited to 107 bytes. */
   public Path runtimeSocket(String node) {
     return node(node).resolve("containerd.sock");

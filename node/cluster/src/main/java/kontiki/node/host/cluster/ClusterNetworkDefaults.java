@@ -1,7 +1,9 @@
 package kontiki.node.host.cluster;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** The default CIDRs, addresses, interface names and ports of a cluster. */
@@ -59,7 +61,7 @@ public final class ClusterNetworkDefaults {
   }
 
   /** Returns the host's bridge address in an IP family. */
-  static String hostIp(IpFamily family) {
+  public static String hostIp(IpFamily family) {
     return inFamily(family, HOST_IP);
   }
 
@@ -99,11 +101,24 @@ public final class ClusterNetworkDefaults {
     return clientPort(member) + 1;
   }
 
+  public static String clientUrl(String host, int member) {
+    return "https://" + IpAddresses.withPort(host, clientPort(member));
+  }
+
+  public static String peerUrl(String host, int member) {
+    return "https://" + IpAddresses.withPort(host, peerPort(member));
+  }
+
+  /** Returns the {@code --initial-cluster} of members that all run on one host. */
+  public static String initialCluster(String host, int members) {
+    return IntStream.rangeClosed(1, members)
+        .mapToObj(member -> memberName(member) + "=" + peerUrl(host, member))
+        .collect(Collectors.joining(","));
+  }
+
   /** Returns the endpoints for {@code --etcd-servers}. */
   public static List<String> etcdEndpoints(int members) {
-    return IntStream.rangeClosed(1, members)
-        .mapToObj(member -> "https://127.0.0.1:" + clientPort(member))
-        .toList();
+    return IntStream.rangeClosed(1, members).mapToObj(one -> clientUrl("127.0.0.1", one)).toList();
   }
 
   /** Returns all ports that a cluster needs on the host's addresses. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kontiki.node.proxy.ProxyMode;
@@ -54,7 +55,7 @@ public record ClusterSpec(
   /** The environment variable that identifies a process's component. */
   public static final String COMPONENT_VARIABLE = "KONTIKI_COMPONENT";
 
-  /** Creates the spec of an isolated cluster without extra component flags. */
+  /** Creates the spec of an isolated cluster with the default proxy mode and no extra flags. */
   public ClusterSpec(
       String id,
       String machineId,
@@ -64,9 +65,7 @@ public record ClusterSpec(
       ProcessMode processes,
       Optional<Path> kubeconfig,
       NetworkSpec network,
-      ExternalTrafficSettings ingress,
-      Optional<EtcdJoinState> joined,
-      ProxyMode proxyMode) {
+      ExternalTrafficSettings ingress) {
     this(
         id,
         machineId,
@@ -77,36 +76,10 @@ public record ClusterSpec(
         kubeconfig,
         network,
         ingress,
-        joined,
-        proxyMode,
+        Optional.empty(),
+        ProxyMode.NFTABLES,
         false,
         ComponentArguments.NONE);
-  }
-
-  /** Creates a spec with the default proxy mode. */
-  public ClusterSpec(
-      String id,
-      String machineId,
-      Path dataDirectory,
-      int members,
-      int nodes,
-      ProcessMode processes,
-      Optional<Path> kubeconfig,
-      NetworkSpec network,
-      ExternalTrafficSettings ingress,
-      Optional<EtcdJoinState> joined) {
-    this(
-        id,
-        machineId,
-        dataDirectory,
-        members,
-        nodes,
-        processes,
-        kubeconfig,
-        network,
-        ingress,
-        joined,
-        ProxyMode.NFTABLES);
   }
 
   /** Creates the spec of a cluster started by {@code up}. */
@@ -127,31 +100,29 @@ public record ClusterSpec(
         processes,
         kubeconfig,
         NetworkSpec.DEVELOPMENT,
-        ExternalTrafficSettings.DEVELOPMENT,
-        Optional.empty());
+        ExternalTrafficSettings.DEVELOPMENT);
   }
 
-  /** Creates a spec with no gateway or load balancer pool. Any etcd was bootstrapped here. */
-  public ClusterSpec(
-      String id,
-      String machineId,
-      Path dataDirectory,
+  /** Returns the spec of a new cluster on this host, with a random ID. */
+  public static ClusterSpec create(
+      Path directory,
       int members,
       int nodes,
       ProcessMode processes,
-      Optional<Path> kubeconfig,
-      NetworkSpec network) {
-    this(
+      NetworkSpec network,
+      ExternalTrafficSettings ingress)
+      throws IOException {
+    String id = UUID.randomUUID().toString();
+    return new ClusterSpec(
         id,
-        machineId,
-        dataDirectory,
+        localMachineId(),
+        directory,
         members,
         nodes,
         processes,
-        kubeconfig,
+        Optional.empty(),
         network,
-        ExternalTrafficSettings.NONE,
-        Optional.empty());
+        ingress);
   }
 
   /** Returns the nodes on this host. */
@@ -213,49 +184,48 @@ public record ClusterSpec(
     return IntStream.rangeClosed(1, members).boxed();
   }
 
+  /**
+   * Returns the etcd endpoints that a control plane uses: its own members, or a remote one while
+   * the local member is a learner, which serves no clients.
+   */
+  public List<String> etcdEndpoints() {
+    return joined
+        .flatMap(EtcdJoinState::voterEndpoint)
+        .map(List::of)
+        .orElseGet(() -> ClusterNetworkDefaults.etcdEndpoints(members));
+  }
+
   public ClusterDataDirLayout layout() {
     return new ClusterDataDirLayout(dataDirectory);
   }
 
   public ClusterSpec withKubeconfig(Path file) {
-    return new ClusterSpec(
-        id,
-        machineId,
-        dataDirectory,
-        members,
-        nodes,
-        processes,
-        Optional.of(file),
-        network,
-        ingress,
-        joined,
-        proxyMode,
-        outbound,
-        arguments);
+    return with(processes, Optional.of(file), ingress, joined, proxyMode, outbound, arguments);
   }
 
   public ClusterSpec withOutbound(boolean other) {
-    return with(other, arguments);
+    return with(processes, kubeconfig, ingress, joined, proxyMode, other, arguments);
   }
 
   public ClusterSpec withArguments(ComponentArguments other) {
-    return with(outbound, other);
+    return with(processes, kubeconfig, ingress, joined, proxyMode, outbound, other);
   }
 
   public ClusterSpec withProcesses(ProcessMode other) {
-    return with(other, ingress, joined, proxyMode);
+    return with(other, kubeconfig, ingress, joined, proxyMode, outbound, arguments);
   }
 
   public ClusterSpec withProxyMode(ProxyMode other) {
-    return with(processes, ingress, joined, other);
+    return with(processes, kubeconfig, ingress, joined, other, outbound, arguments);
   }
 
   public ClusterSpec withGateway() {
-    return with(processes, ingress.withGateway(), joined, proxyMode);
+    return with(
+        processes, kubeconfig, ingress.withGateway(), joined, proxyMode, outbound, arguments);
   }
 
   public ClusterSpec withJoined(EtcdJoinState store) {
-    return with(processes, ingress, Optional.of(store), proxyMode);
+    return with(processes, kubeconfig, ingress, Optional.of(store), proxyMode, outbound, arguments);
   }
 
   /** Returns the spec for restoring this cluster elsewhere, with a newly bootstrapped etcd. */
@@ -277,27 +247,13 @@ public record ClusterSpec(
   }
 
   private ClusterSpec with(
-      ProcessMode processMode,
-      ExternalTrafficSettings newIngress,
-      Optional<EtcdJoinState> store,
-      ProxyMode mode) {
-    return new ClusterSpec(
-        id,
-        machineId,
-        dataDirectory,
-        members,
-        nodes,
-        processMode,
-        kubeconfig,
-        network,
-        newIngress,
-        store,
-        mode,
-        outbound,
-        arguments);
-  }
-
-  private ClusterSpec with(boolean isOutbound, ComponentArguments flags) {
+      ProcessMode processes,
+      Optional<Path> kubeconfig,
+      ExternalTrafficSettings ingress,
+      Optional<EtcdJoinState> joined,
+      ProxyMode proxyMode,
+      boolean outbound,
+      ComponentArguments arguments) {
     return new ClusterSpec(
         id,
         machineId,
@@ -310,8 +266,8 @@ public record ClusterSpec(
         ingress,
         joined,
         proxyMode,
-        isOutbound,
-        flags);
+        outbound,
+        arguments);
   }
 
   /** Reads a spec; empty if the file does not exist. */

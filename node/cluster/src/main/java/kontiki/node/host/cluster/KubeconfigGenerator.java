@@ -46,11 +46,7 @@ public final class KubeconfigGenerator {
       writeFile(
           layout.kubeconfig(node + "-proxy"),
           spec.hasControlPlane()
-              ? text(
-                  network.serverUrl(),
-                  CertificateSet.API_SERVER,
-                  CertificateSet.API_SERVER,
-                  "proxy")
+              ? text(network.serverUrl(), CertificateSet.API_SERVER, "proxy")
               : kubelet(node),
           servers);
     }
@@ -60,8 +56,7 @@ public final class KubeconfigGenerator {
       writeFile(layout.kubeconfig("scheduler"), client("scheduler"), local);
       writeFile(
           layout.kubeconfig("gateway"),
-          text(
-              network.serverUrl(), CertificateSet.API_SERVER, CertificateSet.API_SERVER, "gateway"),
+          text(network.serverUrl(), CertificateSet.API_SERVER, "gateway"),
           servers);
       if (network.isHostNode()) {
         writeFile(layout.kubeconfig(SUPERVISOR), client("admin"), local);
@@ -73,9 +68,9 @@ public final class KubeconfigGenerator {
   }
 
   /** Returns the supervisor's kubeconfig on a control plane, or the kubelet's on a worker. */
-  public static Path hostKubeconfig(ClusterSpec spec) {
-    return spec.layout()
-        .kubeconfig(spec.hasControlPlane() ? SUPERVISOR : spec.network().node() + "-kubelet");
+  public static KubeConfig hostKubeconfig(ClusterSpec spec) throws IOException {
+    String name = spec.hasControlPlane() ? SUPERVISOR : spec.network().node() + "-kubelet";
+    return KubeConfig.load(spec.layout().kubeconfig(name));
   }
 
   private static List<String> urls(List<String> servers) {
@@ -111,7 +106,7 @@ public final class KubeconfigGenerator {
 
   /** Returns a kubeconfig for a local client, given the name of its certificate. */
   public String client(String name) {
-    return text(localServer, CertificateSet.API_SERVER, CertificateSet.API_SERVER, name);
+    return text(localServer, CertificateSet.API_SERVER, name);
   }
 
   private String kubelet(String node) {
@@ -124,31 +119,31 @@ public final class KubeconfigGenerator {
 
   /** Returns a kubeconfig for probing a kubelet with the API server's certificate. */
   public String kubeletProbe(String server) {
-    return nodeProbe(server, "apiserver");
+    return text(server, CertificateSet.API_SERVER_NODE, "apiserver");
   }
 
   /** Returns a kubeconfig for probing a joined worker's proxy with the node-to-node certificate. */
   public String peerProbe(String server, String node) {
-    return text(server, CertificateSet.NODE, CertificateSet.NODE, node);
+    return text(server, CertificateSet.NODE, node);
   }
 
   /** Returns a kubeconfig that probes a joined worker's kubelet with its client certificate. */
   public String selfProbe(String server, String node) {
-    return nodeProbe(server, node + "-client");
-  }
-
-  private String nodeProbe(String server, String client) {
-    return text(server, CertificateSet.API_SERVER_NODE, CertificateSet.API_SERVER_NODE, client);
+    return text(server, CertificateSet.API_SERVER_NODE, node + "-client");
   }
 
   /** Returns a kubeconfig for probing a component with the health check certificate. */
   public String healthProbe(String server) {
-    return text(server, CertificateSet.NODE, CertificateSet.NODE, PkiDirectory.HEALTH);
+    return text(server, CertificateSet.NODE, PkiDirectory.HEALTH);
   }
 
   /** Returns a kubeconfig for probing an etcd member with the API server's certificate. */
   public String etcdProbe(String server) {
-    return text(server, CertificateSet.STORE_CLIENT, CertificateSet.STORE_CLIENT, "apiserver");
+    return text(server, CertificateSet.STORE_CLIENT, "apiserver");
+  }
+
+  private String text(String server, CertificateSet set, String name) {
+    return text(server, set, set, name);
   }
 
   private String text(String server, CertificateSet caSet, CertificateSet set, String name) {

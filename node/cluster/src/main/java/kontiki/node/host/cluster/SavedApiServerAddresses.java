@@ -43,6 +43,14 @@ public final class SavedApiServerAddresses {
     return List.copyOf(known);
   }
 
+  /** Returns the URLs of the known servers other than this control plane's. */
+  public static List<String> otherUrls(ClusterSpec spec) throws IOException {
+    return read(spec).stream()
+        .filter(server -> !server.equals(spec.network().server()))
+        .map(server -> "https://" + server)
+        .toList();
+  }
+
   /**
    * Saves the list.
    *

@@ -10,7 +10,6 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Objects;
-import java.util.Optional;
 import kontiki.orchestrator.client.KubeConfig;
 
 /**
@@ -24,9 +23,23 @@ public final class UserKubeconfig {
 
   /** The user and group that own a file. */
   private record Owner(UserPrincipal user, GroupPrincipal group) {
+    /** Returns the owner of the path, or of its nearest existing ancestor. */
     static Owner of(Path path) throws IOException {
+      if (!Files.exists(path)) {
+        return of(Objects.requireNonNull(path.getParent()));
+      }
       PosixFileAttributes attributes = Files.readAttributes(path, PosixFileAttributes.class);
       return new Owner(attributes.owner(), attributes.group());
+    }
+
+    void applyTo(Path path) throws IOException {
+      if (!of(path).equals(this)) {
+        PosixFileAttributeView view =
+            Files.getFileAttributeView(
+                path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        view.setOwner(user);
+        view.setGroup(group);
+      }
     }
   }
 
@@ -97,24 +110,24 @@ public final class UserKubeconfig {
   public void merge(KubeConfig added) throws IOException {
     KubeConfig before = KubeConfig.empty();
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
-    Optional<Owner> owner = owner(directory);
+    Owner owner = Owner.of(directory);
     boolean isNew = !Files.exists(directory);
     if (Files.exists(file)) {
       before = load(file);
-      owner = owner(file);
+      owner = Owner.of(file);
       if (!before.contexts().contains(added.currentContext())) {
         Files.copy(
             file,
             backup(),
             StandardCopyOption.REPLACE_EXISTING,
             StandardCopyOption.COPY_ATTRIBUTES);
-        setOwner(backup(), owner);
+        owner.applyTo(backup());
       }
     }
     before.merge(added).withCurrentContext(added.currentContext()).write(file);
-    setOwner(file, owner);
+    owner.applyTo(file);
     if (isNew) {
-      setOwner(directory, owner);
+      owner.applyTo(directory);
     }
   }
 
@@ -125,9 +138,9 @@ public final class UserKubeconfig {
     }
     KubeConfig before = load(file);
     if (before.contexts().contains(changed.currentContext())) {
-      Optional<Owner> owner = owner(file);
+      Owner owner = Owner.of(file);
       before.merge(changed).write(file);
-      setOwner(file, owner);
+      owner.applyTo(file);
     }
   }
 
@@ -140,7 +153,7 @@ public final class UserKubeconfig {
     if (!current.contexts().contains(context)) {
       return;
     }
-    Optional<Owner> owner = owner(file);
+    Owner owner = Owner.of(file);
     KubeConfig remaining = current.without(context);
     if (Files.exists(backup()) && sameEntries(remaining)) {
       Files.move(
@@ -149,7 +162,7 @@ public final class UserKubeconfig {
       Files.delete(file);
     } else {
       remaining.write(file);
-      setOwner(file, owner);
+      owner.applyTo(file);
     }
   }
 
@@ -157,24 +170,5 @@ public final class UserKubeconfig {
   private boolean sameEntries(KubeConfig remaining) throws IOException {
     KubeConfig old = load(backup());
     return remaining.withCurrentContext("").yaml().equals(old.withCurrentContext("").yaml());
-  }
-
-  /** Returns the owner of the path, or of its nearest existing ancestor. */
-  private static Optional<Owner> owner(Path start) throws IOException {
-    for (Path candidate = start; candidate != null; candidate = candidate.getParent()) {
-      if (Files.exists(candidate)) {
-        return Optional.of(Owner.of(candidate));
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static void setOwner(Path path, Optional<Owner> owner) throws IOException {
-    if (owner.isPresent() && !Owner.of(path).equals(owner.get())) {
-      PosixFileAttributeView view =
-          Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-      view.setOwner(owner.get().user());
-      view.setGroup(owner.get().group());
-    }
   }
 }

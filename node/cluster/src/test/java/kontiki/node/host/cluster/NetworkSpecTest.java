@@ -80,8 +80,7 @@ class NetworkSpecTest {
             ProcessMode.SHARED,
             Optional.empty(),
             network,
-            ExternalTrafficSettings.development(network.families()),
-            Optional.empty());
+            ExternalTrafficSettings.development(network.families()));
     assertRoundTrips(spec);
     assertThat(spec.addresses(spec.localNodes().getLast()))
         .isEqualTo(
@@ -103,7 +102,8 @@ class NetworkSpecTest {
             1,
             ProcessMode.SHARED,
             Optional.empty(),
-            site("n1", "10.1.0.0/16,fd00:1::/56", "10.2.0.0/16,fd00:2::/112"));
+            site("n1", "10.1.0.0/16,fd00:1::/56", "10.2.0.0/16,fd00:2::/112"),
+            ExternalTrafficSettings.NONE);
     assertRoundTrips(spec);
     assertThat(spec.localNodes()).containsExactly(new LocalNode("n1", "192.168.1.5"));
     assertThat(spec.addresses(spec.localNodes().getFirst()))

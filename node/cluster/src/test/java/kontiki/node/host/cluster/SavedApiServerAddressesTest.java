@@ -27,7 +27,8 @@ class SavedApiServerAddressesTest {
         ProcessMode.SHARED,
         Optional.empty(),
         new NetworkSpec(
-            node, "10.0.0.2", server, List.of(), "10.244.0.0/16", "10.96.0.0/16", "cluster.local"));
+            node, "10.0.0.2", server, List.of(), "10.244.0.0/16", "10.96.0.0/16", "cluster.local"),
+        ExternalTrafficSettings.NONE);
   }
 
   @Test

@@ -53,7 +53,7 @@ final class ClusterChecks {
 
   CheckResult components() throws IOException {
     ClusterDataDirLayout layout = spec.layout();
-    if (SupervisorStateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive).isEmpty()) {
+    if (SupervisorStateFile.runningSupervisor(layout.state()).isEmpty()) {
       return CheckResult.fail("the supervisor is not running", ProgramName.NAME + " up");
     }
     List<ComponentReport> reports = SupervisorStateFile.read(layout.state());

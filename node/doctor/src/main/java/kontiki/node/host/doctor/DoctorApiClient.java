@@ -40,7 +40,7 @@ final class DoctorApiClient implements AutoCloseable {
           new KubeconfigGenerator(PkiDirectory.open(spec.layout().pki()), spec.network())
               .reloadingAdmin();
     } else {
-      config = KubeConfig.load(KubeconfigGenerator.hostKubeconfig(spec));
+      config = KubeconfigGenerator.hostKubeconfig(spec);
     }
     client = ApiClient.connect(config, "kontiki-doctor");
   }

@@ -13,6 +13,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.host.supervise.ClusterLocator;
 
 /**
@@ -37,7 +38,7 @@ record DoctorContext(ClusterSpec spec, boolean exists, boolean isRunning, boolea
     ClusterSpec planned =
         new ClusterSpec("", "", dataDirectory, 1, 1, ProcessMode.UNSPECIFIED, Optional.empty())
             .withOutbound(true);
-    boolean isRoot = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+    boolean isRoot = PreflightChecks.isRoot();
     return new DoctorContext(found.orElse(planned), found.isPresent(), running.isPresent(), isRoot);
   }
 

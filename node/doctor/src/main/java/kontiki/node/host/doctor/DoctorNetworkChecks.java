@@ -173,8 +173,7 @@ final class DoctorNetworkChecks {
     List<CheckResult> problems = new ArrayList<>();
     for (IpFamily family : spec.network().families()) {
       String forwarding = SavedSysctls.forwarding(family);
-      String bridge =
-          "net/bridge/bridge-nf-call-" + (family == IpFamily.IPV4 ? "iptables" : "ip6tables");
+      String bridge = "net/bridge/bridge-nf-call-" + HostFirewallAllowRules.program(family);
       for (LocalNode localNode : spec.localNodes()) {
         String node = spec.network().isHostNode() ? "" : localNode.name();
         sysctl(node, forwarding, "pods cannot reach other nodes").ifPresent(problems::add);

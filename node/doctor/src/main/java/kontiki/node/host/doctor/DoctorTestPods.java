@@ -118,7 +118,7 @@ final class DoctorTestPods {
 
   /** Creates the namespace and returns the API server's current time. */
   private Instant createNamespace() throws InterruptedException {
-    ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
+    ProcessIdentity self = ProcessIdentity.current();
     JsonObject object = object("Namespace", namespace);
     object
         .ensureObject("metadata")

@@ -11,6 +11,7 @@ import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.firewall.FirewallAdvice;
+import kontiki.node.host.firewall.HostFirewallAllowRules;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -42,7 +43,7 @@ final class DropRuleFinder {
   static DropRuleFinder snapshot(ClusterSpec spec) throws IOException {
     Map<String, String> saved = new LinkedHashMap<>();
     for (IpFamily family : spec.network().families()) {
-      String program = family == IpFamily.IPV4 ? "iptables" : "ip6tables";
+      String program = HostFirewallAllowRules.program(family);
       saved.put(program, save(program));
     }
     return new DropRuleFinder(spec, saved);

@@ -70,7 +70,7 @@ final class RegistryCheck {
     return new RegistryCheck(
         settings,
         HttpProxyVariables.forRuntime(settings, spec.network()),
-        spec.layout().node(spec.localNodes().getFirst().name()).resolve("certs.d"));
+        spec.layout().registryHosts(spec.localNodes().getFirst().name()));
   }
 
   private List<URI> endpoints() {

@@ -9,10 +9,10 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.internal.x509.InsecureTrustManager;
 
@@ -63,11 +63,8 @@ final class RegistryTls {
   }
 
   static List<Path> files(Path directory, String suffix) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(file -> file.toString().endsWith(suffix)).toList();
-    }
+    return DirectoryTrees.list(directory).stream()
+        .filter(file -> file.toString().endsWith(suffix))
+        .toList();
   }
 }

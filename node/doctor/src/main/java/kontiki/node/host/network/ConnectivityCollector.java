@@ -106,7 +106,7 @@ public final class ConnectivityCollector {
     KubeConfig kubeconfig =
         cluster.hasControlPlane()
             ? new KubeconfigGenerator(pki, cluster.network()).reloadingAdmin()
-            : KubeConfig.load(KubeconfigGenerator.hostKubeconfig(cluster));
+            : KubeconfigGenerator.hostKubeconfig(cluster);
     try (ApiClient api = ApiClient.connect(kubeconfig)) {
       return api.resource(Node.class).list(ListOptions.ALL).items().stream()
           .flatMap(node -> toRegisteredNode(node).stream())

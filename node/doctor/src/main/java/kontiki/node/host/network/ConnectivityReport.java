@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.proxy.peers.ConnectivityProbeTarget;
@@ -114,21 +113,20 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
                       + " older release"));
     }
     Map<Failure, Map<String, NodeProbeResult>> failures = new LinkedHashMap<>();
-    nodes.forEach(node ->
-        Stream.concat(
-                node.queryFailure().stream().map(link -> Map.entry(THIS_HOST, link)),
-                node.links().stream().map(link -> Map.entry(node.peer().name(), link)))
-            .filter(link -> !link.getValue().isReachable())
-            .forEach(link -> {
-              NodeProbeResult reachability = link.getValue();
-              Failure failure =
-                  new Failure(reachability.peer(), reachability.failure().orElseThrow());
-              failures
-                  .computeIfAbsent(failure, _ -> new LinkedHashMap<>())
-                  .put(link.getKey(), reachability);
-            }));
+    for (NodeConnectivity node : nodes) {
+      node.queryFailure().ifPresent(link -> addFailure(failures, THIS_HOST, link));
+      node.links().forEach(link -> addFailure(failures, node.peer().name(), link));
+    }
     failures.forEach((failure, from) -> problems.add(describeFailure(failure, from)));
     return problems;
+  }
+
+  private static void addFailure(
+      Map<Failure, Map<String, NodeProbeResult>> failures, String from, NodeProbeResult link) {
+    if (!link.isReachable()) {
+      Failure failure = new Failure(link.peer(), link.failure().orElseThrow());
+      failures.computeIfAbsent(failure, _ -> new LinkedHashMap<>()).put(from, link);
+    }
   }
 
   private String describeFailure(Failure failure, Map<String, NodeProbeResult> from) {

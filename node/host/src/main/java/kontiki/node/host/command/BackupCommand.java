@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.backup.ClusterBackup;
 import kontiki.node.host.bringup.HostLock;
@@ -23,17 +23,15 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.machine.NodeAddressDetector;
 import kontiki.node.host.machine.PreflightChecks;
-import kontiki.node.host.plane.EtcdMembership;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki backup}: saves a whole cluster to one file and restores it. */
 @Command(
@@ -52,8 +50,6 @@ import picocli.CommandLine.Spec;
     })
 public final class BackupCommand extends GroupCommand {
   private static final int MIN_PASSPHRASE_LENGTH = 8;
-
-  public BackupCommand() {}
 
   /**
    * Prompts for the passphrase or reads the first line of a file, so that it never appears in the
@@ -90,7 +86,6 @@ public final class BackupCommand extends GroupCommand {
     return phrase.toCharArray();
   }
 
-  /** {@code kontiki backup create}. */
   @Command(
       name = "create",
       mixinStandardHelpOptions = true,
@@ -102,9 +97,7 @@ public final class BackupCommand extends GroupCommand {
             + ProgramName.IN_HELP
             + " backup create /backup/monday --passphrase-file /root/backup.phrase"
       })
-  static final class Create implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-
+  static final class Create extends HostCommand {
     @Parameters(paramLabel = "FILE", description = "The backup file to create. It must not exist.")
     private Path file = Path.of("");
 
@@ -115,19 +108,11 @@ public final class BackupCommand extends GroupCommand {
             "Read the passphrase from the first line of this file (default: prompt for it).")
     private @Nullable Path phrase;
 
-    @Option(
-        names = "--data-dir",
-        paramLabel = "DIR",
-        description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
-    private @Nullable Path dataDirectory;
+    @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      Path directory = ClusterLocator.dataDirectory(dataDirectory);
-      ClusterSpec cluster =
-          ClusterLocator.find(directory)
-              .filter(ClusterSpec::hasControlPlane)
-              .orElseThrow(() -> new IOException("there is no control plane in " + directory));
+      ClusterSpec cluster = dataDir.controlPlane();
       Path target = file.toAbsolutePath().normalize();
       if (Files.exists(target)) {
         throw new IOException(target + " already exists: choose another name");
@@ -136,17 +121,14 @@ public final class BackupCommand extends GroupCommand {
         throw new IOException(
             "directory " + target.getParent() + " does not exist: create it first");
       }
-      ClusterBackup.write(
-          cluster, EtcdMembership.servingEndpoints(cluster), target, readPassphrase(phrase, true));
-      PrintWriter out = spec.commandLine().getOut();
+      ClusterBackup.write(cluster, cluster.etcdEndpoints(), target, readPassphrase(phrase, true));
+      PrintWriter out = out();
       out.println(
           "The cluster is saved in " + target + ". It cannot be restored without the passphrase.");
-      out.flush();
       return 0;
     }
   }
 
-  /** {@code kontiki backup restore}. */
   @Command(
       name = "restore",
       mixinStandardHelpOptions = true,
@@ -155,9 +137,7 @@ public final class BackupCommand extends GroupCommand {
         "Existing nodes reconnect if the API server keeps its address. Requires root."
       },
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " backup restore /backup/monday"})
-  static final class Restore implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-
+  static final class Restore extends HostCommand {
     @Parameters(paramLabel = "FILE", description = "A file written by 'backup create'.")
     private Path file = Path.of("");
 
@@ -187,26 +167,18 @@ public final class BackupCommand extends GroupCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      StepPrinter printer = new StepPrinter(spec.commandLine().getOut());
-      ClusterStarter starter = new ClusterStarter(spec, printer, yes);
+      StepPrinter printer = new StepPrinter(out());
+      ClusterStarter starter = new ClusterStarter(this, printer, yes);
       Path directory = ClusterLocator.dataDirectory(dataDirectory);
-      if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
+      if (reportProblems(PreflightChecks.basicProblems(directory))) {
         return Main.FAILED;
       }
-      try (HostLock lock = HostLock.acquire()) {
-        assert lock != null;
-        ClusterLocator.checkDataDirectory(directory);
-        ClusterLocator.checkNoOtherCluster(directory);
-        Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+      try (HostLock _ = HostLock.acquire()) {
+        Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
         if (existing.isPresent()) {
           throw new IOException(
-              "there is a cluster in "
-                  + directory
-                  + ": '"
-                  + ProgramName.NAME
-                  + " "
-                  + existing.get().teardownCommand()
-                  + "' stops it and deletes its data; nothing was changed");
+              "there is a cluster in %s: '%s %s' stops it and deletes its data; nothing was changed"
+                  .formatted(directory, ProgramName.NAME, existing.get().teardownCommand()));
         }
         return restore(directory, starter, printer);
       }
@@ -223,7 +195,7 @@ public final class BackupCommand extends GroupCommand {
         ClusterBackup.Content content = ClusterBackup.read(file, passphrase, stagingDirectory);
         printer.step("verified the backup");
         ClusterSpec cluster = relocate(content.spec(), directory);
-        if (starter.reportProblems(
+        if (reportProblems(
                 cluster.network().isHostNode() ? cluster.network().problems() : List.of())
             || !starter.runPreflight(cluster, false)) {
           return Main.FAILED;
@@ -274,9 +246,7 @@ public final class BackupCommand extends GroupCommand {
       List<String> commandLine = new ArrayList<>(List.of("kv", "snapshot", "restore"));
       commandLine.addAll(arguments);
       return Main.run(
-          new PrintWriter(Writer.nullWriter()),
-          spec.commandLine().getErr(),
-          commandLine.toArray(String[]::new));
+          new PrintWriter(Writer.nullWriter()), err(), commandLine.toArray(String[]::new));
     }
   }
 }

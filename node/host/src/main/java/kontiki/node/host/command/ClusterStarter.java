@@ -3,11 +3,11 @@ package kontiki.node.host.command;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.bringup.ClusterReconfigurer;
 import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.images.RuntimeRestartWaiter;
@@ -19,11 +19,10 @@ import kontiki.node.host.machine.SystemdUnit;
 import kontiki.node.host.service.SystemdServiceControl;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.SupervisorProcess;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** Starts a cluster from its spec. Shared by all commands that start components. */
 public final class ClusterStarter {
-  private final CommandSpec command;
+  private final HostCommand command;
   private final StepPrinter printer;
   private final boolean yes;
   private final boolean runsPreflight;
@@ -35,12 +34,17 @@ public final class ClusterStarter {
    * @param command the command whose output streams are used
    * @param yes whether to install packages without prompting
    */
-  public ClusterStarter(CommandSpec command, StepPrinter printer, boolean yes) {
+  public ClusterStarter(HostCommand command, StepPrinter printer, boolean yes) {
     this(command, printer, yes, true, true);
   }
 
-  private ClusterStarter(
-      CommandSpec command,
+  /**
+   * Creates a starter for a command that may skip phases.
+   *
+   * @param enablesService whether to set up the systemd unit
+   */
+  public ClusterStarter(
+      HostCommand command,
       StepPrinter printer,
       boolean yes,
       boolean runsPreflight,
@@ -50,16 +54,6 @@ public final class ClusterStarter {
     this.printer = printer;
     this.yes = yes;
     this.runsPreflight = runsPreflight;
-  }
-
-  /** Returns a copy that runs or skips preflight checks ({@code --skip-phases preflight}). */
-  public ClusterStarter withPreflight(boolean wanted) {
-    return new ClusterStarter(command, printer, yes, wanted, enablesService);
-  }
-
-  /** Returns a copy that does or does not set up the systemd unit. */
-  public ClusterStarter withService(boolean wanted) {
-    return new ClusterStarter(command, printer, yes, runsPreflight, wanted);
   }
 
   /** Starts the cluster, under the systemd unit if {@code init} or {@code join} set it up. */
@@ -82,34 +76,38 @@ public final class ClusterStarter {
     if (ClusterLocator.supervisor(wanted).isEmpty()) {
       return false;
     }
+    PrintWriter out = command.out();
     ClusterSpec existing = ClusterLocator.find(wanted.dataDirectory()).orElse(wanted);
     ClusterSpec changed =
         existing.withOutbound(wanted.outbound()).withArguments(wanted.arguments());
     if (hasNewRegistries && ClusterReconfigurer.isSupported(existing)
         || !changed.equals(existing)) {
       new ClusterReconfigurer(printer).run(existing, changed);
-      for (LocalNode node : changed.localNodes()) {
-        ContainerdSetup.refresh(changed, node.name());
-      }
+      ContainerdSetup.refresh(changed);
       RuntimeRestartWaiter.await(changed);
-      out()
-          .println(
-              "The cluster in " + existing.dataDirectory() + " is running with the new settings.");
+      out.println(
+          "The cluster in " + existing.dataDirectory() + " is running with the new settings.");
       return true;
     }
     boolean isRenewed = new ClusterUpSequence(existing, printer).renewCertificates();
-    out()
-        .println(
-            "The cluster in "
-                + existing.dataDirectory()
-                + " is already running; "
-                + (isRenewed ? "expired certificates were renewed." : "nothing was changed."));
-    out().println("'" + ProgramName.NAME + " status' shows its components.");
+    out.println(
+        "The cluster in "
+            + existing.dataDirectory()
+            + " is already running; "
+            + (isRenewed ? "expired certificates were renewed." : "nothing was changed."));
+    out.println("'" + ProgramName.NAME + " status' shows its components.");
     return true;
   }
 
   public static boolean isRunning(ClusterSpec existing) {
     return !new ClusterProcessFinder(existing.id()).all().isEmpty();
+  }
+
+  /** Returns the error for a change that only a stopped cluster allows. */
+  static IOException mustStop(ClusterSpec cluster, String setting) {
+    return new IOException(
+        "the cluster in %s is running %s: stop it with '%s down --keep-data' first"
+            .formatted(cluster.dataDirectory(), setting, ProgramName.NAME));
   }
 
   /**
@@ -123,17 +121,17 @@ public final class ClusterStarter {
     if (!runsPreflight) {
       return true;
     }
-    if (!installPackages(exists) || reportProblems(problems(cluster, exists))) {
+    if (!installPackages(exists) || command.reportProblems(problems(cluster, exists))) {
       return false;
     }
-    PreflightChecks.warnings().forEach(this::warn);
+    PreflightChecks.warnings().forEach(command::warn);
     if (exists) {
       // A full disk must not prevent a restart: the kubelet frees space, and the pods may be
       // needed.
-      PreflightChecks.resourceProblems(cluster).forEach(this::warn);
+      PreflightChecks.resourceProblems(cluster).forEach(command::warn);
     }
-    FirewallAdvice.internal(cluster).forEach(advice -> warn(advice.text()));
-    FirewallAdvice.external(cluster).forEach(advice -> warn(advice.text()));
+    FirewallAdvice.internal(cluster).forEach(advice -> command.warn(advice.text()));
+    FirewallAdvice.external(cluster).forEach(advice -> command.warn(advice.text()));
     return true;
   }
 
@@ -158,12 +156,8 @@ public final class ClusterStarter {
         printer.step("enabled kontiki.service: this node starts at boot");
       }
     } catch (IOException failure) {
-      warn("cannot enable kontiki.service (" + failure.getMessage() + "): " + manualHint);
+      command.warn("cannot enable kontiki.service (" + failure.getMessage() + "): " + manualHint);
     }
-  }
-
-  void warn(String warning) {
-    command.commandLine().getErr().println("warning: " + warning);
   }
 
   /** Returns the host's preflight problems; none if the cluster's processes are already running. */
@@ -186,12 +180,12 @@ public final class ClusterStarter {
     }
     String names = String.join(" ", missing);
     if (!SystemPackages.canInstall()) {
-      reportProblems(List.of(SystemPackages.installHint(missing)));
+      command.reportProblems(List.of(SystemPackages.installHint(missing)));
       return false;
     }
-    out().println("The cluster requires these distribution packages: " + names);
+    command.out().println("The cluster requires these distribution packages: " + names);
     if (!yes && !ConfirmationPrompt.confirm("Install them with apt-get?")) {
-      reportProblems(
+      command.reportProblems(
           List.of(
               "packages are missing: run again with --yes, or 'apt-get install " + names + "'"));
       return false;
@@ -199,15 +193,5 @@ public final class ClusterStarter {
     SystemPackages.install(missing);
     printer.step("installed packages: " + names);
     return true;
-  }
-
-  /** Prints each problem on its own line, and returns whether there were any. */
-  public boolean reportProblems(List<String> problems) {
-    problems.forEach(problem -> command.commandLine().getErr().println("error: " + problem));
-    return !problems.isEmpty();
-  }
-
-  private PrintWriter out() {
-    return command.commandLine().getOut();
   }
 }

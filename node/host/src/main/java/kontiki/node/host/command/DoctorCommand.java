@@ -5,19 +5,17 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.doctor.Doctor;
 import kontiki.node.host.registry.RegistryAddresses;
-import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.client.KubeConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki doctor}: checks the host and the cluster. */
 @Command(
@@ -37,17 +35,11 @@ import picocli.CommandLine.Spec;
       "  sudo " + ProgramName.IN_HELP + " doctor --image registry.example.com/team/app:1.2",
       "  sudo " + ProgramName.IN_HELP + " doctor -o json"
     })
-public final class DoctorCommand implements Callable<Integer> {
+public final class DoctorCommand extends HostCommand {
 
   private static final int MAX_PORT = 65_535;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
-  private @Nullable Path dataDirectory;
+  @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
   @Option(
       names = "--url",
@@ -86,11 +78,11 @@ public final class DoctorCommand implements Callable<Integer> {
     Optional<URI> target = Optional.ofNullable(url).map(this::target);
     Doctor.Options options =
         new Doctor.Options(
-            ClusterLocator.dataDirectory(dataDirectory),
+            dataDir.directory(),
             kubeconfig == null ? Optional.empty() : Optional.of(KubeConfig.load(kubeconfig)),
             target,
             Optional.ofNullable(image));
-    return new Doctor(options).run(spec.commandLine().getOut(), output != null) ? 0 : Main.FAILED;
+    return new Doctor(options).run(out(), output != null) ? 0 : Main.FAILED;
   }
 
   private URI target(String text) {
@@ -111,8 +103,7 @@ public final class DoctorCommand implements Callable<Integer> {
   }
 
   private ParameterException invalid(String flag, String value, String expected) {
-    return new ParameterException(
-        spec.commandLine(),
+    return usageError(
         flag + " takes " + expected + ", not '" + RegistryAddresses.printable(value) + "'");
   }
 }

@@ -1,14 +1,12 @@
 package kontiki.node.host.command;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import kontiki.node.host.ErrorFormatter;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
@@ -24,12 +22,9 @@ import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.host.service.SystemdServiceControl;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.teardown.ClusterTeardown;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki down}: stops the cluster on this host and removes it. */
 @Command(
@@ -48,15 +43,9 @@ import picocli.CommandLine.Spec;
           + ProgramName.IN_HELP
           + " down --keep-data   keep objects, volumes and images for the next 'up'"
     })
-public final class DownCommand implements Callable<Integer> {
+public final class DownCommand extends HostCommand {
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
-  private @Nullable Path dataDirectory;
+  @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
   @Option(
       names = "--keep-data",
@@ -73,22 +62,18 @@ public final class DownCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
-    Path directory = ClusterLocator.dataDirectory(dataDirectory);
-    List<String> problems = PreflightChecks.basicProblems(directory);
-    if (!problems.isEmpty()) {
-      problems.forEach(problem -> spec.commandLine().getErr().println("error: " + problem));
+    Path directory = dataDir.directory();
+    if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
     if (gracePeriod < 0) {
-      throw new ParameterException(spec.commandLine(), "--grace-period must be 0 or more");
+      throw usageError("--grace-period must be 0 or more");
     }
-    StepPrinter printer = new StepPrinter(out);
+    StepPrinter printer = new StepPrinter(out());
     if (SystemdServiceControl.isInsideUnit() && !unitStopsCluster(directory, printer)) {
       return 0;
     }
-    try (HostLock lock = HostLock.acquire()) {
-      assert lock != null;
+    try (HostLock _ = HostLock.acquire()) {
       Optional<ClusterSpec> existing = ClusterLocator.find(directory);
       if (existing.isPresent()) {
         return tearDown(existing.get(), printer);
@@ -130,8 +115,7 @@ public final class DownCommand implements Callable<Integer> {
           "context " + KubeconfigGenerator.CONTEXT + " removed from " + cluster.kubeconfig().get());
     }
     teardown.removeFiles(keepData);
-    spec.commandLine()
-        .getOut()
+    out()
         .println(
             cluster.network().isHostNode()
                 ? "This node is stopped; '" + ProgramName.NAME + " up' starts it again."
@@ -145,8 +129,7 @@ public final class DownCommand implements Callable<Integer> {
       new UserKubeconfig(kubeconfig).remove(KubeconfigGenerator.CONTEXT);
       return true;
     } catch (IOException failure) {
-      spec.commandLine()
-          .getErr()
+      err()
           .println(
               "error: cannot remove the context "
                   + KubeconfigGenerator.CONTEXT
@@ -178,9 +161,7 @@ public final class DownCommand implements Callable<Integer> {
       ClusterTeardown.restoreHost(printer::step);
       printer.step("the host's network settings are restored");
     } else {
-      spec.commandLine()
-          .getOut()
-          .println("There is no cluster in " + directory + "; nothing to do.");
+      out().println("There is no cluster in " + directory + "; nothing to do.");
     }
     Files.deleteIfExists(ClusterDataDirLayout.ACTIVE_SPEC);
   }

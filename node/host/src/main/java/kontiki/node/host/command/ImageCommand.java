@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.images.HostImageStore;
@@ -18,10 +18,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki image}: manages the images of all nodes on this host. */
 @Command(
@@ -45,8 +43,6 @@ public final class ImageCommand extends GroupCommand {
       description = "The data directory (default: the running cluster's).")
   private @Nullable Path dataDirectory;
 
-  public ImageCommand() {}
-
   private static HostImageStore open(CommandSpec subcommand) throws IOException {
     Path directory =
         ClusterLocator.dataDirectory(
@@ -60,7 +56,6 @@ public final class ImageCommand extends GroupCommand {
     return HostImageStore.connect(cluster);
   }
 
-  /** {@code kontiki image load}. */
   @Command(
       name = "load",
       mixinStandardHelpOptions = true,
@@ -76,9 +71,7 @@ public final class ImageCommand extends GroupCommand {
         "  sudo " + ProgramName.IN_HELP + " image load oci.tar --name app:1",
         "  podman save app:1 | sudo " + ProgramName.IN_HELP + " image load -"
       })
-  static final class Load implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-
+  static final class Load extends HostCommand {
     @Parameters(
         arity = "1..*",
         paramLabel = "ARCHIVE",
@@ -96,22 +89,21 @@ public final class ImageCommand extends GroupCommand {
     @Override
     public Integer call() throws IOException {
       if (!names.isEmpty() && sources.size() > 1) {
-        throw new ParameterException(spec.commandLine(), "--name works with one archive only");
+        throw usageError("--name works with one archive only");
       }
       if (sources.contains("-") && isTerminal(0)) {
-        throw new ParameterException(spec.commandLine(), "pipe an archive into 'image load -'");
+        throw usageError("pipe an archive into 'image load -'");
       }
       List<String> full = names.stream().map(TaggedImageName::normalize).toList();
-      PrintWriter err = spec.commandLine().getErr();
       try (HostImageStore images = open(spec)) {
         for (String source : sources) {
           List<String> warnings = new ArrayList<>();
           List<String> loaded;
-          try (ProgressBar progress = new ProgressBar(err, isTerminal(2))) {
+          try (ProgressBar progress = new ProgressBar(err(), isTerminal(2))) {
             loaded = images.load(source, full, System.in, progress, warnings::add);
           }
-          warnings.forEach(warning -> err.println("warning: " + warning));
-          loaded.forEach(name -> spec.commandLine().getOut().println("Loaded " + name));
+          warnings.forEach(this::warn);
+          loaded.forEach(name -> out().println("Loaded " + name));
         }
       }
       return 0;
@@ -125,15 +117,12 @@ public final class ImageCommand extends GroupCommand {
     }
   }
 
-  /** {@code kontiki image ls}. */
   @Command(
       name = "ls",
       aliases = "list",
       mixinStandardHelpOptions = true,
       description = "List the images, and the nodes that have them.")
-  static final class Ls implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-
+  static final class Ls extends HostCommand {
     @Override
     public Integer call() throws IOException {
       List<HostImageStore.ImageRow> rows;
@@ -142,28 +131,24 @@ public final class ImageCommand extends GroupCommand {
       }
       int width = rows.stream().mapToInt(row -> row.name().length()).max().orElse(1);
       String format = "%-" + width + "s  %-12s  %10s  %-8s  %s%n";
-      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter out = out();
       out.printf(format, "NAME", "ID", "SIZE", "SOURCE", "NODES");
       for (HostImageStore.ImageRow row : rows) {
         String nodes = String.join(",", row.nodes());
         out.printf(
             format, row.name(), row.id(), ProgressBar.formatSize(row.bytes()), row.source(), nodes);
       }
-      out.flush();
       return 0;
     }
   }
 
-  /** {@code kontiki image rm}. */
   @Command(
       name = "rm",
       aliases = "remove",
       mixinStandardHelpOptions = true,
       description = "Remove images from all nodes on this host.",
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " image rm app:1 3f57d9401f8d"})
-  static final class Rm implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-
+  static final class Rm extends HostCommand {
     @Parameters(arity = "1..*", paramLabel = "IMAGE", description = "A name, or an ID from 'ls'.")
     private List<String> names = List.of();
 
@@ -177,7 +162,7 @@ public final class ImageCommand extends GroupCommand {
       try (HostImageStore images = open(spec)) {
         for (String name : names) {
           String nodes = String.join(", ", images.remove(name, force));
-          spec.commandLine().getOut().println("Removed " + name + " from " + nodes);
+          out().println("Removed " + name + " from " + nodes);
         }
       }
       return 0;

@@ -2,7 +2,6 @@ package kontiki.node.host.command;
 
 import java.io.IOException;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
@@ -56,14 +55,8 @@ public final class ProxyModeFlag {
               + " does not support IPv6, which this cluster uses: use nftables");
     }
     if (ClusterStarter.isRunning(cluster)) {
-      throw new IOException(
-          "the cluster in "
-              + cluster.dataDirectory()
-              + " is running with --proxy-mode "
-              + cluster.proxyMode().flagValue()
-              + ": stop it with '"
-              + ProgramName.NAME
-              + " down --keep-data' first");
+      throw ClusterStarter.mustStop(
+          cluster, "with --proxy-mode " + cluster.proxyMode().flagValue());
     }
     return cluster.withProxyMode(ProxyMode.of(value));
   }

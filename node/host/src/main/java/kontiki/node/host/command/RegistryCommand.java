@@ -9,9 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.Release;
 import kontiki.node.host.images.RuntimeRestartWaiter;
@@ -28,9 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki registry}: shows and changes how nodes reach image registries. */
 @Command(
@@ -59,13 +56,11 @@ import picocli.CommandLine.Spec;
       "  sudo HTTPS_PROXY=http://proxy:3128 " + ProgramName.IN_HELP + " registry set --proxy",
       "  sudo " + ProgramName.IN_HELP + " registry remove --proxy"
     })
-public final class RegistryCommand implements Callable<Integer> {
+public final class RegistryCommand extends HostCommand {
   private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final String LOCAL_HELP =
       "Change only this host's settings, as the flags of 'join' do.";
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--data-dir",
@@ -74,13 +69,11 @@ public final class RegistryCommand implements Callable<Integer> {
       description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
-  public RegistryCommand() {}
-
   @Override
   public Integer call() throws IOException {
     ClusterSpec cluster = cluster();
     RegistrySettingsStore files = new RegistrySettingsStore(cluster.layout());
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (files.effective().isEmpty()) {
       out.println("No registry settings: nodes pull directly, over verified HTTPS.");
     }
@@ -94,7 +87,7 @@ public final class RegistryCommand implements Callable<Integer> {
     if (!files.pending().isEmpty()) {
       out.println("Other hosts get the latest changes once this one reaches an API server.");
     }
-    warn(cluster);
+    ContainerdSetup.warnings(cluster).forEach(this::warn);
     return 0;
   }
 
@@ -119,7 +112,7 @@ public final class RegistryCommand implements Callable<Integer> {
   }
 
   private void print(String heading, RegistrySettings settings) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     if (!settings.isEmpty()) {
       out.println(heading);
     }
@@ -148,12 +141,6 @@ public final class RegistryCommand implements Callable<Integer> {
     };
   }
 
-  private void warn(ClusterSpec cluster) throws IOException {
-    for (String warning : ContainerdSetup.warnings(cluster)) {
-      spec.commandLine().getErr().println("warning: " + warning);
-    }
-  }
-
   /** Saves a change, waits until it takes effect on this host, and prints the result. */
   private int apply(ClusterSpec cluster, boolean local, RegistrySettings change)
       throws IOException, InterruptedException {
@@ -172,17 +159,13 @@ public final class RegistryCommand implements Callable<Integer> {
             .map(process -> process.variable(Release.VARIABLE).orElse(""));
     if (running.isPresent() && !running.get().equals(Release.current().toString())) {
       // The running supervisor may not provide the sandbox image that this release would configure.
-      spec.commandLine()
-          .getErr()
-          .println(
-              "warning: this host is running another release: to make sure that the settings take"
-                  + " effect, run '"
-                  + ProgramName.NAME
-                  + " upgrade apply'");
+      warn(
+          "this host is running another release: to make sure that the settings take"
+              + " effect, run '"
+              + ProgramName.NAME
+              + " upgrade apply'");
     } else if (running.isPresent()) {
-      for (LocalNode node : cluster.localNodes()) {
-        ContainerdSetup.refresh(cluster, node.name());
-      }
+      ContainerdSetup.refresh(cluster);
       RuntimeRestartWaiter.await(cluster);
       long deadline = System.nanoTime() + PUBLISH_TIMEOUT.toNanos();
       while (!files.pending().isEmpty() && System.nanoTime() < deadline) {
@@ -196,22 +179,18 @@ public final class RegistryCommand implements Callable<Integer> {
     return (RegistryCommand) spec.parent().userObject();
   }
 
-  /** {@code kontiki registry show}. */
   @Command(
       name = "show",
       aliases = "ls",
       mixinStandardHelpOptions = true,
       description = "Show the settings, without passwords.")
-  static final class Show implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-
+  static final class Show extends HostCommand {
     @Override
     public Integer call() throws IOException {
       return parent(spec).call();
     }
   }
 
-  /** {@code kontiki registry set}. */
   @Command(
       name = "set",
       mixinStandardHelpOptions = true,
@@ -221,8 +200,7 @@ public final class RegistryCommand implements Callable<Integer> {
         "Example:",
         "  sudo " + ProgramName.IN_HELP + " registry set --insecure-registry 10.200.0.1:5000"
       })
-  static final class Set implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+  static final class Set extends HostCommand {
     @Mixin private RegistryFlags flags = new RegistryFlags();
 
     @Option(
@@ -250,13 +228,12 @@ public final class RegistryCommand implements Callable<Integer> {
         change = change.followedBy(variables);
       }
       if (change.isEmpty()) {
-        throw new ParameterException(spec.commandLine(), "specify at least one setting");
+        throw usageError("specify at least one setting");
       }
       return parent(spec).apply(cluster, local, change);
     }
   }
 
-  /** {@code kontiki registry remove}. */
   @Command(
       name = "remove",
       aliases = "rm",
@@ -269,9 +246,7 @@ public final class RegistryCommand implements Callable<Integer> {
             + ProgramName.IN_HELP
             + " registry remove --registry-credentials registry.example.com"
       })
-  static final class Remove implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-
+  static final class Remove extends HostCommand {
     @Option(names = RegistryFlags.MIRROR, paramLabel = "URL", description = "Remove this mirror.")
     private List<String> mirrors = List.of();
 
@@ -314,7 +289,7 @@ public final class RegistryCommand implements Callable<Integer> {
         change = change.withoutProxy();
       }
       if (change.isEmpty()) {
-        throw new ParameterException(spec.commandLine(), "specify at least one setting");
+        throw usageError("specify at least one setting");
       }
       return parent(spec).apply(cluster, local, change);
     }

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -172,12 +173,10 @@ public final class RegistryFlags {
   }
 
   private static String summary(RegistrySettings change) {
-    return String.join(
-        ", ",
-        Stream.of(Kind.values())
-            .filter(kind -> !change.all(kind).isEmpty())
-            .map(RegistryCommand::label)
-            .toList());
+    return Stream.of(Kind.values())
+        .filter(kind -> !change.all(kind).isEmpty())
+        .map(RegistryCommand::label)
+        .collect(Collectors.joining(", "));
   }
 
   private void warn(String warning) {

@@ -2,12 +2,11 @@ package kontiki.node.host.command;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import kontiki.kvstore.api.KvClient;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -18,17 +17,12 @@ import kontiki.node.host.plane.EtcdMembership;
 import kontiki.node.host.plane.KubeconfigApiServerUpdater;
 import kontiki.node.host.secrets.EncryptionKeyRotation;
 import kontiki.node.host.secrets.SecretEncryptionScanner;
-import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.internal.cli.GroupCommand;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki secrets}: manages the key that encrypts Secrets at rest. */
 @Command(
@@ -47,25 +41,6 @@ import picocli.CommandLine.Spec;
     })
 public final class SecretsCommand extends GroupCommand {
 
-  public SecretsCommand() {}
-
-  /** A picocli mixin that selects the cluster. */
-  static final class DataDirFlag {
-    @Option(
-        names = "--data-dir",
-        paramLabel = "DIR",
-        description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
-    private @Nullable Path dataDirectory;
-
-    ClusterSpec cluster() throws IOException {
-      Path directory = ClusterLocator.dataDirectory(dataDirectory);
-      return ClusterLocator.find(directory)
-          .filter(ClusterSpec::hasControlPlane)
-          .orElseThrow(() -> new IOException("there is no control plane in " + directory));
-    }
-  }
-
-  /** {@code kontiki secrets status}. */
   @Command(
       name = "status",
       mixinStandardHelpOptions = true,
@@ -74,23 +49,22 @@ public final class SecretsCommand extends GroupCommand {
         "The exit code is 1 if any Secret is not encrypted."
       },
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " secrets status"})
-  static final class Status implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+  static final class Status extends HostCommand {
     @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
     @Override
     public Integer call() throws IOException {
-      ClusterSpec cluster = dataDir.cluster();
+      ClusterSpec cluster = dataDir.controlPlane();
       PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
       Optional<SecretEncryptionKeys.Key> inUse =
           SecretEncryptionKeys.read(SecretEncryptionKeys.path(pki.root())).writeKey();
-      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter out = out();
       out.println(
           inUse
               .map(key -> "New secrets are encrypted with " + key.name() + ".")
               .orElse("New secrets are not encrypted."));
       Map<String, Integer> count;
-      try (KvClient store = EtcdMembership.client(EtcdMembership.servingEndpoints(cluster), pki)) {
+      try (KvClient store = EtcdMembership.client(cluster.etcdEndpoints(), pki)) {
         count = new SecretEncryptionScanner(store).countByKey();
       }
       count.forEach((key, secrets) ->
@@ -102,12 +76,10 @@ public final class SecretsCommand extends GroupCommand {
       if (hasUnencrypted) {
         out.println("Run '" + ProgramName.NAME + " secrets rotate' to encrypt them all.");
       }
-      out.flush();
       return hasUnencrypted ? Main.FAILED : 0;
     }
   }
 
-  /** {@code kontiki secrets rotate}. */
   @Command(
       name = "rotate",
       mixinStandardHelpOptions = true,
@@ -118,32 +90,26 @@ public final class SecretsCommand extends GroupCommand {
         "If it is interrupted, run it again to resume."
       },
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " secrets rotate"})
-  static final class Rotate implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+  static final class Rotate extends HostCommand {
     @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      ClusterSpec cluster = dataDir.cluster();
-      PrintWriter out = spec.commandLine().getOut();
+      ClusterSpec cluster = dataDir.controlPlane();
+      PrintWriter out = out();
       PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
       KubeConfig adminConfig = new KubeconfigGenerator(pki, cluster.network()).admin();
-      try (HostLock lock = HostLock.acquire();
-          KvClient store = EtcdMembership.client(EtcdMembership.servingEndpoints(cluster), pki)) {
-        assert lock != null;
+      try (HostLock _ = HostLock.acquire();
+          KvClient store = EtcdMembership.client(cluster.etcdEndpoints(), pki)) {
         String key =
             new EncryptionKeyRotation(
                     pki,
                     adminConfig,
                     servers(cluster, adminConfig),
                     new SecretEncryptionScanner(store),
-                    message -> {
-                      out.println(message);
-                      out.flush();
-                    })
+                    out::println)
                 .run();
         out.println("All secrets are encrypted with " + key + ".");
-        out.flush();
       }
       return 0;
     }

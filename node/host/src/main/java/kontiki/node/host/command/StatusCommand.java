@@ -11,8 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
@@ -37,10 +37,8 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki status}: shows the components of the cluster on this host. */
 @Command(
@@ -60,7 +58,7 @@ import picocli.CommandLine.Spec;
       "  " + ProgramName.IN_HELP + " status",
       "  sudo " + ProgramName.IN_HELP + " status --network"
     })
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends HostCommand {
 
   private static final String DEAD = "dead";
 
@@ -90,13 +88,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
-  private @Nullable Path dataDirectory;
+  @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
   @Option(names = "--network", description = "Show the connectivity between nodes.")
   private boolean network;
@@ -110,9 +102,9 @@ public final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (output != null && !output.equals("json")) {
-      throw new ParameterException(spec.commandLine(), "-o takes json only, not '" + output + "'");
+      throw usageError("-o takes json only, not '" + output + "'");
     }
-    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    Path directory = dataDir.directory();
     ClusterSpec cluster =
         ClusterLocator.find(directory)
             .orElseThrow(() ->
@@ -162,13 +154,11 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private void printText(String text) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(text.stripTrailing());
-    out.flush();
+    out().println(text.stripTrailing());
   }
 
   private void printEtcdStatus(ClusterSpec cluster) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     out.println();
     try {
       EtcdQuorumStatus status = etcdStatus(cluster);
@@ -180,20 +170,16 @@ public final class StatusCommand implements Callable<Integer> {
     } catch (IOException | PkiException failure) {
       out.println("Datastore: " + failure.getMessage());
     }
-    out.flush();
   }
 
   private void printDisks(ClusterSpec cluster) throws IOException {
-    PrintWriter out = spec.commandLine().getOut();
-    DiskSpaceCheck.warnings(cluster).forEach(warning -> out.println("Warning: " + warning + "."));
-    out.flush();
+    DiskSpaceCheck.warnings(cluster).forEach(warning -> out().println("Warning: " + warning + "."));
   }
 
   private static List<Row> rows(ClusterSpec cluster) throws IOException {
     ClusterDataDirLayout layout = cluster.layout();
     List<Row> rows = new ArrayList<>();
-    Optional<ProcessIdentity> supervisor =
-        SupervisorStateFile.supervisor(layout.state()).filter(ProcessIdentity::isAlive);
+    Optional<ProcessIdentity> supervisor = SupervisorStateFile.runningSupervisor(layout.state());
     rows.add(
         new Row(
             ProcessTopology.SUPERVISOR,
@@ -249,7 +235,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private void print(List<Row> rows) {
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     String format = "%-16s %-11s %-8s %-8s %-8s %s";
     out.println(format.formatted("COMPONENT", "STATE", "PID", "UPTIME", "RESTARTS", "LOG"));
     for (Row row : rows) {
@@ -259,7 +245,6 @@ public final class StatusCommand implements Callable<Integer> {
     }
     rows.stream().filter(row -> !row.isHealthy()).forEach(row -> explain(row, out));
     printRestarts(rows, out);
-    out.flush();
   }
 
   private static void explain(Row row, PrintWriter out) {

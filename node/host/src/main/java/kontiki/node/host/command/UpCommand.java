@@ -1,12 +1,10 @@
 package kontiki.node.host.command;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.ControlPlaneWaitException;
@@ -32,10 +30,7 @@ import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki up}: starts a cluster on this host. */
 @Command(
@@ -65,9 +60,7 @@ import picocli.CommandLine.Spec;
           + ProgramName.IN_HELP
           + " down' removes the cluster."
     })
-public final class UpCommand implements Callable<Integer> {
-
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class UpCommand extends HostCommand {
 
   @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes (default: 1).")
   private @Nullable Integer nodes;
@@ -122,9 +115,9 @@ public final class UpCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     checkOptions();
     StepPrinter printer = new StepPrinter(out());
-    ClusterStarter starter = new ClusterStarter(spec, printer, yes);
+    ClusterStarter starter = new ClusterStarter(this, printer, yes);
     Path directory = ClusterLocator.dataDirectory(dataDirectory);
-    if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
+    if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
     if (SystemdServiceControl.isInsideUnit() && SystemdServiceControl.isHandedOver()) {
@@ -135,8 +128,7 @@ public final class UpCommand implements Callable<Integer> {
       SupervisorProcess.replace(prepared);
       return 0;
     }
-    try (HostLock lock = HostLock.acquire()) {
-      assert lock != null;
+    try (HostLock _ = HostLock.acquire()) {
       return start(directory, starter, printer);
     }
   }
@@ -157,15 +149,9 @@ public final class UpCommand implements Callable<Integer> {
     }
   }
 
-  private ParameterException usageError(String message) {
-    return new ParameterException(spec.commandLine(), message);
-  }
-
   private int start(Path directory, ClusterStarter starter, StepPrinter printer)
       throws IOException, InterruptedException {
-    ClusterLocator.checkDataDirectory(directory);
-    ClusterLocator.checkNoOtherCluster(directory);
-    Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+    Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
     if (existing.isPresent()) {
       checkMatchesExisting(existing.get());
       ipFamily.check(existing.get());
@@ -206,9 +192,9 @@ public final class UpCommand implements Callable<Integer> {
             + ClusterCgroups.version().name().toLowerCase(Locale.ROOT)
             + ")");
     try {
-      new ClusterUpSequence(cluster, printer).run(failure -> tolerateInService(failure, starter));
+      new ClusterUpSequence(cluster, printer).run(this::tolerateInService);
     } catch (ControlPlaneWaitException timeout) {
-      starter.warn(String.valueOf(timeout.getMessage()));
+      warn(String.valueOf(timeout.getMessage()));
       return 0;
     }
     if (SystemdServiceControl.isInsideUnit()) {
@@ -227,12 +213,11 @@ public final class UpCommand implements Callable<Integer> {
    * Under systemd, only warns: if this command failed, systemd would stop the supervisor, which is
    * still retrying.
    */
-  private static void tolerateInService(IOException failure, ClusterStarter starter)
-      throws IOException {
+  private void tolerateInService(IOException failure) throws IOException {
     if (!SystemdServiceControl.isInsideUnit()) {
       throw failure;
     }
-    starter.warn("not ready yet: " + failure.getMessage());
+    warn("not ready yet: " + failure.getMessage());
   }
 
   /** Applies {@code --pod-network}. All nodes pick up the change within seconds. */
@@ -251,17 +236,13 @@ public final class UpCommand implements Callable<Integer> {
 
   private ClusterSpec newCluster(Path directory) throws IOException {
     ClusterSpec created =
-        new ClusterSpec(
-            UUID.randomUUID().toString(),
-            ClusterSpec.localMachineId(),
+        ClusterSpec.create(
             directory,
             members == null ? 1 : members,
             nodes == null ? 1 : nodes,
             processes == null ? ProcessMode.SHARED : ProcessMode.of(processes),
-            Optional.empty(),
             ipFamily.networkSpec(),
-            ExternalTrafficSettings.development(ipFamily.networkSpec().families()),
-            Optional.empty());
+            ExternalTrafficSettings.development(ipFamily.networkSpec().families()));
     return (gateway ? created.withGateway() : created).withOutbound(true);
   }
 
@@ -322,22 +303,10 @@ public final class UpCommand implements Callable<Integer> {
     if (processes != null
         && current != ProcessMode.of(processes)
         && ClusterStarter.isRunning(existing)) {
-      throw new IOException(
-          "the cluster in "
-              + existing.dataDirectory()
-              + " is running with --processes "
-              + current.flagValue().orElse("")
-              + ": stop it with '"
-              + ProgramName.NAME
-              + " down --keep-data' first");
+      throw ClusterStarter.mustStop(existing, "with --processes " + current.flagValue().orElse(""));
     }
     if (gateway && !existing.ingress().gateway() && ClusterStarter.isRunning(existing)) {
-      throw new IOException(
-          "the cluster in "
-              + existing.dataDirectory()
-              + " is running without a gateway: stop it with '"
-              + ProgramName.NAME
-              + " down --keep-data' first");
+      throw ClusterStarter.mustStop(existing, "without a gateway");
     }
   }
 
@@ -362,9 +331,5 @@ public final class UpCommand implements Callable<Integer> {
                     cluster.outbound() ? 80 : 8080,
                     IpAddresses.inUrl(cluster.localNodes().getFirst().address()))
                 .replace("./kontiki", ProgramName.NAME));
-  }
-
-  private PrintWriter out() {
-    return spec.commandLine().getOut();
   }
 }

@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.HostLock;
@@ -25,11 +25,8 @@ import kontiki.pki.ca.internal.cli.GroupCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki upgrade}: restarts this host's components on the installed release. */
 @Command(
@@ -48,31 +45,20 @@ import picocli.CommandLine.Spec;
     })
 public final class UpgradeCommand extends GroupCommand {
 
-  public UpgradeCommand() {}
-
-  /** A picocli mixin that selects the cluster. */
-  static final class DataDirFlag {
-    @Option(
-        names = "--data-dir",
-        paramLabel = "DIR",
-        description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
-    private @Nullable Path dataDirectory;
-
-    ClusterSpec cluster() throws IOException {
-      Path directory = ClusterLocator.dataDirectory(dataDirectory);
-      ClusterSpec cluster =
-          ClusterLocator.find(directory)
-              .orElseThrow(() -> new IOException("there is no cluster in " + directory));
-      if (ClusterLocator.supervisor(cluster).isEmpty()) {
-        throw new IOException(
-            "the cluster in "
-                + directory
-                + " is not running: '"
-                + ProgramName.NAME
-                + " up' starts it on the installed release");
-      }
-      return cluster;
+  /** Returns the cluster in the directory, which must be running. */
+  private static ClusterSpec runningCluster(Path directory) throws IOException {
+    ClusterSpec cluster =
+        ClusterLocator.find(directory)
+            .orElseThrow(() -> new IOException("there is no cluster in " + directory));
+    if (ClusterLocator.supervisor(cluster).isEmpty()) {
+      throw new IOException(
+          "the cluster in "
+              + directory
+              + " is not running: '"
+              + ProgramName.NAME
+              + " up' starts it on the installed release");
     }
+    return cluster;
   }
 
   private static UpgradePlan plan(ClusterSpec cluster) {
@@ -83,26 +69,23 @@ public final class UpgradeCommand extends GroupCommand {
   private static void printUpToDate(UpgradePlan plan, PrintWriter out) {
     out.println(
         "All components on this host already run " + plan.installed() + "; nothing was changed.");
-    out.flush();
   }
 
-  /** {@code kontiki upgrade plan}. */
   @Command(
       name = "plan",
       mixinStandardHelpOptions = true,
       description =
           "Show which processes would restart, and the release each one runs. Requires root.",
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " upgrade plan"})
-  static final class Plan implements Callable<Integer> {
+  static final class Plan extends HostCommand {
     private static final String FORMAT = "%-16s %-32s %s";
 
-    @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
     @Override
     public Integer call() throws IOException {
-      UpgradePlan plan = plan(dataDir.cluster());
-      PrintWriter out = spec.commandLine().getOut();
+      UpgradePlan plan = plan(runningCluster(dataDir.directory()));
+      PrintWriter out = out();
       if (plan.outdated().isEmpty()) {
         printUpToDate(plan, out);
         return 0;
@@ -119,12 +102,10 @@ public final class UpgradeCommand extends GroupCommand {
       }
       out.println();
       out.println("Pods keep running. To upgrade, run '" + ProgramName.NAME + " upgrade apply'.");
-      out.flush();
       return 0;
     }
   }
 
-  /** {@code kontiki upgrade apply}. */
   @Command(
       name = "apply",
       aliases = "node",
@@ -142,8 +123,7 @@ public final class UpgradeCommand extends GroupCommand {
         "",
         "Running it again changes nothing, or resumes a failed upgrade."
       })
-  static final class Apply implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+  static final class Apply extends HostCommand {
     @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
     @Parameters(
@@ -161,16 +141,14 @@ public final class UpgradeCommand extends GroupCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      PrintWriter out = spec.commandLine().getOut();
+      PrintWriter out = out();
       Set<CommandPhase> selected = phases.selected();
       StepPrinter printer = new StepPrinter(out);
-      ClusterSpec cluster = dataDir.cluster();
-      if (new ClusterStarter(spec, printer, true)
-          .reportProblems(PreflightChecks.basicProblems(cluster.dataDirectory()))) {
+      ClusterSpec cluster = runningCluster(dataDir.directory());
+      if (reportProblems(PreflightChecks.basicProblems(cluster.dataDirectory()))) {
         return Main.FAILED;
       }
-      try (HostLock lock = HostLock.acquire()) {
-        assert lock != null;
+      try (HostLock _ = HostLock.acquire()) {
         UpgradePlan plan = plan(cluster);
         checkVersion(plan.installed().version());
         if (plan.outdated().isEmpty()) {
@@ -205,15 +183,13 @@ public final class UpgradeCommand extends GroupCommand {
         if (!otherServers.isEmpty()) {
           out.println("Upgrade the remaining control planes next, and then the other nodes.");
         }
-        out.flush();
       }
       return 0;
     }
 
     private void checkVersion(String installed) {
       if (version != null && !version.replaceFirst("^v", "").equals(installed)) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usageError(
             "the installed version is "
                 + installed
                 + ", not "

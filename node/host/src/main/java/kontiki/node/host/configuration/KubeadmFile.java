@@ -43,11 +43,6 @@ public record KubeadmFile(
   private static final Set<String> OTHER_COMMAND_KINDS =
       Set.of("ResetConfiguration", "UpgradeConfiguration");
 
-  /** Creates a file without a KubeletConfiguration. */
-  public KubeadmFile(Path file, Map<KubeadmKind, JsonObject> documents, List<String> otherKinds) {
-    this(file, documents, otherKinds, new JsonObject());
-  }
-
   /** Reads a file, or throws an IOException saying what to fix if it is unreadable or invalid. */
   public static KubeadmFile read(Path file) throws IOException {
     try {

@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ComponentArguments;
@@ -23,11 +24,12 @@ final class ConfigFileRunner {
   /**
    * Runs the command with the file's settings. Flags on the command line override the file.
    *
-   * @param kinds the document kinds that the command reads
    * @return the exit code
    * @throws IOException if the file is invalid; nothing has been run
    */
-  static int run(CommandSpec spec, Path file, Set<KubeadmKind> kinds) throws IOException {
+  static int run(CommandSpec spec, Path file) throws IOException {
+    Set<KubeadmKind> kinds =
+        Objects.requireNonNull(KubeadmConfigCommand.KINDS_BY_COMMAND.get(spec.name()));
     FlagsFromKubeadmConfig translation = KubeadmFile.read(file).translate(kinds);
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.CertificatePlanner;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
@@ -44,10 +45,12 @@ import kontiki.pki.ca.PkiException;
  * again.
  */
 final class ControlPlaneJoin {
+  private final HostCommand command;
   private final ClusterStarter starter;
   private final StepPrinter printer;
 
-  ControlPlaneJoin(ClusterStarter starter, StepPrinter printer) {
+  ControlPlaneJoin(HostCommand command, ClusterStarter starter, StepPrinter printer) {
+    this.command = command;
     this.starter = starter;
     this.printer = printer;
   }
@@ -68,7 +71,7 @@ final class ControlPlaneJoin {
     ClusterSpec planned = planned(node, settings);
     Map<String, byte[]> files =
         ControlPlaneCertBundle.decrypt(downloadCertificates(bootstrapClient), key);
-    if (starter.reportProblems(planned.network().problems())
+    if (command.reportProblems(planned.network().problems())
         || !starter.runPreflight(planned, false)) {
       throw new IOException("this host cannot be a control plane yet; nothing was changed");
     }
@@ -238,10 +241,7 @@ final class ControlPlaneJoin {
     } finally {
       promoter.interrupt();
     }
-    api.resource(Node.class)
-        .mergePatch(
-            network.node(),
-            Map.of("metadata", Map.of("labels", Map.of(InitCommand.CONTROL_PLANE_LABEL, ""))));
+    InitFinalizer.markControlPlane(api, network.node());
     return joined;
   }
 }

@@ -1,15 +1,12 @@
 package kontiki.node.host.kubeadm;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
@@ -40,10 +37,8 @@ import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki init}: makes this host the control plane of a cluster that others can join. */
 @Command(
@@ -67,11 +62,7 @@ import picocli.CommandLine.Spec;
       "",
       "Running it again changes nothing. 'sudo " + ProgramName.IN_HELP + " reset' undoes it."
     })
-public final class InitCommand implements Callable<Integer> {
-  /** The label that marks a node as a control plane. */
-  static final String CONTROL_PLANE_LABEL = "node-role.kubernetes.io/control-plane";
-
-  @Spec private CommandSpec spec = CommandSpec.create();
+public final class InitCommand extends HostCommand {
 
   @Option(
       names = "--apiserver-advertise-address",
@@ -212,30 +203,27 @@ public final class InitCommand implements Callable<Integer> {
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
 
-  public InitCommand() {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (config != null) {
-      return ConfigFileRunner.run(
-          spec,
-          config,
-          Objects.requireNonNull(KubeadmConfigCommand.KINDS_BY_COMMAND.get(spec.name())));
+      return ConfigFileRunner.run(spec, config);
     }
     checkArguments();
     registries.check();
     Set<InitPhase> wanted = phases.selected();
     StepPrinter printer = new StepPrinter(out());
     ClusterStarter starter =
-        new ClusterStarter(spec, printer, yes)
-            .withPreflight(wanted.contains(InitPhase.PREFLIGHT))
-            .withService(wanted.contains(InitPhase.SERVICE));
+        new ClusterStarter(
+            this,
+            printer,
+            yes,
+            wanted.contains(InitPhase.PREFLIGHT),
+            wanted.contains(InitPhase.SERVICE));
     Path directory = ClusterLocator.dataDirectory(dataDirectory);
-    if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
+    if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
-    try (HostLock lock = HostLock.acquire()) {
-      assert lock != null;
+    try (HostLock _ = HostLock.acquire()) {
       return start(directory, starter, printer, wanted);
     }
   }
@@ -257,8 +245,7 @@ public final class InitCommand implements Callable<Integer> {
     UploadCertsCommand.check(spec, certificateKey);
     if (endpoint != null
         && !endpoint.matches(SavedApiServerAddresses.HOST_PATTERN + "(:[0-9]{1,5})?")) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           "--control-plane-endpoint "
               + endpoint
               + " is not HOST:PORT, such as k8s.example.org:6443");
@@ -268,11 +255,9 @@ public final class InitCommand implements Callable<Integer> {
   private int start(
       Path directory, ClusterStarter starter, StepPrinter printer, Set<InitPhase> wanted)
       throws IOException, InterruptedException {
-    ClusterLocator.checkDataDirectory(directory);
-    ClusterLocator.checkNoOtherCluster(directory);
-    Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+    Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
     NetworkSpec network = networkSpec(existing);
-    if (starter.reportProblems(network.problems())) {
+    if (reportProblems(network.problems())) {
       return Main.FAILED;
     }
     ClusterSpec cluster =
@@ -319,7 +304,6 @@ public final class InitCommand implements Callable<Integer> {
 
   /** Returns the spec from the flags, which must match that of an existing cluster. */
   private NetworkSpec networkSpec(Optional<ClusterSpec> existing) throws IOException {
-    NetworkSpec previous = existing.map(ClusterSpec::network).orElse(null);
     if (existing.isPresent()
         && !(existing.get().hasControlPlane() && existing.get().network().isHostNode())) {
       throw new IOException(
@@ -331,35 +315,16 @@ public final class InitCommand implements Callable<Integer> {
               + existing.get().teardownCommand()
               + "' first");
     }
-    if (previous == null) {
+    if (existing.isEmpty()) {
       String services = serviceCidr == null ? ClusterNetworkDefaults.SERVICE_CIDR : serviceCidr;
       List<String> addresses =
           NodeAddressDetector.nodeAddresses(IpFamily.ofAll(services), nodeIp.addresses(address));
-      return new NetworkSpec(
-          node == null ? NodeAddressDetector.hostName() : node,
-          addresses.getFirst(),
-          IpAddresses.withPort(
-              addresses.getFirst(), port == null ? ClusterNetworkDefaults.API_PORT : port),
-          extraSans == null ? List.of() : extraSans,
-          podCidr == null ? ClusterNetworkDefaults.POD_CIDR : podCidr,
-          services,
-          domain == null ? ClusterNetworkDefaults.DOMAIN : domain,
-          endpoint(""),
-          NetworkSpec.secondaryAddress(addresses));
+      return withFlags(
+          NetworkSpec.DEVELOPMENT, node == null ? NodeAddressDetector.hostName() : node, addresses);
     }
+    NetworkSpec previous = existing.get().network();
     List<String> addresses = nodeIp.addresses(address, previous.addresses());
-    NetworkSpec wanted =
-        new NetworkSpec(
-            node == null ? previous.node() : node,
-            addresses.getFirst(),
-            IpAddresses.withPort(addresses.getFirst(), port == null ? previous.serverPort() : port),
-            extraSans == null ? previous.extraSans() : extraSans,
-            podCidr == null ? previous.podCidr() : podCidr,
-            serviceCidr == null ? previous.serviceCidr() : serviceCidr,
-            domain == null ? previous.domain() : domain,
-            endpoint(previous.endpoint()),
-            NetworkSpec.secondaryAddress(addresses));
-    if (!wanted.equals(previous)) {
+    if (!withFlags(previous, node == null ? previous.node() : node, addresses).equals(previous)) {
       throw new IOException(
           "this control plane was created with different flags (see "
               + existing.get().layout().spec()
@@ -368,6 +333,20 @@ public final class InitCommand implements Callable<Integer> {
               + " reset'");
     }
     return previous;
+  }
+
+  /** Returns a node's spec from the flags, with the default values for those that are not set. */
+  private NetworkSpec withFlags(NetworkSpec defaults, String name, List<String> addresses) {
+    return new NetworkSpec(
+        name,
+        addresses.getFirst(),
+        IpAddresses.withPort(addresses.getFirst(), port == null ? defaults.serverPort() : port),
+        extraSans == null ? defaults.extraSans() : extraSans,
+        podCidr == null ? defaults.podCidr() : podCidr,
+        serviceCidr == null ? defaults.serviceCidr() : serviceCidr,
+        domain == null ? defaults.domain() : domain,
+        endpoint(defaults.endpoint()),
+        NetworkSpec.secondaryAddress(addresses));
   }
 
   private void checkIngressConfig(ClusterSpec existing) throws IOException {
@@ -392,20 +371,8 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private ClusterSpec newCluster(Path directory, NetworkSpec network) throws IOException {
-    return new ClusterSpec(
-        UUID.randomUUID().toString(),
-        ClusterSpec.localMachineId(),
-        directory,
-        1,
-        1,
-        ProcessMode.SHARED,
-        Optional.empty(),
-        network,
-        new ExternalTrafficSettings(gateway, loadBalancerPool == null ? "" : loadBalancerPool),
-        Optional.empty());
-  }
-
-  private PrintWriter out() {
-    return spec.commandLine().getOut();
+    var ingress =
+        new ExternalTrafficSettings(gateway, loadBalancerPool == null ? "" : loadBalancerPool);
+    return ClusterSpec.create(directory, 1, 1, ProcessMode.SHARED, network, ingress);
   }
 }

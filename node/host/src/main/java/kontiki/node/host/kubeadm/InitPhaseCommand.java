@@ -2,14 +2,12 @@ package kontiki.node.host.kubeadm;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.phase.InitPhaseFlags;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /** {@code kontiki init phase}: runs single phases of {@code init}, named as in kubeadm. */
@@ -42,8 +40,7 @@ import picocli.CommandLine.Unmatched;
 final class InitPhaseCommand extends GroupCommand {
 
   /** Runs {@code init} with the given flags, limited to this phase. */
-  private abstract static class SinglePhase implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+  private abstract static class SinglePhase extends HostCommand {
     @Unmatched private List<String> flags = new ArrayList<>();
 
     @Override
@@ -51,10 +48,7 @@ final class InitPhaseCommand extends GroupCommand {
       List<String> arguments =
           new ArrayList<>(List.of("init", InitPhaseFlags.ONLY_PHASE_FLAG + "=" + spec.name()));
       arguments.addAll(flags);
-      return Main.run(
-          spec.commandLine().getOut(),
-          spec.commandLine().getErr(),
-          arguments.toArray(String[]::new));
+      return Main.run(out(), err(), arguments.toArray(String[]::new));
     }
   }
 

@@ -1,7 +1,6 @@
 package kontiki.node.host.kubeadm;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -10,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.KubeadmConfigMap;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
@@ -51,11 +50,8 @@ import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki join}: joins this host to a cluster whose control plane runs elsewhere. */
 @Command(
@@ -75,12 +71,10 @@ import picocli.CommandLine.Spec;
       "",
       "'sudo " + ProgramName.IN_HELP + " reset' undoes it."
     })
-public final class JoinCommand implements Callable<Integer> {
+public final class JoinCommand extends HostCommand {
   /** The arguments that a first join needs, from the command line or a configuration file. */
   static final List<String> REQUIRED_ARGUMENTS =
       List.of("HOST:PORT", "--token", "--discovery-token-ca-cert-hash");
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
       arity = "0..1",
@@ -152,15 +146,10 @@ public final class JoinCommand implements Callable<Integer> {
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
 
-  public JoinCommand() {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (config != null) {
-      return ConfigFileRunner.run(
-          spec,
-          config,
-          Objects.requireNonNull(KubeadmConfigCommand.KINDS_BY_COMMAND.get(spec.name())));
+      return ConfigFileRunner.run(spec, config);
     }
     proxyMode.check();
     registries.check();
@@ -170,18 +159,18 @@ public final class JoinCommand implements Callable<Integer> {
     }
     StepPrinter printer = new StepPrinter(out());
     ClusterStarter starter =
-        new ClusterStarter(spec, printer, yes)
-            .withPreflight(isSelected(CommandPhase.PREFLIGHT))
-            .withService(isSelected(CommandPhase.ENABLE));
+        new ClusterStarter(
+            this,
+            printer,
+            yes,
+            isSelected(CommandPhase.PREFLIGHT),
+            isSelected(CommandPhase.ENABLE));
     Path directory = ClusterLocator.dataDirectory(dataDirectory);
-    if (starter.reportProblems(PreflightChecks.basicProblems(directory))) {
+    if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
-    try (HostLock lock = HostLock.acquire()) {
-      assert lock != null;
-      ClusterLocator.checkDataDirectory(directory);
-      ClusterLocator.checkNoOtherCluster(directory);
-      Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+    try (HostLock _ = HostLock.acquire()) {
+      Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
       if (existing.isPresent()) {
         checkMatchesExisting(existing.get());
       }
@@ -260,7 +249,7 @@ public final class JoinCommand implements Callable<Integer> {
       KubeadmConfigMap settings = KubeadmConfigMap.read(api);
       NetworkSpec network =
           networkSpec(name, named, URI.create(api.server()).getAuthority(), settings);
-      if (starter.reportProblems(network.problems())) {
+      if (reportProblems(network.problems())) {
         return Main.FAILED;
       }
       ClusterSpec machine =
@@ -280,7 +269,7 @@ public final class JoinCommand implements Callable<Integer> {
       if (controlPlane) {
         String key = Objects.requireNonNull(certificateKey);
         ClusterSpec joined =
-            new ControlPlaneJoin(starter, printer).run(cluster, settings, api, key);
+            new ControlPlaneJoin(this, starter, printer).run(cluster, settings, api, key);
         return finish(joined, starter, true);
       }
       if (!starter.runPreflight(cluster, false)) {
@@ -314,16 +303,8 @@ public final class JoinCommand implements Callable<Integer> {
   }
 
   private static ClusterSpec worker(Path directory, NetworkSpec network) throws IOException {
-    String id = UUID.randomUUID().toString();
-    return new ClusterSpec(
-        id,
-        ClusterSpec.localMachineId(),
-        directory,
-        0,
-        1,
-        ProcessMode.SHARED,
-        Optional.empty(),
-        network);
+    return ClusterSpec.create(
+        directory, 0, 1, ProcessMode.SHARED, network, ExternalTrafficSettings.NONE);
   }
 
   private BootstrapToken checkArguments() {
@@ -362,10 +343,6 @@ public final class JoinCommand implements Callable<Integer> {
     } catch (IllegalArgumentException invalid) {
       throw usageError("--token: " + invalid.getMessage());
     }
-  }
-
-  private ParameterException usageError(String message) {
-    return new ParameterException(spec.commandLine(), message);
   }
 
   /**
@@ -410,9 +387,5 @@ public final class JoinCommand implements Callable<Integer> {
                     : " of the cluster at "
                         + cluster.network().server()
                         + ". Run 'kubectl get nodes' on the control plane to see it."));
-  }
-
-  private PrintWriter out() {
-    return spec.commandLine().getOut();
   }
 }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import kontiki.node.host.CommandTable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ProgramName;
@@ -20,11 +20,9 @@ import kontiki.node.host.machine.NodeAddressDetector;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki config}: prints and validates kubeadm configuration files for init and join. */
 @Command(
@@ -45,17 +43,12 @@ public final class KubeadmConfigCommand extends GroupCommand {
       Map.of(
           "init", Set.of(KubeadmKind.INIT, KubeadmKind.CLUSTER), "join", Set.of(KubeadmKind.JOIN));
 
-  public KubeadmConfigCommand() {}
-
-  /** {@code kontiki config print}. */
   @Command(
       name = "print",
       mixinStandardHelpOptions = true,
       description = "Print the defaults of 'init' or 'join' as a configuration file to edit.")
-  static final class Print implements Callable<Integer> {
+  static final class Print extends HostCommand {
     private static final String JOIN = "join-defaults";
-
-    @Spec private CommandSpec spec = CommandSpec.create();
 
     @Parameters(
         arity = "0..1",
@@ -67,11 +60,10 @@ public final class KubeadmConfigCommand extends GroupCommand {
     @Override
     public Integer call() throws IOException {
       if (!what.equals("init-defaults") && !what.equals(JOIN)) {
-        throw new ParameterException(
-            spec.commandLine(), "'" + what + "' is neither init-defaults nor join-defaults");
+        throw usageError("'" + what + "' is neither init-defaults nor join-defaults");
       }
-      spec.commandLine().getOut().print(what.equals(JOIN) ? joinDefaults() : initDefaults());
-      spec.commandLine().getOut().flush();
+      out().print(what.equals(JOIN) ? joinDefaults() : initDefaults());
+      out().flush();
       return 0;
     }
 
@@ -124,7 +116,6 @@ public final class KubeadmConfigCommand extends GroupCommand {
     }
   }
 
-  /** {@code kontiki config validate}. */
   @Command(
       name = "validate",
       mixinStandardHelpOptions = true,
@@ -133,9 +124,7 @@ public final class KubeadmConfigCommand extends GroupCommand {
             + " it,",
         "or if it has unknown fields."
       })
-  static final class Validate implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-
+  static final class Validate extends HostCommand {
     @Option(
         names = ConfigFileRunner.FLAG,
         required = true,
@@ -160,13 +149,12 @@ public final class KubeadmConfigCommand extends GroupCommand {
     private boolean check(String command, FlagsFromKubeadmConfig translation) {
       Optional<String> error = problem(command, translation);
       if (error.isPresent()) {
-        spec.commandLine().getErr().println("error: " + error.get());
+        err().println("error: " + error.get());
         return false;
       }
-      ConfigFileRunner.warnings(file, translation).forEach(spec.commandLine().getErr()::println);
+      ConfigFileRunner.warnings(file, translation).forEach(err()::println);
       List<String> missing = missingArguments(command, translation);
-      spec.commandLine()
-          .getOut()
+      out()
           .println(
               file
                   + ": valid for '"

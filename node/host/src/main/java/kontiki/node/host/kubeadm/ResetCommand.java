@@ -6,15 +6,15 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.node.host.command.ClusterStarter;
 import kontiki.node.host.command.ConfirmationPrompt;
+import kontiki.node.host.command.DataDirFlag;
 import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.host.machine.SystemdUnit;
 import kontiki.node.host.phase.CommandPhase;
@@ -32,10 +32,7 @@ import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki reset}: reverts what {@code init} or {@code join} changed on this host. */
 @Command(
@@ -57,15 +54,9 @@ import picocli.CommandLine.Spec;
           + ProgramName.IN_HELP
           + " reset --lost NODE     on another control plane, if NODE is lost"
     })
-public final class ResetCommand implements Callable<Integer> {
+public final class ResetCommand extends HostCommand {
 
-  @Spec private CommandSpec spec = CommandSpec.create();
-
-  @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
-  private @Nullable Path dataDirectory;
+  @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
@@ -86,26 +77,20 @@ public final class ResetCommand implements Callable<Integer> {
 
   @Mixin private PhaseFlags phases = new PhaseFlags();
 
-  public ResetCommand() {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     Set<CommandPhase> selected = phases.selected();
     if (lost != null && !selected.containsAll(CommandPhase.of(spec))) {
-      throw new ParameterException(spec.commandLine(), "--lost cannot be combined with phases");
+      throw usageError("--lost cannot be combined with phases");
     }
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     StepPrinter printer = new StepPrinter(out);
-    Path directory = ClusterLocator.dataDirectory(dataDirectory);
-    if (new ClusterStarter(spec, printer, true)
-        .reportProblems(PreflightChecks.basicProblems(directory))) {
+    Path directory = dataDir.directory();
+    if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
-    try (HostLock lock = HostLock.acquire()) {
-      assert lock != null;
-      ClusterLocator.checkDataDirectory(directory);
-      ClusterLocator.checkNoOtherCluster(directory);
-      Optional<ClusterSpec> existing = ClusterLocator.find(directory);
+    try (HostLock _ = HostLock.acquire()) {
+      Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
       if (existing.isEmpty()) {
         out.println("There is no cluster in " + directory + "; nothing to do.");
         return 0;
@@ -113,13 +98,8 @@ public final class ResetCommand implements Callable<Integer> {
       ClusterSpec cluster = existing.get();
       if (!cluster.network().isHostNode()) {
         throw new IOException(
-            "the cluster in "
-                + directory
-                + " was created by '"
-                + ProgramName.NAME
-                + " up': remove it with '"
-                + ProgramName.NAME
-                + " down'");
+            "the cluster in %s was created by '%s up': remove it with '%s down'"
+                .formatted(directory, ProgramName.NAME, ProgramName.NAME));
       }
       if (lost != null) {
         return removeLostNode(cluster, lost, out);
@@ -200,10 +180,7 @@ public final class ResetCommand implements Callable<Integer> {
                 + out,
             failure);
       }
-      spec.commandLine()
-          .getErr()
-          .println(
-              "warning: " + failure.getMessage() + "; to finish removing this host, run " + out);
+      warn(failure.getMessage() + "; to finish removing this host, run " + out);
       return Optional.empty();
     }
   }
@@ -213,14 +190,7 @@ public final class ResetCommand implements Callable<Integer> {
     try (ApiClient api = ApiClient.connect(others)) {
       api.resource(Node.class).deleteIfPresent(node, DeleteOptions.DEFAULT);
     } catch (ApiException failure) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "warning: "
-                  + failure.getMessage()
-                  + "; run 'kubectl delete node "
-                  + node
-                  + "' later");
+      warn(failure.getMessage() + "; run 'kubectl delete node " + node + "' later");
     }
   }
 

@@ -3,7 +3,6 @@ package kontiki.node.host.kubeadm;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -14,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NodeJoinResourceWriter;
 import kontiki.node.host.cluster.ProgramName;
@@ -35,14 +34,13 @@ import kontiki.orchestrator.controllers.bootstrap.DetachedSignature;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.internal.cli.GroupCommand;
+import kontiki.pki.ca.internal.inspect.CertificateTablePrinter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code kontiki token}: manages bootstrap tokens with the interface of {@code kubeadm token}. */
 @Command(
@@ -69,22 +67,28 @@ public final class TokenCommand extends GroupCommand {
   private static final int ID_LENGTH = 6;
   private static final int SECRET_LENGTH = 16;
 
-  public TokenCommand() {}
-
-  /** Generates a token with a random ID and secret. */
-  static BootstrapToken generate(
-      String description, List<String> usages, List<String> groups, Optional<Instant> expiration) {
-    SecureRandom random = new SecureRandom();
+  /**
+   * Builds a token.
+   *
+   * @param text the ID and secret; null for random ones
+   * @param ttl zero if the token never expires
+   */
+  static BootstrapToken newToken(
+      @Nullable String text,
+      String description,
+      List<String> usages,
+      List<String> groups,
+      Duration ttl) {
+    BootstrapToken parsed =
+        BootstrapToken.parse(text == null ? random(ID_LENGTH) + "." + random(SECRET_LENGTH) : text);
+    Optional<Instant> expiration =
+        ttl.isZero() ? Optional.empty() : Optional.of(Instant.now().plus(ttl));
     return new BootstrapToken(
-        text(random, ID_LENGTH),
-        text(random, SECRET_LENGTH),
-        description,
-        usages,
-        groups,
-        expiration);
+        parsed.id(), parsed.secret(), description, usages, groups, expiration);
   }
 
-  private static String text(SecureRandom random, int length) {
+  private static String random(int length) {
+    SecureRandom random = new SecureRandom();
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < length; i++) {
       text.append(CHARACTERS.charAt(random.nextInt(CHARACTERS.length())));
@@ -113,7 +117,6 @@ public final class TokenCommand extends GroupCommand {
     return api.resource(Secret.class).inNamespace(BootstrapToken.NAMESPACE);
   }
 
-  /** {@code kontiki token create}. */
   @Command(
       name = "create",
       mixinStandardHelpOptions = true,
@@ -123,8 +126,7 @@ public final class TokenCommand extends GroupCommand {
         "Example:",
         "  sudo " + ProgramName.IN_HELP + " token create --ttl 2h --print-join-command"
       })
-  static final class Create implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+  static final class Create extends HostCommand {
     @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
 
     @Parameters(
@@ -179,18 +181,11 @@ public final class TokenCommand extends GroupCommand {
     @Override
     public Integer call() throws IOException {
       check();
-      Optional<Instant> expiry =
-          ttl.isZero() ? Optional.empty() : Optional.of(Instant.now().plus(ttl));
-      BootstrapToken created = generate(description, usages, groups, expiry);
-      if (token != null) {
-        BootstrapToken parsed = BootstrapToken.parse(token);
-        created =
-            new BootstrapToken(parsed.id(), parsed.secret(), description, usages, groups, expiry);
-      }
+      BootstrapToken created = newToken(token, description, usages, groups, ttl);
       try (ApiClient api = ApiClient.connect(config(spec, kubeconfig))) {
         String line = printCommand ? command(target(api), created) : created.text();
         create(api, created);
-        spec.commandLine().getOut().println(line);
+        out().println(line);
       }
       return 0;
     }
@@ -204,19 +199,16 @@ public final class TokenCommand extends GroupCommand {
     private void check() {
       UploadCertsCommand.check(spec, certificateKey);
       if (certificateKey != null && !printCommand) {
-        throw new ParameterException(
-            spec.commandLine(), "--certificate-key requires --print-join-command");
+        throw usageError("--certificate-key requires --print-join-command");
       }
       for (String usage : usages) {
         if (!List.of(BootstrapToken.SIGNING, BootstrapToken.AUTHENTICATION).contains(usage)) {
-          throw new ParameterException(
-              spec.commandLine(), "--usages " + usage + ": use signing, authentication or both");
+          throw usageError("--usages " + usage + ": use signing, authentication or both");
         }
       }
       for (String group : groups) {
         if (!group.matches("system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]")) {
-          throw new ParameterException(
-              spec.commandLine(),
+          throw usageError(
               "--groups " + group + ": a bootstrap group must start with system:bootstrappers:");
         }
       }
@@ -278,16 +270,13 @@ public final class TokenCommand extends GroupCommand {
     }
   }
 
-  /** {@code kontiki token list}. */
   @Command(
       name = "list",
       mixinStandardHelpOptions = true,
       description = "List the tokens and their remaining TTL.",
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " token list"})
-  static final class ListTokens implements Callable<Integer> {
-    private static final int COLUMN_GAP = 3;
+  static final class ListTokens extends HostCommand {
 
-    @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
 
     @Override
@@ -300,11 +289,9 @@ public final class TokenCommand extends GroupCommand {
             .sorted(Comparator.comparing(BootstrapToken::id))
             .forEach(one -> lines.add(line(one, Instant.now())));
       }
-      PrintWriter out = spec.commandLine().getOut();
       if (lines.size() > 1) {
-        out.print(aligned(lines));
+        CertificateTablePrinter.align(lines).forEach(out()::println);
       }
-      out.flush();
       return 0;
     }
 
@@ -338,33 +325,14 @@ public final class TokenCommand extends GroupCommand {
       }
       return left.toHours() < 24 ? left.toHours() + "h" : left.toDays() + "d";
     }
-
-    private static String aligned(List<List<String>> lines) {
-      StringBuilder text = new StringBuilder();
-      for (List<String> line : lines) {
-        for (int column = 0; column < line.size(); column++) {
-          String cell = line.get(column);
-          int at = column;
-          int width = lines.stream().mapToInt(each -> each.get(at).length()).max().orElse(0);
-          text.append(cell);
-          if (column < line.size() - 1) {
-            text.append(" ".repeat(width - cell.length() + COLUMN_GAP));
-          }
-        }
-        text.append('\n');
-      }
-      return text.toString();
-    }
   }
 
-  /** {@code kontiki token delete}. */
   @Command(
       name = "delete",
       mixinStandardHelpOptions = true,
       description = "Delete tokens. Nodes that joined with them are not affected.",
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " token delete abcdef"})
-  static final class Delete implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
+  static final class Delete extends HostCommand {
     @Mixin private KubeconfigOptions kubeconfig = new KubeconfigOptions();
 
     @Parameters(arity = "1..*", paramLabel = "TOKEN", description = "Tokens or token IDs.")
@@ -378,7 +346,7 @@ public final class TokenCommand extends GroupCommand {
           if (!secrets(api).deleteIfPresent(BootstrapToken.secretName(id), DeleteOptions.DEFAULT)) {
             throw new IOException("token " + id + " not found");
           }
-          spec.commandLine().getOut().println("bootstrap token \"" + id + "\" deleted");
+          out().println("bootstrap token \"" + id + "\" deleted");
         }
       }
       return 0;

@@ -5,28 +5,26 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Callable;
+import kontiki.node.host.HostCommand;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.NodeJoinResourceWriter;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.command.DataDirFlag;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.node.host.plane.EtcdMembership;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
 import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code kontiki init phase upload-certs}: uploads the keys that an additional control plane needs,
@@ -45,10 +43,8 @@ import picocli.CommandLine.Spec;
       "  key=$(sudo " + ProgramName.IN_HELP + " init phase upload-certs | tail -n 1)",
       "  sudo " + ProgramName.IN_HELP + " token create --print-join-command --certificate-key $key"
     })
-final class UploadCertsCommand implements Callable<Integer> {
+final class UploadCertsCommand extends HostCommand {
   private static final Duration TTL = Duration.ofHours(2);
-
-  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--certificate-key",
@@ -62,16 +58,12 @@ final class UploadCertsCommand implements Callable<Integer> {
       description = "Accepted for compatibility with kubeadm.")
   boolean upload;
 
-  @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
-  private @Nullable Path dataDirectory;
+  @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     check(spec, key);
-    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    Path directory = dataDir.directory();
     ClusterSpec cluster =
         ClusterLocator.find(directory)
             .filter(one -> one.hasControlPlane() && one.network().isHostNode())
@@ -80,16 +72,14 @@ final class UploadCertsCommand implements Callable<Integer> {
                     "this host is not a control plane created by '"
                         + ProgramName.NAME
                         + " init': run this command on one"));
-    PrintWriter out = spec.commandLine().getOut();
-    try (ApiClient api =
-        ApiClient.connect(KubeConfig.load(KubeconfigGenerator.hostKubeconfig(cluster)))) {
+    PrintWriter out = out();
+    try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(cluster))) {
       new NodeJoinResourceWriter(api)
           .write(cluster.network(), cluster.ingress(), PkiDirectory.open(cluster.layout().pki()));
       String certificateKey = uploadCertificates(cluster, api, key);
       out.println(
           "Certificate key for joining control planes (valid for 2 hours; keep it secret):");
       out.println(certificateKey);
-      out.flush();
     }
     return 0;
   }
@@ -124,11 +114,8 @@ final class UploadCertsCommand implements Callable<Integer> {
     // This token grants no access. It owns the Secret, which is garbage-collected when the token
     // expires.
     BootstrapToken ttlToken =
-        TokenCommand.generate(
-            "Proxy for managing TTL for the kubeadm-certs secret",
-            List.of(),
-            List.of(),
-            Optional.of(Instant.now().plus(TTL)));
+        TokenCommand.newToken(
+            null, "Proxy for managing TTL for the kubeadm-certs secret", List.of(), List.of(), TTL);
     Secret owner = TokenCommand.create(api, ttlToken);
     new NodeJoinResourceWriter(api)
         .uploadCertificates(

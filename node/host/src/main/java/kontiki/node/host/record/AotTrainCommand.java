@@ -26,6 +26,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ConditionPoller;
+import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.machine.HostMounts;
 import kontiki.node.host.machine.ProcessIdentity;
@@ -72,9 +73,6 @@ public final class AotTrainCommand implements Callable<Integer> {
       description = "Output directory for control-plane.aot, node.aot, etcd.aot and kv.aot.")
   private Path outputDirectory = Path.of("");
 
-  /** Called by picocli. */
-  public AotTrainCommand() {}
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     long links = Files.readAllLines(Path.of("/proc/self/net/dev")).size() - HEADER_LINES;
@@ -119,12 +117,11 @@ public final class AotTrainCommand implements Callable<Integer> {
     ProcessTopology topology = new ProcessTopology(spec, pki);
     List<ProcessSpec> processes =
         topology.processes().stream()
-            .filter(process -> !process.name().equals(ProcessTopology.runtimeName(1)))
+            .filter(process -> !process.name().equals(ContainerdSetup.componentName(node)))
             .map(this::withRecording)
             .toList();
     ClusterProcessFinder running = new ClusterProcessFinder(spec.id());
-    try (FakeCriServer runtime = new FakeCriServer(layout.runtimeSocket(node))) {
-      assert runtime != null;
+    try (FakeCriServer _ = new FakeCriServer(layout.runtimeSocket(node))) {
       InstantSource clock = InstantSource.system();
       LocalCertificateRenewer renewal = new LocalCertificateRenewer(layout, pki, clock);
       Thread supervisor = supervise(new Supervisor(spec, processes, renewal, clock));

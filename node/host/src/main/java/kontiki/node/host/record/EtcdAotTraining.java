@@ -27,6 +27,7 @@ import kontiki.pki.ca.PkiDirectory;
  */
 final class EtcdAotTraining {
   private static final int MEMBERS = 3;
+  private static final String LOOPBACK = "127.0.0.1";
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(240);
   private static final String PLAINTEXT_PORT_PREFIX = "1";
 
@@ -70,14 +71,8 @@ final class EtcdAotTraining {
 
   private Process start(int number) throws IOException {
     String name = ClusterNetworkDefaults.memberName(number);
-    String peer = "https://127.0.0.1:" + ClusterNetworkDefaults.peerPort(number);
-    String all =
-        IntStream.rangeClosed(1, MEMBERS)
-            .mapToObj(index ->
-                ClusterNetworkDefaults.memberName(index)
-                    + "=https://127.0.0.1:"
-                    + ClusterNetworkDefaults.peerPort(index))
-            .collect(Collectors.joining(","));
+    String peer = ClusterNetworkDefaults.peerUrl(LOOPBACK, number);
+    String all = ClusterNetworkDefaults.initialCluster(LOOPBACK, MEMBERS);
     String member =
         ClusterNetworkDefaults.memberName(1); // its certificate is valid for all members
     ProcessBuilder command =
@@ -89,8 +84,8 @@ final class EtcdAotTraining {
             "--auto-tls",
             "--listen-client-urls="
                 + plaintextUrl(number)
-                + ",https://127.0.0.1:"
-                + ClusterNetworkDefaults.clientPort(number),
+                + ","
+                + ClusterNetworkDefaults.clientUrl(LOOPBACK, number),
             "--advertise-client-urls=" + plaintextUrl(number),
             "--listen-peer-urls=" + peer,
             "--initial-advertise-peer-urls=" + peer,

@@ -45,7 +45,7 @@ class RegistryCommandTest {
   }
 
   private Map<String, String> environment() throws IOException {
-    ContainerdSetup.refresh(cluster, "kn1");
+    ContainerdSetup.refresh(cluster);
     return ContainerdSetup.environment(cluster.layout(), "kn1");
   }
 

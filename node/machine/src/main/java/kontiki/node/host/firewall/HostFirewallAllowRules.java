@@ -191,7 +191,7 @@ public final class HostFirewallAllowRules {
         "*filter\n" + change + "COMMIT\n", program(family) + "-restore", "-w", "--noflush");
   }
 
-  static String program(IpFamily family) {
+  public static String program(IpFamily family) {
     return family == IpFamily.IPV4 ? "iptables" : "ip6tables";
   }
 }

@@ -10,10 +10,10 @@ import kontiki.node.cri.CriException;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
-import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.SystemPackages;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
+import kontiki.node.proxy.program.CommandRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -119,7 +119,16 @@ public final class BuiltInImageImporter {
     }
 
     private void add(Path archive) throws IOException {
-      ContainerdSetup.importImages(layout, images.node(), List.of(archive));
+      String socket = layout.runtimeSocket(images.node()).toString();
+      CommandRunner.run(
+          "ctr",
+          "--address",
+          socket,
+          "--namespace",
+          "k8s.io",
+          "images",
+          "import",
+          archive.toString());
       LOG.info("imported: node={} archive={}", images.node(), archive.getFileName());
     }
 

@@ -10,9 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.cri.CriClient;
-import kontiki.node.cri.CriException;
 import kontiki.node.host.machine.ConditionPoller;
+import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.registry.PrivateFiles;
 import kontiki.node.host.registry.TomlWriter;
@@ -64,14 +63,7 @@ final class ContainerdConfigValidator {
   }
 
   private boolean responds() {
-    if (!Files.exists(socket)) {
-      return false;
-    }
-    try (CriClient runtime = CriClient.open(socket)) {
-      return runtime.status(false).hasStatus();
-    } catch (CriException starting) {
-      return false;
-    }
+    return Files.exists(socket) && ContainerdSetup.responds(socket);
   }
 
   /**

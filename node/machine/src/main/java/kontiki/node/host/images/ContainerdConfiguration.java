@@ -28,8 +28,7 @@ public final class ContainerdConfiguration {
       ContainerdHostFeatures host,
       JsonObject credentials) {
     Path runtimeDirectory = layout.runtimeDirectory(node);
-    JsonObject registry =
-        JsonObject.of("config_path", layout.node(node).resolve("certs.d").toString());
+    JsonObject registry = JsonObject.of("config_path", layout.registryHosts(node).toString());
     if (!credentials.isEmpty()) {
       registry.put("configs", credentials);
     }

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.registry.PrivateFiles;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -152,14 +152,10 @@ public final class ContainerdDropIns {
   private List<Path> files() throws IOException {
     List<Path> files = new ArrayList<>();
     for (Path parent : List.of(layout.nodeSettings(), layout.nodeSettings().resolve(node))) {
-      if (Files.isDirectory(parent.resolve(DIRECTORY))) {
-        try (Stream<Path> all = Files.list(parent.resolve(DIRECTORY))) {
-          all.filter(file -> String.valueOf(file.getFileName()).matches("[^.].*\\.toml"))
-              .filter(Files::isRegularFile)
-              .sorted()
-              .forEach(files::add);
-        }
-      }
+      DirectoryTrees.list(parent.resolve(DIRECTORY)).stream()
+          .filter(file -> String.valueOf(file.getFileName()).matches("[^.].*\\.toml"))
+          .filter(Files::isRegularFile)
+          .forEach(files::add);
     }
     return files;
   }

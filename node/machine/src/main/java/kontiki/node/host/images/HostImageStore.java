@@ -158,8 +158,7 @@ public final class HostImageStore implements AutoCloseable {
   private void importAll(List<ArchivedImage> images, TarFile archive, ProgressBar progress)
       throws IOException {
     // Cleanup is a resource, so that its failure does not hide a failure of the import.
-    try (Closeable cleanup = this::discardStaged) {
-      assert cleanup != null;
+    try (Closeable _ = this::discardStaged) {
       for (NodeImageStore node : nodes) {
         for (ArchivedImage image : images) {
           node.stage(image, archive, progress);

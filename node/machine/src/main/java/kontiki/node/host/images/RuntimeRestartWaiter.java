@@ -3,8 +3,6 @@ package kontiki.node.host.images;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import kontiki.node.cri.CriClient;
-import kontiki.node.cri.CriException;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.ClusterProcessFinder;
@@ -21,7 +19,8 @@ public final class RuntimeRestartWaiter {
   public static void await(ClusterSpec spec) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     for (LocalNode place : spec.localNodes()) {
-      while (!isCurrent(spec, place.name()) || !responds(spec, place.name())) {
+      while (!isCurrent(spec, place.name())
+          || !ContainerdSetup.responds(spec.layout().runtimeSocket(place.name()))) {
         if (System.nanoTime() > deadline) {
           throw new IOException(
               "the settings are saved, but containerd on %s has not restarted with them: see %s"
@@ -44,13 +43,5 @@ public final class RuntimeRestartWaiter {
         .filter(
             process -> process.variable(ContainerdSetup.CONFIGURATION_HASH).equals(expectedHash))
         .isPresent();
-  }
-
-  private static boolean responds(ClusterSpec spec, String node) {
-    try (CriClient runtime = CriClient.open(spec.layout().runtimeSocket(node))) {
-      return runtime.status(false).hasStatus();
-    } catch (CriException starting) {
-      return false;
-    }
   }
 }

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.ProcessIdentity;
@@ -90,9 +89,7 @@ public final class SupervisorContainerdSync {
   private static List<String> refresh(ClusterSpec spec, List<String> logged) {
     List<String> problems = new ArrayList<>();
     try {
-      for (LocalNode place : spec.localNodes()) {
-        ContainerdSetup.refresh(spec, place.name());
-      }
+      ContainerdSetup.refresh(spec);
       problems.addAll(ContainerdSetup.warnings(spec));
     } catch (IOException | UncheckedIOException failed) {
       problems.add("cannot update the configuration: " + failed.getMessage());

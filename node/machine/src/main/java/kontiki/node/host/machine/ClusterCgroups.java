@@ -1,7 +1,6 @@
 package kontiki.node.host.machine;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,12 +71,10 @@ public final class ClusterCgroups {
     if (Files.isDirectory(MOUNT.resolve(ROOT))) {
       roots.add(MOUNT.resolve(ROOT));
     }
-    if (version() != Version.V2 && Files.isDirectory(MOUNT)) {
-      try (DirectoryStream<Path> hierarchies = Files.newDirectoryStream(MOUNT)) {
-        for (Path hierarchy : hierarchies) {
-          if (Files.isDirectory(hierarchy.resolve(ROOT)) && !Files.isSymbolicLink(hierarchy)) {
-            roots.add(hierarchy.resolve(ROOT));
-          }
+    if (version() != Version.V2) {
+      for (Path hierarchy : DirectoryTrees.list(MOUNT)) {
+        if (Files.isDirectory(hierarchy.resolve(ROOT)) && !Files.isSymbolicLink(hierarchy)) {
+          roots.add(hierarchy.resolve(ROOT));
         }
       }
     }

@@ -1,6 +1,8 @@
 package kontiki.node.host.machine;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
 
@@ -33,6 +35,13 @@ public final class ClusterProcessFinder {
     return process.isSessionLeader() && !process.name().startsWith(SHIM)
         ? process.variable(ClusterSpec.COMPONENT_VARIABLE)
         : Optional.empty();
+  }
+
+  /** Returns the processes of all running components, by component name. */
+  public Map<String, ProcessIdentity> components() {
+    Map<String, ProcessIdentity> running = new HashMap<>();
+    all().forEach(process -> component(process).ifPresent(name -> running.put(name, process)));
+    return running;
   }
 
   /** Finds the process of one component. */

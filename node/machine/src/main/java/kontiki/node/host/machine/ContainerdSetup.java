@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import kontiki.node.cri.CriClient;
+import kontiki.node.cri.CriException;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
@@ -26,7 +28,6 @@ import kontiki.node.host.registry.TomlWriter;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.node.proxy.network.CniPluginDetector;
-import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.pki.ca.CertificateSet;
@@ -79,16 +80,18 @@ public final class ContainerdSetup {
     }
     Files.createDirectories(layout.cniConfiguration(node));
     CniPluginDetector.prepare(cniBinDirectory(layout, node), SystemPackages.cniPlugins());
-    Files.createDirectories(hostsDirectory(layout, node));
+    Files.createDirectories(layout.registryHosts(node));
     Files.createDirectories(layout.nodeSettings().resolve(ContainerdDropIns.DIRECTORY));
     NetworkSpec network =
         ClusterSpec.read(layout.spec()).map(ClusterSpec::network).orElse(NetworkSpec.DEVELOPMENT);
     refresh(layout, network, node);
   }
 
-  /** Rewrites the configuration files of a node's containerd that are out of date. */
-  public static void refresh(ClusterSpec spec, String node) throws IOException {
-    refresh(spec.layout(), spec.network(), node);
+  /** Rewrites the configuration files of this host's containerds that are out of date. */
+  public static void refresh(ClusterSpec spec) throws IOException {
+    for (LocalNode node : spec.localNodes()) {
+      refresh(spec.layout(), spec.network(), node.name());
+    }
   }
 
   private static void refresh(ClusterDataDirLayout layout, NetworkSpec network, String node)
@@ -97,7 +100,7 @@ public final class ContainerdSetup {
     registries.withLock(() -> {
       RegistrySettings settings = registries.effective();
       ContainerdHostsDirectory hosts =
-          new ContainerdHostsDirectory(hostsDirectory(layout, node), settings);
+          new ContainerdHostsDirectory(layout.registryHosts(node), settings);
       hosts.write();
       ContainerdHostFeatures host = ContainerdHostFeatures.of(Path.of("/"));
       JsonObject baseConfiguration =
@@ -142,17 +145,12 @@ public final class ContainerdSetup {
     List<String> warnings = new ArrayList<>();
     for (LocalNode place : spec.localNodes()) {
       for (Path file :
-          new ContainerdHostsDirectory(hostsDirectory(layout, place.name()), settings)
-              .overrides()) {
+          new ContainerdHostsDirectory(layout.registryHosts(place.name()), settings).overrides()) {
         warnings.add(file + " overrides the settings for its registry: delete it to use them");
       }
       new ContainerdDropIns(layout, place.name()).error().ifPresent(warnings::add);
     }
     return warnings.stream().distinct().toList();
-  }
-
-  private static Path hostsDirectory(ClusterDataDirLayout layout, String node) {
-    return layout.node(node).resolve("certs.d");
   }
 
   private static Path environmentFile(ClusterDataDirLayout layout, String node) {
@@ -169,19 +167,12 @@ public final class ContainerdSetup {
     return List.of(pause, kubia);
   }
 
-  /** Imports image archives into a node's containerd. */
-  public static void importImages(ClusterDataDirLayout layout, String node, List<Path> archives)
-      throws IOException {
-    for (Path archive : archives) {
-      CommandRunner.run(
-          "ctr",
-          "--address",
-          layout.runtimeSocket(node).toString(),
-          "--namespace",
-          "k8s.io",
-          "images",
-          "import",
-          archive.toString());
+  /** Returns whether a containerd serves the CRI at this socket. */
+  public static boolean responds(Path socket) {
+    try (CriClient runtime = CriClient.open(socket)) {
+      return runtime.status(false).hasStatus();
+    } catch (CriException starting) {
+      return false;
     }
   }
 }

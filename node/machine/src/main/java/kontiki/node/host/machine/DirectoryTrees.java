@@ -5,6 +5,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.files.TreeDeleter;
 
@@ -31,13 +32,11 @@ public final class DirectoryTrees {
     if (!Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
-    try (DirectoryStream<Path> content = Files.newDirectoryStream(root)) {
-      for (Path child : content) {
-        if (!preserved.startsWith(child)) {
-          delete(child);
-        } else if (!preserved.equals(child)) {
-          deleteAllExcept(preserved, child);
-        }
+    for (Path child : list(root)) {
+      if (!preserved.startsWith(child)) {
+        delete(child);
+      } else if (!preserved.equals(child)) {
+        deleteAllExcept(preserved, child);
       }
     }
   }
@@ -49,6 +48,16 @@ public final class DirectoryTrees {
       return all.anyMatch(path ->
           !Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
               || path.getNameCount() - root.getNameCount() == MAX_LAYOUT_DEPTH);
+    }
+  }
+
+  /** Returns the entries of a directory, sorted by name; none if it is not a directory. */
+  public static List<Path> list(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.sorted().toList();
     }
   }
 

@@ -1,11 +1,14 @@
 package kontiki.node.host.machine;
 
+import static kontiki.node.host.cluster.ClusterNetworkDefaults.BRIDGE;
+import static kontiki.node.host.cluster.ClusterNetworkDefaults.BRIDGE_NAMESPACE;
+import static kontiki.node.host.cluster.ClusterNetworkDefaults.HOST_LINK;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
@@ -35,7 +38,7 @@ public final class NodeBridgeNetwork {
       return HostNetworkSetup.isPrepared();
     }
     return namespaceNames(spec).stream().allMatch(name -> Files.exists(namespace(name)))
-        && Files.exists(LINKS.resolve(ClusterNetworkDefaults.HOST_LINK));
+        && Files.exists(LINKS.resolve(HOST_LINK));
   }
 
   /** Returns whether any part of the cluster's network exists. */
@@ -48,7 +51,7 @@ public final class NodeBridgeNetwork {
   /** Describes the existing namespaces and links that a cluster of this size would create. */
   public static List<String> existingParts(int nodes) {
     List<String> present = new ArrayList<>();
-    List<String> names = new ArrayList<>(List.of(ClusterNetworkDefaults.BRIDGE_NAMESPACE));
+    List<String> names = new ArrayList<>(List.of(BRIDGE_NAMESPACE));
     for (int node = 1; node <= nodes; node++) {
       names.add(ClusterNetworkDefaults.nodeName(node));
     }
@@ -57,14 +60,14 @@ public final class NodeBridgeNetwork {
         present.add("network namespace " + name);
       }
     }
-    if (Files.exists(LINKS.resolve(ClusterNetworkDefaults.HOST_LINK))) {
-      present.add("link " + ClusterNetworkDefaults.HOST_LINK);
+    if (Files.exists(LINKS.resolve(HOST_LINK))) {
+      present.add("link " + HOST_LINK);
     }
     return present;
   }
 
   private static List<String> namespaceNames(ClusterSpec spec) {
-    List<String> names = new ArrayList<>(List.of(ClusterNetworkDefaults.BRIDGE_NAMESPACE));
+    List<String> names = new ArrayList<>(List.of(BRIDGE_NAMESPACE));
     spec.localNodes().forEach(place -> names.add(place.name()));
     return names;
   }
@@ -87,38 +90,30 @@ public final class NodeBridgeNetwork {
     List<String> namespaces = new ArrayList<>();
     namespaceNames(spec).forEach(name -> namespaces.add("netns add " + name));
     runIpBatch(List.of(), namespaces);
-    String bridgeNamespace = ClusterNetworkDefaults.BRIDGE_NAMESPACE;
     runIpBatch(
-        List.of("-n", bridgeNamespace),
+        List.of("-n", BRIDGE_NAMESPACE),
         List.of(
-            "link set lo up",
-            "link add " + ClusterNetworkDefaults.BRIDGE + " type bridge",
-            "link set " + ClusterNetworkDefaults.BRIDGE + " up"));
+            "link set lo up", "link add " + BRIDGE + " type bridge", "link set " + BRIDGE + " up"));
     List<String> links = new ArrayList<>();
     for (LocalNode place : spec.localNodes()) {
       String node = place.name();
       links.add(
           "link add %s-f netns %s type veth peer name eth0 netns %s"
-              .formatted(node, bridgeNamespace, node));
+              .formatted(node, BRIDGE_NAMESPACE, node));
     }
     links.add(
-        "link add %s type veth peer name khost-f netns %s"
-            .formatted(ClusterNetworkDefaults.HOST_LINK, bridgeNamespace));
+        "link add %s type veth peer name khost-f netns %s".formatted(HOST_LINK, BRIDGE_NAMESPACE));
     for (String address : spec.network().addresses()) {
-      links.add(
-          "addr add %s dev %s"
-              .formatted(withPrefixLength(address), ClusterNetworkDefaults.HOST_LINK));
+      links.add("addr add %s dev %s".formatted(withPrefixLength(address), HOST_LINK));
     }
-    links.add("link set " + ClusterNetworkDefaults.HOST_LINK + " up");
+    links.add("link set " + HOST_LINK + " up");
     links.addAll(routes(spec));
     runIpBatch(List.of(), links);
-    List<String> ports =
-        new ArrayList<>(
-            List.of("link set khost-f master " + ClusterNetworkDefaults.BRIDGE + " up"));
+    List<String> ports = new ArrayList<>(List.of("link set khost-f master " + BRIDGE + " up"));
     for (LocalNode place : spec.localNodes()) {
-      ports.add("link set " + place.name() + "-f master " + ClusterNetworkDefaults.BRIDGE + " up");
+      ports.add("link set " + place.name() + "-f master " + BRIDGE + " up");
     }
-    runIpBatch(List.of("-n", bridgeNamespace), ports);
+    runIpBatch(List.of("-n", BRIDGE_NAMESPACE), ports);
     for (LocalNode place : spec.localNodes()) {
       buildNode(spec, place);
     }
@@ -141,9 +136,7 @@ public final class NodeBridgeNetwork {
         routes.add(
             "route add %s via %s dev %s metric 4096"
                 .formatted(
-                    cidr,
-                    ClusterNetworkDefaults.inFamily(IpFamily.of(cidr), node),
-                    ClusterNetworkDefaults.HOST_LINK));
+                    cidr, ClusterNetworkDefaults.inFamily(IpFamily.of(cidr), node), HOST_LINK));
       }
     }
     return routes;
@@ -190,16 +183,8 @@ public final class NodeBridgeNetwork {
 
   /** Returns whether {@code kfab} is a bridge namespace that this class created. */
   public static boolean isOwnedByKontiki() throws IOException {
-    return Files.exists(namespace(ClusterNetworkDefaults.BRIDGE_NAMESPACE))
-        && CommandRunner.tryRun(
-                "",
-                List.of(
-                    "ip",
-                    "-n",
-                    ClusterNetworkDefaults.BRIDGE_NAMESPACE,
-                    "link",
-                    "show",
-                    ClusterNetworkDefaults.BRIDGE))
+    return Files.exists(namespace(BRIDGE_NAMESPACE))
+        && CommandRunner.tryRun("", List.of("ip", "-n", BRIDGE_NAMESPACE, "link", "show", BRIDGE))
             .isSuccess();
   }
 
@@ -209,19 +194,16 @@ public final class NodeBridgeNetwork {
       HostNetworkSetup.remove(spec);
       return;
     }
-    if (Files.exists(LINKS.resolve(ClusterNetworkDefaults.HOST_LINK))) {
+    if (Files.exists(LINKS.resolve(HOST_LINK))) {
       RestartSynDropRules.remove();
-      CommandRunner.run("ip", "link", "del", ClusterNetworkDefaults.HOST_LINK);
+      CommandRunner.run("ip", "link", "del", HOST_LINK);
     }
     for (String name : namespaceNames(spec).reversed()) {
       removeNamespace(name);
     }
-    if (Files.exists(netnsMountMarker(spec)) && Files.isDirectory(NAMESPACES)) {
-      try (Stream<Path> others = Files.list(NAMESPACES)) {
-        if (others.findAny().isPresent()) {
-          return;
-        }
-      }
+    if (Files.exists(netnsMountMarker(spec))
+        && Files.isDirectory(NAMESPACES)
+        && DirectoryTrees.isEmpty(NAMESPACES)) {
       HostMounts.detachBelow(NAMESPACES);
       Files.delete(NAMESPACES);
     }

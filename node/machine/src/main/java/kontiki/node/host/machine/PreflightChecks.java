@@ -47,15 +47,11 @@ public final class PreflightChecks {
       NFT
       """;
 
-  private final Path dataDirectory;
-  private final int members;
-  private final int nodes;
+  private final ClusterSpec spec;
   private final List<String> problems = new ArrayList<>();
 
-  private PreflightChecks(Path dataDirectory, int members, int nodes) {
-    this.dataDirectory = dataDirectory;
-    this.members = members;
-    this.nodes = nodes;
+  private PreflightChecks(ClusterSpec spec) {
+    this.spec = spec;
   }
 
   /** Checks the OS, user and data directory path. Run it before looking for required programs. */
@@ -82,7 +78,7 @@ public final class PreflightChecks {
     return problems;
   }
 
-  private static boolean isRoot() throws IOException {
+  public static boolean isRoot() throws IOException {
     return Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
   }
 
@@ -95,8 +91,7 @@ public final class PreflightChecks {
 
   /** Returns the features that the kernel and nft lack. */
   public static List<String> kernelProblems(ClusterSpec spec) throws IOException {
-    PreflightChecks preflight =
-        new PreflightChecks(spec.dataDirectory(), spec.members(), spec.nodes());
+    PreflightChecks preflight = new PreflightChecks(spec);
     preflight.checkKernel();
     if (preflight.problems.isEmpty() && spec.proxyMode() == ProxyMode.NFTABLES) {
       nftProblem("nft").ifPresent(preflight.problems::add);
@@ -110,8 +105,7 @@ public final class PreflightChecks {
 
   /** Returns shortages of disk space, memory and inotify instances. */
   public static List<String> resourceProblems(ClusterSpec spec) throws IOException {
-    PreflightChecks preflight =
-        new PreflightChecks(spec.dataDirectory(), spec.members(), spec.nodes());
+    PreflightChecks preflight = new PreflightChecks(spec);
     preflight.checkDisk();
     preflight.checkMemory();
     preflight.checkInotify();
@@ -132,11 +126,10 @@ public final class PreflightChecks {
 
   /** Returns conflicts with other programs, or with an earlier run, that prevent a first start. */
   public static List<String> conflicts(ClusterSpec spec) throws IOException {
-    PreflightChecks preflight =
-        new PreflightChecks(spec.dataDirectory(), spec.members(), spec.nodes());
-    preflight.checkPorts(spec.ports());
+    PreflightChecks preflight = new PreflightChecks(spec);
+    preflight.checkPorts();
     if (spec.network().isHostNode()) {
-      preflight.checkHostNode(spec);
+      preflight.checkHostNode();
     } else {
       preflight.checkLeftovers();
     }
@@ -145,9 +138,8 @@ public final class PreflightChecks {
 
   /** Returns a problem for each required port that is in use. */
   public static List<String> portConflicts(ClusterSpec spec) throws IOException {
-    PreflightChecks preflight =
-        new PreflightChecks(spec.dataDirectory(), spec.members(), spec.nodes());
-    preflight.checkPorts(spec.ports());
+    PreflightChecks preflight = new PreflightChecks(spec);
+    preflight.checkPorts();
     return preflight.problems;
   }
 
@@ -202,7 +194,7 @@ public final class PreflightChecks {
   }
 
   private void checkDisk() throws IOException {
-    Path existing = dataDirectory;
+    Path existing = spec.dataDirectory();
     while (!Files.exists(existing)) {
       existing = Objects.requireNonNull(existing.getParent());
     }
@@ -212,7 +204,7 @@ public final class PreflightChecks {
           "only "
               + (store.getUsableSpace() >> 20)
               + " MB are free for "
-              + dataDirectory
+              + spec.dataDirectory()
               + ": at least "
               + (DISK_BYTES >> 20)
               + " MB are required; free some space, or choose another --data-dir");
@@ -220,7 +212,8 @@ public final class PreflightChecks {
   }
 
   private void checkMemory() throws IOException {
-    long needed = MEMORY_BYTES_BASE + MEMORY_BYTES_PER_INSTANCE * (members - 1L + nodes);
+    long needed =
+        MEMORY_BYTES_BASE + MEMORY_BYTES_PER_INSTANCE * (spec.members() - 1L + spec.nodes());
     for (String line : Files.readAllLines(Path.of("/proc/meminfo"))) {
       if (line.startsWith("MemAvailable:")) {
         long available = Long.parseLong(line.replaceAll("\\D", "")) << 10;
@@ -238,10 +231,8 @@ public final class PreflightChecks {
 
   private void checkInotify() throws IOException {
     // A few instances for each containerd, plus some for the rest of the host.
-    long needed = 16 + 4L * nodes;
-    Path setting = Path.of("/proc/sys/fs/inotify/max_user_instances");
-    // Read as lines: the kernel returns a sysctl in the first read only.
-    long limit = Long.parseLong(Files.readAllLines(setting).getFirst().strip());
+    long needed = 16 + 4L * spec.nodes();
+    long limit = Long.parseLong(SavedSysctls.read("fs/inotify/max_user_instances"));
     if (limit < needed) {
       problems.add(
           "fs.inotify.max_user_instances is "
@@ -270,9 +261,9 @@ public final class PreflightChecks {
     }
   }
 
-  private void checkPorts(List<Integer> ports) throws IOException {
+  private void checkPorts() throws IOException {
     List<ListeningSocket> listeners = ListeningSocket.all();
-    for (int port : ports) {
+    for (int port : spec.ports()) {
       for (ListeningSocket listener : listeners) {
         if (listener.port() == port && listener.conflictsWithLoopback()) {
           problems.add(
@@ -291,7 +282,7 @@ public final class PreflightChecks {
    * Checks a host that is itself the node. Starting would break another pod network that uses the
    * same bridge.
    */
-  private void checkHostNode(ClusterSpec spec) throws IOException {
+  private void checkHostNode() throws IOException {
     if (CommandRunner.tryRun("", List.of("ip", "link", "show", PodNetwork.BRIDGE)).isSuccess()) {
       problems.add(
           "the interface "
@@ -306,13 +297,13 @@ public final class PreflightChecks {
           "the node name "
               + node
               + " is too long for unix sockets below "
-              + dataDirectory
+              + spec.dataDirectory()
               + ": choose a shorter one with --node-name");
     }
   }
 
   private void checkLeftovers() throws IOException {
-    for (String leftover : NodeBridgeNetwork.existingParts(nodes)) {
+    for (String leftover : NodeBridgeNetwork.existingParts(spec.nodes())) {
       problems.add(
           leftover
               + " already exists: run '"
@@ -321,7 +312,7 @@ public final class PreflightChecks {
     }
     String network = "10.200.0.";
     if (CommandRunner.run("ip", "-4", "-o", "addr").contains(" " + network)
-        && NodeBridgeNetwork.existingParts(nodes).isEmpty()) {
+        && NodeBridgeNetwork.existingParts(spec.nodes()).isEmpty()) {
       problems.add("an interface has an address in 10.200.0.0/24, which the nodes need: remove it");
     }
   }

@@ -26,6 +26,10 @@ public record ProcessIdentity(long pid, long startTicks) {
         .map(stat -> new ProcessIdentity(pid, stat.startTicks()));
   }
 
+  public static ProcessIdentity current() {
+    return of(ProcessHandle.current().pid()).orElseThrow();
+  }
+
   /** Returns whether the process is still running. A zombie is not. */
   public boolean isAlive() {
     return of(pid).filter(this::equals).isPresent();
@@ -38,13 +42,13 @@ public record ProcessIdentity(long pid, long startTicks) {
 
   /** Returns the process name ({@code comm}), or an empty string if the process has exited. */
   public String name() {
-    return readProcFile("comm").strip();
+    return readProcFile(pid, "comm").strip();
   }
 
   /** Returns a variable from the environment that the process was started with. */
   public Optional<String> variable(String name) {
     String prefix = name + "=";
-    return readProcFile("environ")
+    return readProcFile(pid, "environ")
         .transform(all -> Arrays.stream(all.split("\0")))
         .filter(entry -> entry.startsWith(prefix))
         .map(entry -> entry.substring(prefix.length()))
@@ -82,7 +86,8 @@ public record ProcessIdentity(long pid, long startTicks) {
     }
   }
 
-  private String readProcFile(String file) {
+  /** Returns an empty string if the process has exited. */
+  private static String readProcFile(long pid, String file) {
     try {
       return Files.readString(
           Path.of("/proc", Long.toString(pid), file), StandardCharsets.ISO_8859_1);
@@ -92,14 +97,7 @@ public record ProcessIdentity(long pid, long startTicks) {
   }
 
   private static Optional<Stat> stat(long pid) {
-    String line;
-    try {
-      line =
-          Files.readString(
-              Path.of("/proc", Long.toString(pid), "stat"), StandardCharsets.ISO_8859_1);
-    } catch (IOException gone) {
-      return Optional.empty();
-    }
+    String line = readProcFile(pid, "stat");
     // The name is in parentheses and may contain any character, so parse from the last one.
     int end = line.lastIndexOf(')');
     if (end < 0) {

@@ -3,7 +3,6 @@ package kontiki.node.host.machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.proxy.program.CommandRunner;
@@ -91,12 +90,8 @@ ExecStart=/usr/bin/kontiki up --yes --data-dir %1$s
   }
 
   private void removeDropIn() throws IOException {
-    if (Files.deleteIfExists(dropIn())) {
-      try (Stream<Path> others = Files.list(dropInDirectory())) {
-        if (others.findAny().isEmpty()) {
-          Files.delete(dropInDirectory());
-        }
-      }
+    if (Files.deleteIfExists(dropIn()) && DirectoryTrees.isEmpty(dropInDirectory())) {
+      Files.delete(dropInDirectory());
     }
   }
 

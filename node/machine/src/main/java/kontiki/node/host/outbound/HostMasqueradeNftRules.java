@@ -73,12 +73,12 @@ final class HostMasqueradeNftRules {
                 NftFamily.of(family).keyword(),
                 TABLE,
                 ClusterNetworkDefaults.HOST_LINK,
-                ClusterNetworkDefaults.inFamily(family, ClusterNetworkDefaults.HOST_IP),
+                ClusterNetworkDefaults.hostIp(family),
                 ClusterNetworkDefaults.nodeCidr(family),
                 ClusterNetworkDefaults.DNS_FORWARDER_PORT,
                 separation,
                 IpAddresses.withPort(
-                    ClusterNetworkDefaults.inFamily(family, ClusterNetworkDefaults.HOST_IP),
+                    ClusterNetworkDefaults.hostIp(family),
                     ClusterNetworkDefaults.DNS_FORWARDER_PORT));
   }
 

@@ -75,7 +75,7 @@ public final class NodeOutboundNatConfigurer {
       throws IOException {
     String version = family == IpFamily.IPV4 ? "-4" : "-6";
     if (outbound) {
-      String host = ClusterNetworkDefaults.inFamily(family, ClusterNetworkDefaults.HOST_IP);
+      String host = ClusterNetworkDefaults.hostIp(family);
       CommandRunner.run("ip", "-n", node, version, "route", "replace", "default", "via", host);
     } else if (CommandRunner.run("ip", "-n", node, version, "route", "show", "default").isBlank()) {
       return;

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Stream;
+import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.registry.RegistrySettings.Kind;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -33,7 +33,7 @@ public final class ContainerdHostsDirectory {
   public void write() throws IOException {
     SortedSet<String> hosts = withHostsFile();
     hosts.addAll(settings.all(Kind.CA).keySet());
-    list(root).stream()
+    DirectoryTrees.list(root).stream()
         .filter(Files::isDirectory)
         .forEach(directory -> hosts.add(String.valueOf(directory.getFileName())));
     // Write all CAs first, because a hosts.toml lists the CAs of its mirrors.
@@ -64,7 +64,8 @@ public final class ContainerdHostsDirectory {
     Path directory = root.resolve(host);
     if (!text.isEmpty()) {
       PrivateFiles.write(directory.resolve(name), text);
-    } else if (Files.deleteIfExists(directory.resolve(name)) && list(directory).isEmpty()) {
+    } else if (Files.deleteIfExists(directory.resolve(name))
+        && DirectoryTrees.list(directory).isEmpty()) {
       // An empty directory would hide the user's _default.
       Files.delete(directory);
     }
@@ -117,7 +118,7 @@ public final class ContainerdHostsDirectory {
       // Given TLS settings, containerd 2.x would try HTTPS first.
       return tls;
     }
-    for (Path file : list(root.resolve(host))) {
+    for (Path file : DirectoryTrees.list(root.resolve(host))) {
       String path = file.toString();
       if (path.endsWith(".crt")) {
         tls.ensureList("ca").add(path);
@@ -146,14 +147,5 @@ public final class ContainerdHostsDirectory {
                   "auth", JsonObject.of("username", parts[0], "password", parts[parts.length - 1]));
         });
     return configs;
-  }
-
-  private static List<Path> list(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.sorted().toList();
-    }
   }
 }

@@ -89,9 +89,7 @@ public final class HttpProxyVariables {
   }
 
   private static String bridgeCidr(IpFamily family) {
-    return cidr(
-        ClusterNetworkDefaults.inFamily(family, ClusterNetworkDefaults.HOST_IP),
-        family == IpFamily.IPV4 ? 24 : 64);
+    return cidr(ClusterNetworkDefaults.hostIp(family), family == IpFamily.IPV4 ? 24 : 64);
   }
 
   /**
@@ -111,7 +109,7 @@ public final class HttpProxyVariables {
 
   private static String cidr(String address, int prefix) {
     IpFamily family = IpFamily.of(address);
-    int hostBits = (family == IpFamily.IPV4 ? 32 : 128) - prefix;
+    int hostBits = family.bits() - prefix;
     BigInteger network = IpAddresses.number(address).shiftRight(hostBits).shiftLeft(hostBits);
     return IpAddresses.text(network, family) + "/" + prefix;
   }

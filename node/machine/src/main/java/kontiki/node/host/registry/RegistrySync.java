@@ -13,7 +13,6 @@ import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.NodeJoinResourceWriter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.Resource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +43,7 @@ public final class RegistrySync {
   /** Runs until its thread is interrupted. */
   public void run() {
     String logged = "";
-    try (ApiClient api =
-        ApiClient.connect(KubeConfig.load(KubeconfigGenerator.hostKubeconfig(spec)), "kontiki")) {
+    try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(spec), "kontiki")) {
       while (true) {
         String failure = trySync(api);
         if (!failure.isEmpty() && !failure.equals(logged)) {

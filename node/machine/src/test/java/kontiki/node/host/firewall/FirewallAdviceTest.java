@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,8 @@ class FirewallAdviceTest {
               List.of(),
               "10.244.0.0/16",
               "10.96.0.0/16",
-              "cluster.local"));
+              "cluster.local"),
+          ExternalTrafficSettings.NONE);
 
   private static final String FIREWALLD =
       """

@@ -87,16 +87,12 @@ public final class EncryptionKeyRotation {
   private void publishAndAwait(EncryptionKeySync shared, SecretEncryptionKeys keys)
       throws IOException, InterruptedException {
     shared.publish(keys);
-    String hash = hash(keys.text());
+    String hash = "sha256:" + Sha256.hex(keys.text());
     for (String server : servers) {
       try (ApiClient item = ApiClient.connect(admin.withServers(List.of(server)))) {
         awaitReload(item, server, hash);
       }
     }
-  }
-
-  private static String hash(String text) {
-    return "sha256:" + Sha256.hex(text);
   }
 
   private static void awaitReload(ApiClient server, String url, String hash)
@@ -163,13 +159,8 @@ public final class EncryptionKeyRotation {
         // A conflict or a 404 means that another client has just rewritten or deleted the Secret.
         if (!e.isConflict() && !e.isNotFound()) {
           throw new IOException(
-              "cannot rewrite the secret "
-                  + item.namespace()
-                  + "/"
-                  + item.name()
-                  + ": "
-                  + e.getMessage()
-                  + "; fix that, then run this command again",
+              "cannot rewrite the secret %s/%s: %s; fix that, then run this command again"
+                  .formatted(item.namespace(), item.name(), e.getMessage()),
               e);
         }
       }

@@ -21,7 +21,6 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.pki.ca.AuthorityFiles;
 import kontiki.pki.ca.CertificateEnds;
@@ -100,8 +99,7 @@ public final class CaPropagationWaiter implements Followers {
       return others;
     }
     try (ApiClient api =
-        ApiClient.connect(
-            KubeConfig.load(KubeconfigGenerator.hostKubeconfig(spec.get())), "kontiki")) {
+        ApiClient.connect(KubeconfigGenerator.hostKubeconfig(spec.get()), "kontiki")) {
       for (Node node : api.resource(Node.class).listAll(ListOptions.ALL).items()) {
         String annotation = CaSyncLoop.annotationOf(node, CertificateEnds.ANNOTATION);
         String name = node.getMetadata().getName();

@@ -17,7 +17,6 @@ import kontiki.node.host.cluster.NodeJoinResourceWriter;
 import kontiki.node.host.supervise.CertificateRenewer;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.AuthorityFiles;
 import kontiki.pki.ca.CertificateEnds;
 import kontiki.pki.ca.CertificateSet;
@@ -69,8 +68,7 @@ public final class CaSyncLoop {
   /** Runs until its thread is interrupted. */
   public void run() {
     String lastError = "";
-    try (ApiClient api =
-        ApiClient.connect(KubeConfig.load(KubeconfigGenerator.hostKubeconfig(spec)), "kontiki")) {
+    try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(spec), "kontiki")) {
       while (true) {
         Thread.sleep(spec.hasControlPlane() ? CONTROL_PLANE_INTERVAL : WORKER_INTERVAL);
         String reason = trySync(api);

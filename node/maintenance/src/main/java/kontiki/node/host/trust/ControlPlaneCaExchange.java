@@ -3,20 +3,15 @@ package kontiki.node.host.trust;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -40,9 +35,7 @@ final class ControlPlaneCaExchange {
   static final String NAME = "kontiki-authorities";
 
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneCaExchange.class);
-  private static final String MAC_ALGORITHM = "HmacSHA256";
-  private static final byte[] KEY_DERIVATION_LABEL =
-      "kontiki authorities".getBytes(StandardCharsets.US_ASCII);
+  private static final String KEY_DERIVATION_LABEL = "kontiki authorities";
 
   private final PkiDirectory pki;
   private final Resource<Secret> secrets;
@@ -75,11 +68,7 @@ final class ControlPlaneCaExchange {
     SyncState state = new SyncState();
     for (CertificateSet set : CertificateSet.values()) {
       AuthorityFiles agreed = reconcile(set, published.get(set), state);
-      agreed
-          .texts()
-          .forEach((name, text) ->
-              state.files.put(
-                  set.directory() + "_" + name, text.getBytes(StandardCharsets.US_ASCII)));
+      ControlPlaneCertBundle.add(set, agreed.texts(), state.files);
     }
     if (!state.toPublish.isEmpty()) {
       write(found, ControlPlaneCertBundle.encrypt(state.files, deriveKey()));
@@ -123,15 +112,7 @@ final class ControlPlaneCaExchange {
     }
     Map<CertificateSet, AuthorityFiles> all = new EnumMap<>(CertificateSet.class);
     for (CertificateSet set : CertificateSet.values()) {
-      String prefix = set.directory() + "_";
-      Map<String, String> texts = new TreeMap<>();
-      files.forEach((name, content) -> {
-        if (name.startsWith(prefix)) {
-          texts.put(
-              name.substring(prefix.length()), new String(content, StandardCharsets.US_ASCII));
-        }
-      });
-      AuthorityFiles caFiles = new AuthorityFiles(set, texts);
+      AuthorityFiles caFiles = new AuthorityFiles(set, ControlPlaneCertBundle.textsOf(set, files));
       if (caFiles.isPresent()) {
         all.put(set, caFiles);
       }
@@ -157,12 +138,6 @@ final class ControlPlaneCaExchange {
   private String deriveKey() throws IOException {
     Path file = pki.serviceAccountKey();
     byte[] secret = Pem.privateKey(Files.readString(file), file.toString()).getEncoded();
-    try {
-      Mac mac = Mac.getInstance(MAC_ALGORITHM);
-      mac.init(new SecretKeySpec(secret, MAC_ALGORITHM));
-      return HexFormat.of().formatHex(mac.doFinal(KEY_DERIVATION_LABEL));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK does not support " + MAC_ALGORITHM, e);
-    }
+    return ControlPlaneCertBundle.deriveKey(secret, KEY_DERIVATION_LABEL);
   }
 }

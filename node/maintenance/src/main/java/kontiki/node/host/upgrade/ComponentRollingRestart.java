@@ -59,10 +59,7 @@ public final class ComponentRollingRestart {
   /** Returns the URLs of the API servers on other hosts, from the locally stored list. */
   public static List<String> otherApiServers(ClusterSpec spec) throws IOException {
     return spec.hasControlPlane() && spec.network().isHostNode()
-        ? SavedApiServerAddresses.read(spec).stream()
-            .filter(server -> !server.equals(spec.network().server()))
-            .map(server -> "https://" + server)
-            .toList()
+        ? SavedApiServerAddresses.otherUrls(spec)
         : List.of();
   }
 
@@ -86,8 +83,7 @@ public final class ComponentRollingRestart {
     }
     List<String> others = otherApiServers(spec);
     if (!others.isEmpty() && !controlPlane.isEmpty()) {
-      try (ApiServerDrain drain = ApiServerDrain.begin(spec, pki, others)) {
-        assert drain != null;
+      try (ApiServerDrain _ = ApiServerDrain.begin(spec, pki, others)) {
         progress.accept("clients are redirected to the other API servers");
         restart(controlPlane);
       }
@@ -155,8 +151,8 @@ public final class ComponentRollingRestart {
             STOP_TIMEOUT,
             () -> {
               try {
-                return SupervisorStateFile.supervisor(layout.state())
-                    .filter(identity -> !identity.equals(old) && identity.isAlive())
+                return SupervisorStateFile.runningSupervisor(layout.state())
+                    .filter(identity -> !identity.equals(old))
                     .isPresent();
               } catch (IOException unreadable) {
                 return false;

@@ -1,7 +1,6 @@
 package kontiki.node.host.upgrade;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -49,10 +48,7 @@ public record UpgradePlan(Release installed, List<RunningProcess> runningProcess
    * @param processes the expected processes; container runtimes have no release and are skipped
    */
   public static UpgradePlan of(ClusterSpec spec, List<ProcessSpec> processes) {
-    Map<String, ProcessIdentity> running = new HashMap<>();
-    for (ProcessIdentity process : new ClusterProcessFinder(spec.id()).all()) {
-      ClusterProcessFinder.component(process).ifPresent(name -> running.put(name, process));
-    }
+    Map<String, ProcessIdentity> running = new ClusterProcessFinder(spec.id()).components();
     List<RunningProcess> runningProcesses = new ArrayList<>();
     add(runningProcesses, ProcessTopology.SUPERVISOR, List.of(), running);
     for (ProcessSpec process : processes) {

@@ -1,7 +1,6 @@
 package kontiki.node.host.supervise;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -71,6 +70,13 @@ public final class ClusterLocator {
     return running().filter(spec -> spec.dataDirectory().equals(directory));
   }
 
+  /** Like {@link #find}, but first throws if the directory is unusable or another cluster runs. */
+  public static Optional<ClusterSpec> checkAndFind(Path directory) throws IOException {
+    checkDataDirectory(directory);
+    checkNoOtherCluster(directory);
+    return find(directory);
+  }
+
   /** Throws unless the directory is a cluster's data directory or can become one. */
   public static void checkDataDirectory(Path directory) throws IOException {
     if (!Files.exists(directory)) {
@@ -105,14 +111,12 @@ public final class ClusterLocator {
     boolean isOurs =
         Arrays.stream(CertificateSet.values())
             .anyMatch(set -> Files.isDirectory(pki.resolve(set.directory())));
-    try (DirectoryStream<Path> content = Files.newDirectoryStream(directory)) {
-      for (Path each : content) {
-        boolean isUserProvided =
-            (isOurs && each.equals(pki))
-                || each.equals(new ClusterDataDirLayout(directory).nodeSettings());
-        if (!isUserProvided && DirectoryTrees.containsFile(each)) {
-          return true;
-        }
+    for (Path each : DirectoryTrees.list(directory)) {
+      boolean isUserProvided =
+          (isOurs && each.equals(pki))
+              || each.equals(new ClusterDataDirLayout(directory).nodeSettings());
+      if (!isUserProvided && DirectoryTrees.containsFile(each)) {
+        return true;
       }
     }
     return false;

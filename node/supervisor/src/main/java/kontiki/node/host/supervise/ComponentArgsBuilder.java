@@ -1,7 +1,6 @@
 package kontiki.node.host.supervise;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,10 +18,6 @@ record ComponentArgsBuilder(List<String> args) {
   ComponentArgsBuilder add(String flag, Object value) {
     args.add(flag + "=" + value);
     return this;
-  }
-
-  ComponentArgsBuilder add(String flag, Path value) {
-    return add(flag, (Object) value);
   }
 
   /**

@@ -1,34 +1,25 @@
 package kontiki.node.host.supervise;
 
+import java.util.Locale;
+
 /** The lifecycle phase of a supervised component. */
 public enum ComponentPhase {
   /** Not started yet. */
-  WAITING("waiting"),
+  WAITING,
   /** Running, but has not passed a health check yet. */
-  STARTING("starting"),
-  RUNNING("running"),
+  STARTING,
+  RUNNING,
   /** Running and previously healthy, but now failing health checks. */
-  UNHEALTHY("unhealthy"),
+  UNHEALTHY,
   /** Exited, and waiting to be restarted. */
-  RESTARTING("restarting");
-
-  private final String label;
-
-  ComponentPhase(String label) {
-    this.label = label;
-  }
+  RESTARTING;
 
   /** Returns the name shown to users and stored in the state file. */
   public String label() {
-    return label;
+    return name().toLowerCase(Locale.ROOT);
   }
 
   static ComponentPhase of(String label) {
-    for (ComponentPhase phase : values()) {
-      if (phase.label.equals(label)) {
-        return phase;
-      }
-    }
-    throw new IllegalArgumentException("unknown phase " + label);
+    return valueOf(label.toUpperCase(Locale.ROOT));
   }
 }

@@ -25,7 +25,7 @@ public final class PlannedRestartMarker implements AutoCloseable {
 
   /** Writes the marker. */
   public static PlannedRestartMarker announce(ClusterDataDirLayout layout) throws IOException {
-    ProcessIdentity self = ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
+    ProcessIdentity self = ProcessIdentity.current();
     ClusterSpec.writeAtomically(file(layout), self.pid() + " " + self.startTicks());
     return new PlannedRestartMarker(file(layout));
   }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -87,11 +86,7 @@ public final class ProcessTopology {
       // it.
       etcdMembers.forEach(store -> processes.add(dedicatedProcess(store)));
     }
-    if (isShared()) {
-      processes.add(sharedProcess(CONTROL_PLANE, controlPlane, JvmOptions.CONTROL_PLANE));
-    } else {
-      controlPlane.forEach(component -> processes.add(dedicatedProcess(component)));
-    }
+    processes.addAll(processesFor(CONTROL_PLANE, controlPlane, JvmOptions.CONTROL_PLANE));
   }
 
   private boolean isShared() {
@@ -105,20 +100,12 @@ public final class ProcessTopology {
     if (hasGateway) {
       components.add(gateway(place));
     }
-    if (isShared()) {
-      JvmOptions options = hasGateway ? JvmOptions.NODE_WITH_GATEWAY : JvmOptions.NODE;
-      processes.add(sharedProcess(place.name() + NODE_SUFFIX, components, options));
-    } else {
-      components.forEach(component -> processes.add(dedicatedProcess(component)));
-    }
+    JvmOptions options = hasGateway ? JvmOptions.NODE_WITH_GATEWAY : JvmOptions.NODE;
+    processes.addAll(processesFor(place.name() + NODE_SUFFIX, components, options));
   }
 
   public static String etcdMemberName(int member) {
     return "store-" + ClusterNetworkDefaults.memberName(member);
-  }
-
-  public static String runtimeName(int node) {
-    return ContainerdSetup.componentName(ClusterNetworkDefaults.nodeName(node));
   }
 
   private ComponentConfig etcdMember(int number) {
@@ -126,19 +113,13 @@ public final class ProcessTopology {
     // Other hosts reach a member at its host's address. Local clients use loopback, so they do not
     // depend on that address.
     String host = network.isHostNode() ? network.address() : LOOPBACK;
-    String local = url(LOOPBACK, ClusterNetworkDefaults.clientPort(number));
-    String client = url(host, ClusterNetworkDefaults.clientPort(number));
-    String peer = url(host, ClusterNetworkDefaults.peerPort(number));
+    String local = ClusterNetworkDefaults.clientUrl(LOOPBACK, number);
+    String client = ClusterNetworkDefaults.clientUrl(host, number);
+    String peer = ClusterNetworkDefaults.peerUrl(host, number);
     String initialCluster =
         spec.joined()
             .map(EtcdJoinState::initialCluster)
-            .orElseGet(() ->
-                spec.memberNumbers()
-                    .map(index ->
-                        ClusterNetworkDefaults.memberName(index)
-                            + "="
-                            + url(host, ClusterNetworkDefaults.peerPort(index)))
-                    .collect(Collectors.joining(",")));
+            .orElseGet(() -> ClusterNetworkDefaults.initialCluster(host, spec.members()));
     ComponentArgsBuilder arguments =
         new ComponentArgsBuilder("etcd")
             .add("--name", spec.joined().isPresent() ? network.node() : member)
@@ -165,12 +146,7 @@ public final class ProcessTopology {
   private ComponentConfig apiServer() {
     ComponentArgsBuilder arguments =
         new ComponentArgsBuilder("apiserver")
-            .add(
-                "--etcd-servers",
-                spec.joined()
-                    .flatMap(EtcdJoinState::voterEndpoint)
-                    .orElseGet(() ->
-                        String.join(",", ClusterNetworkDefaults.etcdEndpoints(spec.members()))))
+            .add("--etcd-servers", String.join(",", spec.etcdEndpoints()))
             .add("--etcd-cafile", pki.authority(CertificateSet.STORE_CLIENT))
             .add("--etcd-certfile", pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"))
             .add("--etcd-keyfile", pki.key(CertificateSet.STORE_CLIENT, "apiserver"))
@@ -378,9 +354,12 @@ public final class ProcessTopology {
         component.arguments().withOverrides(spec.arguments()));
   }
 
-  /** Returns a process that runs several components. */
-  private ProcessSpec sharedProcess(
+  /** Returns one process with this name and options in shared mode, or else one per component. */
+  private List<ProcessSpec> processesFor(
       String name, List<ComponentConfig> components, JvmOptions options) {
+    if (!isShared()) {
+      return components.stream().map(this::dedicatedProcess).toList();
+    }
     List<String> args = new ArrayList<>(List.of(ComponentLauncher.TOGETHER));
     for (ComponentConfig component : components) {
       if (args.size() > 1) {
@@ -388,7 +367,7 @@ public final class ProcessTopology {
       }
       args.addAll(component.arguments().withOverrides(spec.arguments()));
     }
-    return process(name, components, options, args);
+    return List.of(process(name, components, options, args));
   }
 
   private ProcessSpec process(

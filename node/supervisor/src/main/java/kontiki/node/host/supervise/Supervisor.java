@@ -91,8 +91,7 @@ public final class Supervisor {
   private final ClusterSpec spec;
   private final CertificateRenewer renewer;
   private final InstantSource clock;
-  private final ProcessIdentity self =
-      ProcessIdentity.of(ProcessHandle.current().pid()).orElseThrow();
+  private final ProcessIdentity self = ProcessIdentity.current();
   private final List<ManagedProcess> managed = new ArrayList<>();
   private final Map<String, ComponentStateMachine> trackers = new LinkedHashMap<>();
   private final Map<ProcessIdentity, Process> children = new HashMap<>();
@@ -196,10 +195,7 @@ public final class Supervisor {
         tracker.restoreFrom(earlier);
       }
     }
-    Map<String, ProcessIdentity> running = new HashMap<>();
-    for (ProcessIdentity process : new ClusterProcessFinder(spec.id()).all()) {
-      ClusterProcessFinder.component(process).ifPresent(name -> running.put(name, process));
-    }
+    Map<String, ProcessIdentity> running = new ClusterProcessFinder(spec.id()).components();
     for (ManagedProcess entry : managed) {
       ProcessIdentity process = running.get(entry.processSpec.name());
       if (process != null) {

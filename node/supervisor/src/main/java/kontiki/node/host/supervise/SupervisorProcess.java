@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.service.SystemdServiceControl;
 
@@ -35,8 +34,7 @@ public final class SupervisorProcess implements AutoCloseable {
 
   /** Replaces the running supervisor with a new one, which adopts its components. */
   public static void replace(ClusterSpec spec) throws IOException {
-    Optional<ProcessIdentity> old =
-        new ClusterProcessFinder(spec.id()).component(ProcessTopology.SUPERVISOR);
+    Optional<ProcessIdentity> old = ClusterLocator.supervisor(spec);
     try (SupervisorProcess next = start(spec)) {
       old.ifPresent(process -> process.stop(STOP_TIMEOUT));
       next.begin();

@@ -33,13 +33,14 @@ public final class SupervisorStateFile {
     ClusterSpec.writeAtomically(file, new String(Json.writeIndented(json), StandardCharsets.UTF_8));
   }
 
-  /** Returns the supervisor that wrote the last report, whether or not it is still running. */
-  public static Optional<ProcessIdentity> supervisor(Path file) throws IOException {
+  /** Returns the supervisor that wrote the last report, if it is still running. */
+  public static Optional<ProcessIdentity> runningSupervisor(Path file) throws IOException {
     try {
       JsonObject json = Json.parseObject(Files.readAllBytes(file)).object("supervisor");
       return json == null
           ? Optional.empty()
-          : Optional.of(new ProcessIdentity(json.integer("pid", 0), json.integer("startTicks", 0)));
+          : Optional.of(new ProcessIdentity(json.integer("pid", 0), json.integer("startTicks", 0)))
+              .filter(ProcessIdentity::isAlive);
     } catch (NoSuchFileException | IllegalArgumentException none) {
       return Optional.empty();
     }

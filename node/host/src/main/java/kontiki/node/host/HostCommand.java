@@ -1,0 +1,35 @@
+package kontiki.node.host;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Base class for the commands of this module. The output streams flush after each line. */
+public abstract class HostCommand implements Callable<Integer> {
+  @Spec protected CommandSpec spec = CommandSpec.create();
+
+  public final PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  protected final PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  public final void warn(String warning) {
+    err().println("warning: " + warning);
+  }
+
+  /** Prints each problem on its own line, and returns whether there were any. */
+  public final boolean reportProblems(List<String> problems) {
+    problems.forEach(problem -> err().println("error: " + problem));
+    return !problems.isEmpty();
+  }
+
+  protected final ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+}
