@@ -23,11 +23,13 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
   /** System property that holds the default level of this process; {@code warn} if absent. */
   public static final String LEVEL_PROPERTY = "kontiki.log";
 
-  /** Levels for libraries whose info logs are noise to an operator. */
+  /** Levels for libraries whose routine logs are noise to an operator. */
   private static final Map<String, Level> LIBRARY_LEVELS =
       Map.of(
           "org.apache.ratis", Level.ERROR,
           "io.netty", Level.WARN,
+          // Warns on a host without a MAC address, which Netty uses only for channel IDs.
+          "io.netty.util.internal.MacAddressUtil", Level.ERROR,
           "io.grpc", Level.WARN,
           "io.fabric8", Level.WARN,
           "org.testcontainers", Level.OFF,
