@@ -2,7 +2,6 @@ package kontiki.chaos;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
 import kontiki.chaos.checker.CheckerVerdict;
@@ -91,7 +90,7 @@ public final class ChaosCommand extends GroupCommand {
 
     @Override
     public Integer call() throws IOException {
-      var verdicts = HistoryCheckers.check(HistoryFile.read(history), InstantSource.system());
+      var verdicts = HistoryCheckers.check(HistoryFile.read(history));
       return printVerdicts(verdicts, spec.commandLine());
     }
   }

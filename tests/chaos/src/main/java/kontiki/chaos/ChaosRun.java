@@ -77,13 +77,13 @@ public final class ChaosRun {
     var recorded = HistoryFile.read(plan.history());
     AvailabilitySummary.lines(recorded).forEach(out::println);
     out.flush();
-    return HistoryCheckers.check(recorded, InstantSource.system());
+    return HistoryCheckers.check(recorded);
   }
 
   private void injectFaults(ChaosEtcdCluster cluster, ChaosWorkload workload, HistoryFile history)
       throws IOException, InterruptedException {
     var random = RandomGeneratorFactory.of("L64X128MixRandom").create(plan.seed());
-    new FaultPhase(history, () -> formatProgress(workload), out)
+    new FaultPhase(history, () -> workload.progress().toString(), out)
         .run(
             plan.time(),
             (note, stopped) ->
@@ -95,12 +95,6 @@ public final class ChaosRun {
                             note,
                             stopped)
                         ::run);
-  }
-
-  private static String formatProgress(ChaosWorkload workload) {
-    var progress = workload.progress();
-    return "%d acknowledged, %d failed, %d unknown"
-        .formatted(progress.ok(), progress.failed(), progress.unknown());
   }
 
   private void log(String format, Object... arguments) {

@@ -25,13 +25,13 @@ import kontiki.chaos.kubernetes.checker.ApiObjectChecker;
 final class HistoryCheckers {
   private HistoryCheckers() {}
 
-  static List<CheckerVerdict> check(RunHistory history, InstantSource clock) {
+  static List<CheckerVerdict> check(RunHistory history) {
     List<HistoryChecker> checkers = new ArrayList<>();
     var operations = history.calls().stream().map(HistoryCall::operation).toList();
     if (operations.stream().anyMatch(ClientOperation::isRegisterOperation)) {
       checkers.add(
           new LinearizabilityChecker<>(
-              new RevisionModel(), clock, LinearizabilityChecker.Limits.DEFAULT));
+              new RevisionModel(), InstantSource.system(), LinearizabilityChecker.Limits.DEFAULT));
       checkers.add(new LostWriteChecker());
       checkers.add(new WatchDeliveryChecker());
     }

@@ -2,7 +2,6 @@ package kontiki.chaos;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -69,6 +68,6 @@ final class KubernetesChaosTarget {
             plan.seed(), plan.time(), plan.faults(), plan.quietPeriod(), clients, plan.history());
     var directory = Objects.requireNonNull(plan.history().toAbsolutePath().getParent());
     new KubernetesChaosRun(clusterPlan, directory, launcher, members, out).run();
-    return HistoryCheckers.check(HistoryFile.read(plan.history()), InstantSource.system());
+    return HistoryCheckers.check(HistoryFile.read(plan.history()));
   }
 }

@@ -3,7 +3,6 @@ package kontiki.chaos;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.chaos.checker.CheckerVerdict;
@@ -62,6 +61,6 @@ record RunDirectory(Path path) {
   }
 
   private List<CheckerVerdict> checkHistory() throws IOException {
-    return HistoryCheckers.check(HistoryFile.read(history()), InstantSource.system());
+    return HistoryCheckers.check(HistoryFile.read(history()));
   }
 }

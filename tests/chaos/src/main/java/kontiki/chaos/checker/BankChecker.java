@@ -2,11 +2,10 @@ package kontiki.chaos.checker;
 
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryCall;
-import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
 import kontiki.chaos.history.RunHistory;
 import kontiki.chaos.history.TransactionStep;
@@ -36,15 +35,18 @@ public final class BankChecker implements HistoryChecker {
       return new CheckerVerdict.Undecided(name(), "no deposit was acknowledged");
     }
     long total = netDeposit(deposit.get());
-    var accounts = accounts(calls);
+    var accounts = new HashSet<String>();
+    calls.forEach(call -> accounts.addAll(keys(call, TransactionStep.Add.class)));
     var problems = new ArrayList<String>();
     int reads = 0;
     for (var call : calls) {
-      if (deposit.get().precedes(call) && balances(call).containsAll(accounts)) {
+      if (deposit.get().precedes(call)
+          && keys(call, TransactionStep.Balance.class).containsAll(accounts)) {
         reads++;
         long found =
-            ((OperationOutcome.Transacted) call.outcome())
-                .found().stream().mapToLong(BankChecker::balance).sum();
+            call.outcome().foundValues().stream()
+                .mapToLong(balance -> Long.parseLong(balance.value()))
+                .sum();
         if (found != total) {
           problems.add(
               "a total of %d, not %d: %s"
@@ -68,29 +70,10 @@ public final class BankChecker implements HistoryChecker {
         .sum();
   }
 
-  private static Set<String> accounts(List<HistoryCall> calls) {
-    var accounts = new HashSet<String>();
-    for (var call : calls) {
-      for (var step : ListAppendAnalysis.steps(call)) {
-        if (step instanceof TransactionStep.Add) {
-          accounts.add(step.key());
-        }
-      }
-    }
-    return accounts;
-  }
-
-  private static Set<String> balances(HistoryCall call) {
-    var keys = new HashSet<String>();
-    for (var step : ListAppendAnalysis.steps(call)) {
-      if (step instanceof TransactionStep.Balance) {
-        keys.add(step.key());
-      }
-    }
-    return keys;
-  }
-
-  private static long balance(KeyObservation found) {
-    return found instanceof KeyObservation.Present present ? Long.parseLong(present.value()) : 0;
+  private static Set<String> keys(HistoryCall call, Class<? extends TransactionStep> kind) {
+    return ListAppendAnalysis.steps(call).stream()
+        .filter(kind::isInstance)
+        .map(TransactionStep::key)
+        .collect(Collectors.toSet());
   }
 }

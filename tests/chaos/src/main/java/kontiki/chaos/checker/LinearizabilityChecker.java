@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryCall;
-import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
 import kontiki.chaos.history.RunHistory;
 
@@ -100,16 +99,7 @@ public final class LinearizabilityChecker<S> implements HistoryChecker {
       if (call.operation() instanceof ClientOperation.CompareAndSet cas) {
         seen.add(cas.expected());
       }
-      switch (call.outcome()) {
-        case OperationOutcome.Read read -> addSeen(seen, read.found());
-        case OperationOutcome.Refused refused -> addSeen(seen, refused.found());
-        case OperationOutcome.Deleted deleted -> addSeen(seen, deleted.previous());
-        case OperationOutcome.Written _,
-            OperationOutcome.Transacted _,
-            OperationOutcome.Leased _,
-            OperationOutcome.Failed _,
-            OperationOutcome.Unknown _ -> {}
-      }
+      call.outcome().foundValues().forEach(found -> seen.add(found.value()));
     }
     return calls.stream()
         .filter(
@@ -118,22 +108,7 @@ public final class LinearizabilityChecker<S> implements HistoryChecker {
   }
 
   private static boolean isUnseen(HistoryCall call, HashSet<String> seen) {
-    return switch (call.operation()) {
-      case ClientOperation.Put put -> !seen.contains(put.value());
-      case ClientOperation.CompareAndSet cas -> !seen.contains(cas.value());
-      case ClientOperation.Get _,
-          ClientOperation.Delete _,
-          ClientOperation.Transaction _,
-          ClientOperation.Lock _,
-          ClientOperation.Api _ ->
-          false;
-    };
-  }
-
-  private static void addSeen(HashSet<String> seen, KeyObservation observation) {
-    if (observation instanceof KeyObservation.Present present) {
-      seen.add(present.value());
-    }
+    return call.operation().writtenValue().filter(value -> !seen.contains(value)).isPresent();
   }
 
   private CheckerVerdict invalid(String key, LinearizationSearch.Impossible impossible) {
@@ -151,8 +126,7 @@ public final class LinearizabilityChecker<S> implements HistoryChecker {
   }
 
   private static String describe(HistoryCall call) {
-    String end = call.returned() == HistoryCall.NEVER ? "open" : Long.toString(call.returned() + 1);
-    return "lines %d-%s process %d %s -> %s"
-        .formatted(call.invoked() + 1, end, call.process(), call.operation(), call.outcome());
+    return "lines %s process %d %s -> %s"
+        .formatted(call.lines(), call.process(), call.operation(), call.outcome());
   }
 }

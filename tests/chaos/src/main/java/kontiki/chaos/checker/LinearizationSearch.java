@@ -26,7 +26,7 @@ final class LinearizationSearch<S> {
   /** The result of the search. */
   sealed interface Result {}
 
-  record Ordered(int configurations) implements Result {}
+  record Ordered() implements Result {}
 
   /**
    * No order exists. {@code longest} is the longest valid prefix, and {@code stuck} the calls that
@@ -135,7 +135,7 @@ final class LinearizationSearch<S> {
         entry = step.entry.next;
       }
     }
-    return new Ordered(seen.size());
+    return new Ordered();
   }
 
   private Optional<S> tryNext(S state, Entry entry) {

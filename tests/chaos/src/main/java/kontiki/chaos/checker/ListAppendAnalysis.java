@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import kontiki.chaos.checker.TransactionDependencyGraph.Reason;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryCall;
 import kontiki.chaos.history.KeyObservation;
@@ -258,21 +259,13 @@ final class ListAppendAnalysis {
     for (String text : longest(key)) {
       var element = new Element(key, text);
       if (last >= 0) {
-        graph.add(
-            last,
-            writer(element),
-            TransactionDependencyGraph.Reason.WRITE_WRITE,
-            describe(element));
+        graph.add(last, writer(element), Reason.WRITE_WRITE, describe(element));
       }
       last = writer(element);
     }
     for (var element : unseen) {
       if (last >= 0) {
-        graph.add(
-            last,
-            writer(element),
-            TransactionDependencyGraph.Reason.WRITE_WRITE,
-            describe(element));
+        graph.add(last, writer(element), Reason.WRITE_WRITE, describe(element));
       }
     }
   }
@@ -282,22 +275,14 @@ final class ListAppendAnalysis {
     var order = longest(before.key);
     if (before.size > 0) {
       var last = new Element(before.key, order.get(before.size - 1));
-      graph.add(
-          writer(last),
-          before.transaction,
-          TransactionDependencyGraph.Reason.WRITE_READ,
-          describe(last));
+      graph.add(writer(last), before.transaction, Reason.WRITE_READ, describe(last));
     }
     var missed =
         before.size < order.size()
             ? List.of(new Element(before.key, order.get(before.size)))
             : unseen;
     for (var element : missed) {
-      graph.add(
-          before.transaction,
-          writer(element),
-          TransactionDependencyGraph.Reason.READ_WRITE,
-          describe(element));
+      graph.add(before.transaction, writer(element), Reason.READ_WRITE, describe(element));
     }
   }
 

@@ -78,13 +78,11 @@ public final class LockChecker implements HistoryChecker {
       if (step(call) instanceof LockStep.Write write
           && call.outcome() instanceof OperationOutcome.Transacted done) {
         ofLock.add(new Ownership(done.revision(), write.fence(), call));
-        for (var found : done.found()) {
-          if (found instanceof KeyObservation.Present before) {
-            // A value that no client wrote has no fencing token and cannot be ordered: 0 is always
-            // too low.
-            long fence = fences.getOrDefault(before.value(), 0L);
-            ofLock.add(new Ownership(before.modRevision(), fence, call));
-          }
+        for (var before : done.foundValues()) {
+          // A value that no client wrote has no fencing token and cannot be ordered: 0 is always
+          // too low.
+          long fence = fences.getOrDefault(before.value(), 0L);
+          ofLock.add(new Ownership(before.modRevision(), fence, call));
         }
       } else if (call.outcome() instanceof OperationOutcome.Read read
           && read.found() instanceof KeyObservation.Present owner) {

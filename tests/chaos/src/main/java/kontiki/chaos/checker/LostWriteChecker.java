@@ -67,7 +67,10 @@ public final class LostWriteChecker implements HistoryChecker {
       case OperationOutcome.Written written ->
           Optional.of(
               new Change(
-                  written.revision(), Change.Kind.PUT, key, value(call.operation()).orElse("")));
+                  written.revision(),
+                  Change.Kind.PUT,
+                  key,
+                  call.operation().writtenValue().orElse("")));
       case OperationOutcome.Deleted deleted
           when deleted.previous() instanceof KeyObservation.Present ->
           Optional.of(new Change(deleted.revision(), Change.Kind.DELETE, key, ""));
@@ -78,19 +81,6 @@ public final class LostWriteChecker implements HistoryChecker {
           OperationOutcome.Leased _,
           OperationOutcome.Failed _,
           OperationOutcome.Unknown _ ->
-          Optional.empty();
-    };
-  }
-
-  private static Optional<String> value(ClientOperation operation) {
-    return switch (operation) {
-      case ClientOperation.Put put -> Optional.of(put.value());
-      case ClientOperation.CompareAndSet cas -> Optional.of(cas.value());
-      case ClientOperation.Get _,
-          ClientOperation.Delete _,
-          ClientOperation.Transaction _,
-          ClientOperation.Lock _,
-          ClientOperation.Api _ ->
           Optional.empty();
     };
   }
@@ -110,7 +100,8 @@ public final class LostWriteChecker implements HistoryChecker {
           call.outcome() instanceof OperationOutcome.Failed
               || call.outcome() instanceof OperationOutcome.Refused;
       if (!impossible) {
-        value(call.operation())
+        call.operation()
+            .writtenValue()
             .ifPresent(value -> possible.add(new Put(call.operation().key(), value)));
         if (call.operation() instanceof ClientOperation.Delete delete) {
           deletedKeys.add(delete.key());

@@ -6,8 +6,8 @@ import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
 
 /**
- * Models a key together with the store's revisions, which is stricter than {@link RegisterModel}
- * and faster to search. A write has a higher revision than everything observed before it. A read at
+ * Models a key together with the store's revisions, which is stricter than a register of values and
+ * faster to search. A write has a higher revision than everything observed before it. A read at
  * header revision R shows every write up to R and none after, so a later write has a revision above
  * R.
  */
@@ -68,19 +68,10 @@ public final class RevisionModel implements SequentialModel<RevisionModel.State>
     if (revision <= state.storeRevision) {
       return Optional.empty();
     }
-    return switch (operation) {
-      case ClientOperation.Put put -> Optional.of(new State(true, put.value(), revision, revision));
-      case ClientOperation.CompareAndSet cas ->
-          holdsExpected(state, operation)
-              ? Optional.of(new State(true, cas.value(), revision, revision))
-              : Optional.empty();
-      case ClientOperation.Get _,
-          ClientOperation.Delete _,
-          ClientOperation.Transaction _,
-          ClientOperation.Lock _,
-          ClientOperation.Api _ ->
-          Optional.empty();
-    };
+    if (operation instanceof ClientOperation.CompareAndSet && !holdsExpected(state, operation)) {
+      return Optional.empty();
+    }
+    return operation.writtenValue().map(value -> new State(true, value, revision, revision));
   }
 
   private static Optional<State> deleted(State state, OperationOutcome.Deleted deleted) {

@@ -85,17 +85,8 @@ public final class RevisionOrderChecker implements HistoryChecker {
   }
 
   private static void checkNoFutureReads(HistoryCall call, List<String> problems) {
-    var found =
-        switch ((OperationOutcome.Acknowledged) call.outcome()) {
-          case OperationOutcome.Read read -> List.of(read.found());
-          case OperationOutcome.Refused refused -> List.of(refused.found());
-          case OperationOutcome.Deleted deleted -> List.of(deleted.previous());
-          case OperationOutcome.Transacted transacted -> transacted.found();
-          case OperationOutcome.Written _, OperationOutcome.Leased _ -> List.<KeyObservation>of();
-        };
-    for (var each : found) {
-      if (each instanceof KeyObservation.Present present
-          && present.modRevision() > revision(call)) {
+    for (var present : call.outcome().foundValues()) {
+      if (present.modRevision() > revision(call)) {
         problems.add(
             "line %d: mod revision %d is beyond the response's revision %d"
                 .formatted(call.returned() + 1, present.modRevision(), revision(call)));

@@ -92,9 +92,8 @@ public final class SerializabilityChecker implements HistoryChecker {
                 "append " + append.element() + " to " + append.key();
           });
     }
-    String end = call.returned() == HistoryCall.NEVER ? "open" : Long.toString(call.returned() + 1);
-    return "lines %d-%s process %d: %s"
-        .formatted(call.invoked() + 1, end, call.process(), String.join(", ", text));
+    return "lines %s process %d: %s"
+        .formatted(call.lines(), call.process(), String.join(", ", text));
   }
 
   private static String describe(KeyObservation observation) {

@@ -2,7 +2,6 @@ package kontiki.chaos.cluster;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -50,9 +49,7 @@ final class SocketOwnerLookup {
   private static String target(Path file) {
     try {
       return Files.readSymbolicLink(file).toString();
-    } catch (NoSuchFileException closedMeanwhile) {
-      return "";
-    } catch (IOException unreadable) {
+    } catch (IOException closedOrUnreadable) {
       return "";
     }
   }

@@ -8,27 +8,22 @@ final class ApiStepCodec {
   private ApiStepCodec() {}
 
   static void print(HistoryLine line, ApiStep step) {
-    line.with("do", PREFIX + name(step)).with("key", step.key());
     switch (step) {
-      case ApiStep.Get _, ApiStep.List _, ApiStep.Ask _ -> {}
-      case ApiStep.Create create -> line.with("value", create.value());
+      case ApiStep.Get _ -> start(line, "get", step);
+      case ApiStep.Create create -> start(line, "create", step).with("value", create.value());
       case ApiStep.Update update ->
-          line.with("version", update.version()).with("value", update.value());
-      case ApiStep.Delete delete -> line.with("version", delete.version());
-      case ApiStep.Settle settle -> line.with("wanted", settle.wanted());
+          start(line, "update", step)
+              .with("version", update.version())
+              .with("value", update.value());
+      case ApiStep.Delete delete -> start(line, "delete", step).with("version", delete.version());
+      case ApiStep.List _ -> start(line, "list", step);
+      case ApiStep.Settle settle -> start(line, "settle", step).with("wanted", settle.wanted());
+      case ApiStep.Ask _ -> start(line, "ask", step);
     }
   }
 
-  private static String name(ApiStep step) {
-    return switch (step) {
-      case ApiStep.Get _ -> "get";
-      case ApiStep.Create _ -> "create";
-      case ApiStep.Update _ -> "update";
-      case ApiStep.Delete _ -> "delete";
-      case ApiStep.List _ -> "list";
-      case ApiStep.Settle _ -> "settle";
-      case ApiStep.Ask _ -> "ask";
-    };
+  private static HistoryLine start(HistoryLine line, String name, ApiStep step) {
+    return line.with("do", PREFIX + name).with("key", step.key());
   }
 
   static ClientOperation.Api operation(HistoryLine line) {

@@ -1,6 +1,7 @@
 package kontiki.chaos.history;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** A client's request. Values are unique in a run, so a read identifies the write that it saw. */
@@ -14,6 +15,15 @@ public sealed interface ClientOperation {
     return switch (this) {
       case Get _, Put _, CompareAndSet _, Delete _ -> true;
       case Transaction _, Lock _, Api _ -> false;
+    };
+  }
+
+  /** Returns the value that this operation writes to a register if it succeeds. */
+  default Optional<String> writtenValue() {
+    return switch (this) {
+      case Put put -> Optional.of(put.value());
+      case CompareAndSet cas -> Optional.of(cas.value());
+      case Get _, Delete _, Transaction _, Lock _, Api _ -> Optional.empty();
     };
   }
 

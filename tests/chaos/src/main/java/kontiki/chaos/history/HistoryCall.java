@@ -13,4 +13,9 @@ public record HistoryCall(
   public boolean precedes(HistoryCall other) {
     return returned < other.invoked;
   }
+
+  /** Formats the line numbers as an editor shows them: {@code 3-7}, or {@code 3-open}. */
+  public String lines() {
+    return (invoked + 1) + "-" + (returned == NEVER ? "open" : Long.toString(returned + 1));
+  }
 }

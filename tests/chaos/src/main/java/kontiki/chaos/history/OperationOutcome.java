@@ -5,6 +5,27 @@ import java.util.List;
 /** An operation's result as its client knows it. {@code revision} is from the response header. */
 public sealed interface OperationOutcome {
 
+  /** Returns the outcome of a probe that observed a value which has no revision. */
+  static OperationOutcome observed(String value) {
+    return new Read(0, new KeyObservation.Present(value, 0));
+  }
+
+  /** Returns the values that the operation found, leaving out absent keys. */
+  default List<KeyObservation.Present> foundValues() {
+    List<KeyObservation> found =
+        switch (this) {
+          case Read read -> List.of(read.found());
+          case Refused refused -> List.of(refused.found());
+          case Deleted deleted -> List.of(deleted.previous());
+          case Transacted transacted -> transacted.found();
+          case Written _, Leased _, Failed _, Unknown _ -> List.of();
+        };
+    return found.stream()
+        .filter(KeyObservation.Present.class::isInstance)
+        .map(KeyObservation.Present.class::cast)
+        .toList();
+  }
+
   /** An outcome that the store acknowledged, with the store's revision. */
   sealed interface Acknowledged extends OperationOutcome {
     long revision();

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** The immutable events of a recorded run, in line order. */
 public record RunHistory(List<HistoryEvent> events) {
@@ -83,14 +82,6 @@ public record RunHistory(List<HistoryEvent> events) {
 
     public boolean isComplete() {
       return end > 0;
-    }
-
-    public Map<Long, List<Change>> byRevision() {
-      var map = new HashMap<Long, List<Change>>();
-      for (var change : changes) {
-        map.computeIfAbsent(change.revision(), _ -> new ArrayList<>()).add(change);
-      }
-      return map;
     }
   }
 

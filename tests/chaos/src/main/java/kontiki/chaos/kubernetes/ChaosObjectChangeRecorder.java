@@ -99,11 +99,6 @@ final class ChaosObjectChangeRecorder implements WatchListener, AutoCloseable {
   }
 
   @Override
-  public void onProgress(long revision) {
-    // Only events are needed, and they carry their own revisions.
-  }
-
-  @Override
   public void onCompacted(long compactRevision) {
     onEnd(Status.OUT_OF_RANGE.withDescription("compacted at " + compactRevision));
   }

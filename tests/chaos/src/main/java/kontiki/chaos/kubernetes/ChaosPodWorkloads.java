@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import kontiki.chaos.history.ApiStep;
-import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -195,8 +194,7 @@ final class ChaosPodWorkloads {
               var list = Json.parseObject(client.get(core("pods?labelSelector=app%3D" + name)));
               var items = list.objects("items");
               if (items.size() == wanted && items.stream().allMatch(ChaosPodWorkloads::isReady)) {
-                return new OperationOutcome.Read(
-                    0, new KeyObservation.Present(Integer.toString(wanted), 0));
+                return OperationOutcome.observed(Integer.toString(wanted));
               }
               pods = describe(items);
               items.stream()

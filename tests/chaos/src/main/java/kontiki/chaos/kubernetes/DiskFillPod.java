@@ -3,6 +3,7 @@ package kontiki.chaos.kubernetes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import kontiki.chaos.fault.InvariantViolationException;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -80,18 +81,15 @@ final class DiskFillPod {
     workloads.delete("pods/" + name);
   }
 
-  private interface Condition {
-    boolean holds(JsonObject object);
-  }
-
-  private void await(String path, Duration timeout, String failureMessage, Condition condition)
+  private void await(
+      String path, Duration timeout, String failureMessage, Predicate<JsonObject> condition)
       throws IOException, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     String last = "";
     while (System.nanoTime() < deadline) {
       try {
         var object = Json.parseObject(session.client().get(path));
-        if (condition.holds(object)) {
+        if (condition.test(object)) {
           return;
         }
         last = String.valueOf(object.object("status"));

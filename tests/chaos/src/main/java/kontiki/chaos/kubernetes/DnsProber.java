@@ -1,7 +1,6 @@
 package kontiki.chaos.kubernetes;
 
 import kontiki.chaos.history.ApiStep;
-import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
 
 /**
@@ -67,10 +66,10 @@ final class DnsProber {
                   name + ".",
                   ChaosKubernetesCluster.CLUSTER_DNS);
           if (result.output().lines().anyMatch(("Address: " + address)::equals)) {
-            return new OperationOutcome.Read(0, new KeyObservation.Present(address, 0));
+            return OperationOutcome.observed(address);
           }
           return mayFail && !result.timedOut() && result.output().contains(LOOKUP_ERROR)
-              ? new OperationOutcome.Read(0, new KeyObservation.Present("nobody knows", 0))
+              ? OperationOutcome.observed("nobody knows")
               : new OperationOutcome.Failed(
                   "exit code " + result.exitCode() + " " + result.output());
         });

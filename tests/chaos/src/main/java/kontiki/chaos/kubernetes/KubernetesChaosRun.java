@@ -18,6 +18,7 @@ import kontiki.chaos.history.ApiStep;
 import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.history.OperationOutcome;
+import kontiki.chaos.workload.CallRecorder;
 
 /**
  * One chaos run against a full cluster: starts it, injects component faults while clients send
@@ -50,7 +51,7 @@ public final class KubernetesChaosRun {
   private final Plan plan;
   private final ChaosKubernetesCluster cluster;
   private final PrintWriter out;
-  private final OutcomeCounters counters = new OutcomeCounters();
+  private final CallRecorder recorder = new CallRecorder();
 
   /**
    * @param launcher the {@code kontiki} executable
@@ -127,7 +128,7 @@ public final class KubernetesChaosRun {
         var changeLog =
             new ChaosObjectChangeRecorder(
                 cluster.storeMembers(), cluster.storeIdentity(), NAMESPACE, history)) {
-      var session = new RecordingApiClient(api, NAMESPACE, history, counters);
+      var session = new RecordingApiClient(api, NAMESPACE, history, recorder);
       var workloads = new ChaosPodWorkloads(session);
       long start = System.nanoTime();
       String service = workloads.start(cluster.nodes());
@@ -140,15 +141,17 @@ public final class KubernetesChaosRun {
       log("workloads running after %.1f s", secondsSince(start));
       var watchers = new ChaosWorkerThreads();
       var watches =
-          watches(new RecordingApiClient(streams, NAMESPACE, history, counters), watchers);
+          watches(new RecordingApiClient(streams, NAMESPACE, history, recorder), watchers);
       var processes = new ChaosPodProcessTracker(history);
       watchers.start("pod-processes", processes::scan);
       watchers.start("named-pods", workloads::recreateNamedPods);
       var work = new ChaosWorkerThreads();
       ConfigMapWorkload.start(work, session, plan.clients(), plan.seed());
       LeaderElectionWorkload.start(work, session, plan.seed());
-      work.start("disturb", disturbance(workloads));
-      work.start("disturb-diaries", disturbance(statefulSet));
+      var podRandom = random(0);
+      work.start("disturb", () -> workloads.disturb(podRandom));
+      var statefulSetRandom = random(2);
+      work.start("disturb-diaries", () -> statefulSet.disturb(statefulSetRandom));
       work.start("read-diaries", statefulSet::read);
       for (String node : nodesStayUp ? cluster.nodes() : List.<String>of()) {
         String pod = ChaosPodWorkloads.clientPod(node);
@@ -174,16 +177,6 @@ public final class KubernetesChaosRun {
       finish(session, changeLog, watches, watchers);
       processes.finish();
     }
-  }
-
-  private ChaosWorkerThreads.Iteration disturbance(ChaosPodWorkloads workloads) {
-    var random = random(0);
-    return () -> workloads.disturb(random);
-  }
-
-  private ChaosWorkerThreads.Iteration disturbance(StatefulSetWorkload statefulSet) {
-    var random = random(2);
-    return () -> statefulSet.disturb(random);
   }
 
   private List<RecordingReflector> watches(RecordingApiClient session, ChaosWorkerThreads workers) {
@@ -236,7 +229,7 @@ public final class KubernetesChaosRun {
 
   private void injectFaults(HistoryFile history, KubernetesOutageFaultInjector outages)
       throws IOException, InterruptedException {
-    new FaultPhase(history, counters::toString, out)
+    new FaultPhase(history, () -> recorder.progress().toString(), out)
         .run(
             plan.time(),
             (note, stopped) ->

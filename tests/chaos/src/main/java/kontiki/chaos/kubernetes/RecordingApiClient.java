@@ -6,13 +6,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import kontiki.chaos.history.ApiStep;
 import kontiki.chaos.history.ClientOperation;
-import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
+import kontiki.chaos.workload.CallRecorder;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
@@ -37,15 +38,15 @@ final class RecordingApiClient {
   private final ApiClient client;
   private final String namespace;
   private final HistoryFile history;
-  private final OutcomeCounters counters;
+  private final CallRecorder recorder;
 
   /** The caller must close the client. */
   RecordingApiClient(
-      ApiClient client, String namespace, HistoryFile history, OutcomeCounters counters) {
+      ApiClient client, String namespace, HistoryFile history, CallRecorder recorder) {
     this.client = client;
     this.namespace = namespace;
     this.history = history;
-    this.counters = counters;
+    this.recorder = recorder;
   }
 
   ApiClient client() {
@@ -69,17 +70,11 @@ final class RecordingApiClient {
     return record(step, () -> execute(step));
   }
 
-  /**
-   * Records the step's invocation and return around the work. Each call gets its own process
-   * number, because its outcome may be unknown.
-   */
+  /** Records the step's invocation and return around the work. */
   OperationOutcome record(ApiStep step, Work work) throws InterruptedException {
-    int process = history.newProcess();
-    history.append(
-        new HistoryEvent.Invoked(history.nanos(), process, new ClientOperation.Api(step)));
+    int process = recorder.invoked(history, new ClientOperation.Api(step));
     var outcome = work.result();
-    history.append(new HistoryEvent.Returned(history.nanos(), process, outcome));
-    counters.count(outcome);
+    recorder.returned(history, process, outcome);
     return outcome;
   }
 
@@ -130,12 +125,11 @@ final class RecordingApiClient {
     return object;
   }
 
-  private interface Reader {
-    OperationOutcome outcome(JsonObject response);
-  }
-
   private OperationOutcome send(
-      String method, String path, @Nullable JsonObject body, Reader reader)
+      String method,
+      String path,
+      @Nullable JsonObject body,
+      Function<JsonObject, OperationOutcome> reader)
       throws InterruptedException {
     var request =
         (body == null
@@ -146,7 +140,7 @@ final class RecordingApiClient {
       byte[] bytes = response.body().readNBytes(MAX_RESPONSE_BYTES);
       int status = response.status();
       if (status < FIRST_CLIENT_ERROR) {
-        return reader.outcome(Json.parseObject(bytes));
+        return reader.apply(Json.parseObject(bytes));
       }
       if (status == NOT_FOUND && method.equals("GET")) {
         return new OperationOutcome.Read(0, KeyObservation.ABSENT);

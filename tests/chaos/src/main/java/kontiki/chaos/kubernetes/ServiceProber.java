@@ -1,7 +1,6 @@
 package kontiki.chaos.kubernetes;
 
 import kontiki.chaos.history.ApiStep;
-import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
 
 /**
@@ -50,8 +49,7 @@ final class ServiceProber {
         PodNetnsBusyboxRunner.run(
             podProcess, TIMEOUT_SECONDS, "wget", "-qO-", "http://" + address + "/");
     return result.exitCode() == 0 && result.output().startsWith(RESPONSE_PREFIX)
-        ? new OperationOutcome.Read(
-            0, new KeyObservation.Present(result.output().substring(RESPONSE_PREFIX.length()), 0))
+        ? OperationOutcome.observed(result.output().substring(RESPONSE_PREFIX.length()))
         : new OperationOutcome.Failed("exit code " + result.exitCode() + " " + result.output());
   }
 }

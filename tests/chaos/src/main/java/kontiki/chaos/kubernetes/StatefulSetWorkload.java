@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import kontiki.chaos.history.ApiStep;
-import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -134,8 +133,7 @@ final class StatefulSetWorkload {
           return new OperationOutcome.Failed(verifier.violation().orElseThrow());
         }
         if (verifier.length() >= wanted) {
-          return new OperationOutcome.Read(
-              0, new KeyObservation.Present(Integer.toString(wanted), 0));
+          return OperationOutcome.observed(Integer.toString(wanted));
         }
         last = "no page beyond " + verifier.length();
       } catch (IOException e) {

@@ -3,7 +3,6 @@ package kontiki.chaos.kubernetes;
 import java.util.Map;
 import java.util.TreeMap;
 import kontiki.chaos.history.ApiStep;
-import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -61,6 +60,6 @@ final class UndisturbedPods {
         pod.ensureObject("status").objects("containerStatuses").stream()
             .mapToLong(each -> each.integer("restartCount", 0))
             .sum();
-    return new OperationOutcome.Read(0, new KeyObservation.Present(Long.toString(restarts), 0));
+    return OperationOutcome.observed(Long.toString(restarts));
   }
 }

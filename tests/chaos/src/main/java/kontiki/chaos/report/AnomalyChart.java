@@ -1,5 +1,7 @@
 package kontiki.chaos.report;
 
+import static kontiki.chaos.report.ChaosReportUnitFormatter.coordinate;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -139,7 +141,7 @@ final class AnomalyChart {
     for (var edge : edges) {
       double x = (edge.isEnd() ? ends : begins).getOrDefault(edge.call(), 0.0);
       if (x >= free) {
-        String at = ChaosReportUnitFormatter.format("%.1f", x);
+        String at = coordinate(x);
         html.empty("line", "class", "grid", "x1", at, "x2", at, "y1", TOP - 6, "y2", height);
         html.element("text", ChaosReportUnitFormatter.timestamp(edge.nanos(), 4), "x", at, "y", 11);
         free = x + TICK_WIDTH;
@@ -156,16 +158,16 @@ final class AnomalyChart {
     html.empty(
         "rect",
         "x",
-        ChaosReportUnitFormatter.format("%.1f", x),
+        coordinate(x),
         "y",
         y,
         "width",
-        ChaosReportUnitFormatter.format("%.1f", width),
+        coordinate(width),
         "height",
         BAR_HEIGHT,
         "rx",
         3);
-    String textAt = ChaosReportUnitFormatter.format("%.1f", x + PADDING);
+    String textAt = coordinate(x + PADDING);
     html.element("text", requestLabel(call), "x", textAt, "y", y + 13);
     html.element("text", responseLabel(call), "x", textAt, "y", y + 26);
     html.close();

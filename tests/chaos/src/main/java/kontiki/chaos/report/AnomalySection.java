@@ -81,11 +81,7 @@ final class AnomalySection {
   private void writeTable(AnomalyContext anomaly) throws IOException {
     html.open("details").element("summary", "Call details");
     html.open("div", "class", "wide").open("table");
-    html.open("tr");
-    for (String name : List.of("line", "begin", "took", "client", "asked", "answer")) {
-      html.element("th", name);
-    }
-    html.close();
+    html.row("th", "line", "begin", "took", "client", "asked", "answer");
     for (var call : anomaly.calls()) {
       html.open("tr", "class", anomaly.isCited(call) ? "named" : "");
       html.element("td", Long.toString(call.invocation().number()));

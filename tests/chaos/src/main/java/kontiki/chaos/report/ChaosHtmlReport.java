@@ -179,27 +179,25 @@ public final class ChaosHtmlReport {
 
   private void writeOperationTable() throws IOException {
     html.open("section").element("h2", "By operation").open("div", "class", "wide").open("table");
-    writeRow("th", "", "acknowledged", "failed", "unknown", "p50", "p99", "max");
+    html.row("th", "", "acknowledged", "failed", "unknown", "p50", "p99", "max");
     for (var entry : run.timeline.kinds().entrySet()) {
       var kind = entry.getValue();
       var latencies = kind.acknowledged();
-      writeRow(
+      html.row(
           "td",
           entry.getKey(),
           ChaosReportUnitFormatter.count(kind.calls(Status.ACKNOWLEDGED)),
           ChaosReportUnitFormatter.count(kind.calls(Status.FAILED)),
           ChaosReportUnitFormatter.count(kind.calls(Status.UNKNOWN)),
-          latencies.total() == 0
-              ? "none"
-              : ChaosReportUnitFormatter.duration(latencies.percentile(50)),
-          latencies.total() == 0
-              ? "none"
-              : ChaosReportUnitFormatter.duration(latencies.percentile(99)),
-          latencies.total() == 0
-              ? "none"
-              : ChaosReportUnitFormatter.duration(latencies.maxNanos()));
+          latency(latencies, latencies.percentile(50)),
+          latency(latencies, latencies.percentile(99)),
+          latency(latencies, latencies.maxNanos()));
     }
     html.close().close().close();
+  }
+
+  private static String latency(ChaosLatencyHistogram latencies, long nanos) {
+    return latencies.total() == 0 ? "none" : ChaosReportUnitFormatter.duration(nanos);
   }
 
   private void writeFaultTable() throws IOException {
@@ -208,9 +206,9 @@ public final class ChaosHtmlReport {
       return;
     }
     html.open("section").element("h2", "Faults").open("div", "class", "wide").open("table");
-    writeRow("th", "fault", "begin", "reverted after", "longest outage before the next fault");
+    html.row("th", "fault", "begin", "reverted after", "longest outage before the next fault");
     for (var fault : windows.subList(0, Math.min(windows.size(), MAX_FAULT_ROWS))) {
-      writeRow(
+      html.row(
           "td",
           fault.name,
           ChaosReportUnitFormatter.timestamp(fault.beginNanos, 1),
@@ -221,14 +219,6 @@ public final class ChaosHtmlReport {
     if (run.faults.count() > MAX_FAULT_ROWS) {
       html.element(
           "p", ChaosReportUnitFormatter.count(run.faults.count() - MAX_FAULT_ROWS) + " more");
-    }
-    html.close();
-  }
-
-  private void writeRow(String cell, String... texts) throws IOException {
-    html.open("tr");
-    for (String text : texts) {
-      html.element(cell, text);
     }
     html.close();
   }

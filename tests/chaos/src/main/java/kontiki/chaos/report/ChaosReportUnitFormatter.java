@@ -24,6 +24,11 @@ final class ChaosReportUnitFormatter {
     return format("%." + digits + "f\u00a0s", nanos / NANOS_IN_SECOND);
   }
 
+  /** Formats an SVG coordinate or length. */
+  static String coordinate(double value) {
+    return format("%.1f", value);
+  }
+
   static String count(long number) {
     return format("%,d", number);
   }

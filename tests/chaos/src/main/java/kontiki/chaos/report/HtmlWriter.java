@@ -67,6 +67,15 @@ final class HtmlWriter {
     return open(tag, attributes).text(text).close();
   }
 
+  /** Writes a table row of {@code th} or {@code td} cells. */
+  void row(String cell, String... texts) throws IOException {
+    open("tr");
+    for (String text : texts) {
+      element(cell, text);
+    }
+    close();
+  }
+
   /** Writes this program's own style or script without escaping. Never use it for data. */
   HtmlWriter trustedElement(String tag, String content) throws IOException {
     out.write("<" + tag + ">" + content + "</" + tag + ">\n");

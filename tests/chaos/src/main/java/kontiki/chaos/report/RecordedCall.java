@@ -2,6 +2,7 @@ package kontiki.chaos.report;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,18 +19,12 @@ record RecordedCall(
 
   /** The outcome as known to the client. */
   enum Status {
-    ACKNOWLEDGED("acknowledged"),
-    FAILED("failed"),
-    UNKNOWN("unknown");
-
-    private final String label;
-
-    Status(String label) {
-      this.label = label;
-    }
+    ACKNOWLEDGED,
+    FAILED,
+    UNKNOWN;
 
     String label() {
-      return label;
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 

@@ -1,5 +1,7 @@
 package kontiki.chaos.report;
 
+import static kontiki.chaos.report.ChaosReportUnitFormatter.coordinate;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +66,7 @@ final class TimelineChart {
     drawFaultLabels();
     drawTimeAxis();
     for (long anomaly : anomalies) {
-      String x = number(x(anomaly / 1e9));
+      String x = coordinate(x(anomaly / 1e9));
       html.empty("line", "class", "anomalous", "x1", x, "x2", x, "y1", TOP, "y2", bottom);
     }
     int top = TOP + TITLE;
@@ -85,10 +87,6 @@ final class TimelineChart {
     return LEFT + (RIGHT - LEFT) * Math.clamp(atSeconds / seconds, 0, 1);
   }
 
-  private static String number(double value) {
-    return ChaosReportUnitFormatter.format("%.1f", value);
-  }
-
   /** Draws a shaded band for each fault, with its name as a tooltip. */
   private void drawFaultBands() throws IOException {
     for (var fault : run.faults.windows()) {
@@ -103,7 +101,15 @@ final class TimelineChart {
               + " to "
               + ChaosReportUnitFormatter.timestamp(fault.endNanos, 1));
       html.empty(
-          "rect", "x", number(from), "y", TOP, "width", number(width), "height", bottom - TOP);
+          "rect",
+          "x",
+          coordinate(from),
+          "y",
+          TOP,
+          "width",
+          coordinate(width),
+          "height",
+          bottom - TOP);
       html.close();
     }
   }
@@ -123,7 +129,7 @@ final class TimelineChart {
         if (taken[row] <= textAt) {
           taken[row] = textAt + length + 8;
           int y = TOP - 6 - row * NAME_HEIGHT;
-          html.element("text", fault.name, "class", "fault", "x", number(textAt), "y", y);
+          html.element("text", fault.name, "class", "fault", "x", coordinate(textAt), "y", y);
           break;
         }
       }
@@ -136,7 +142,7 @@ final class TimelineChart {
       step = TICK_SECONDS[i];
     }
     for (int at = 0; at <= seconds; at += step) {
-      String x = number(x(at));
+      String x = coordinate(x(at));
       html.empty("line", "class", "grid", "x1", x, "x2", x, "y1", TOP, "y2", bottom);
       String label =
           step < 60
@@ -152,8 +158,9 @@ final class TimelineChart {
   }
 
   private void drawGridLine(double y, String label) throws IOException {
-    html.empty("line", "class", "grid", "x1", LEFT, "x2", RIGHT, "y1", number(y), "y2", number(y));
-    html.element("text", label, "x", LEFT - 6, "y", number(y + 4), "text-anchor", "end");
+    html.empty(
+        "line", "class", "grid", "x1", LEFT, "x2", RIGHT, "y1", coordinate(y), "y2", coordinate(y));
+    html.element("text", label, "x", LEFT - 6, "y", coordinate(y + 4), "text-anchor", "end");
   }
 
   private void drawRates(int top) throws IOException {
@@ -265,8 +272,8 @@ final class TimelineChart {
       }
       double x = x(i * run.timeline.bucketSeconds() + bucketLength(i) / 2);
       // Start each line with a short dash, so that an isolated point is visible.
-      path.append(isDrawing ? "L" : "M").append(number(isDrawing ? x : x - DASH));
-      path.append(' ').append(number(y)).append(isDrawing ? "" : "h" + DASH);
+      path.append(isDrawing ? "L" : "M").append(coordinate(isDrawing ? x : x - DASH));
+      path.append(' ').append(coordinate(y)).append(isDrawing ? "" : "h" + DASH);
       isDrawing = true;
     }
     if (!path.isEmpty()) {

@@ -7,14 +7,13 @@ import java.util.random.RandomGenerator;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryFile;
-import kontiki.chaos.history.OperationOutcome;
 import kontiki.chaos.history.TransactionStep;
 
 /**
  * Runs transactions that read and append to lists, on up to three keys each. At the end, the active
  * lists are read from every member.
  */
-public final class AppendWorkload implements ChaosWorkload {
+public final class AppendWorkload extends AbstractWorkload {
   private static final int KEYS_AT_ONCE = 6;
 
   /** A read returns the whole list, so this also bounds the size of the history. */
@@ -22,15 +21,12 @@ public final class AppendWorkload implements ChaosWorkload {
 
   private static final int MAX_KEYS = 3;
 
-  private final long seed;
   private final ChaosWorkloadKeyPool keys;
-  private final WorkloadClients clients;
 
   public AppendWorkload(ChaosWorkloadSettings load, long seed) {
-    this.seed = seed;
+    super(load, seed);
     this.keys =
         new ChaosWorkloadKeyPool(ChaosWorkloadKind.APPEND.prefix(seed), KEYS_AT_ONCE, USES_PER_KEY);
-    this.clients = new WorkloadClients(load);
   }
 
   @Override
@@ -73,30 +69,12 @@ public final class AppendWorkload implements ChaosWorkload {
     private TransactionStep append(String key) {
       return new TransactionStep.Append(key, number + "." + elements++);
     }
-
-    @Override
-    public void onOutcome(ClientOperation operation, OperationOutcome outcome) {}
-  }
-
-  @Override
-  public Progress progress() {
-    return clients.progress();
-  }
-
-  @Override
-  public void stop() throws InterruptedException {
-    clients.stop();
   }
 
   @Override
   public void finish(ChaosEtcdCluster cluster, HistoryFile history) {
     List<TransactionStep> reads =
         keys.current().stream().<TransactionStep>map(TransactionStep.Read::new).toList();
-    for (String member : cluster.members()) {
-      try (var store =
-          new ChaosOperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
-        clients.call(store, new ClientOperation.Transaction(reads), history);
-      }
-    }
+    callEveryMember(cluster, List.of(new ClientOperation.Transaction(reads)), history);
   }
 }

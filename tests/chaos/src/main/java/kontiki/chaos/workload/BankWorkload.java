@@ -11,21 +11,18 @@ import kontiki.chaos.history.OperationOutcome;
 import kontiki.chaos.history.TransactionStep;
 
 /** Transfers money between a few accounts and reads all balances at one revision. */
-public final class BankWorkload implements ChaosWorkload {
+public final class BankWorkload extends AbstractWorkload {
   private static final Duration DEPOSIT_TIMEOUT = Duration.ofMinutes(1);
   private static final int ACCOUNTS = 8;
   private static final int INITIAL_BALANCE = 100;
   private static final int MAX_AMOUNT = 20;
 
-  private final long seed;
   private final List<String> accounts;
-  private final WorkloadClients clients;
 
   public BankWorkload(ChaosWorkloadSettings load, long seed) {
-    this.seed = seed;
+    super(load, seed);
     String prefix = ChaosWorkloadKind.BANK.prefix(seed);
     this.accounts = IntStream.range(0, ACCOUNTS).mapToObj(i -> prefix + i).toList();
-    this.clients = new WorkloadClients(load);
   }
 
   /**
@@ -48,32 +45,20 @@ public final class BankWorkload implements ChaosWorkload {
         throw new IllegalStateException("the initial deposit failed: " + outcome);
       }
     }
-    clients.start(cluster, history, seed, (_, random) -> new BankClient(random));
+    clients.start(cluster, history, seed, (_, random) -> () -> nextOperation(random));
   }
 
-  private final class BankClient implements WorkloadClients.Client {
-    private final RandomGenerator random;
-
-    BankClient(RandomGenerator random) {
-      this.random = random;
+  private ClientOperation nextOperation(RandomGenerator random) {
+    if (random.nextBoolean()) {
+      return balances();
     }
-
-    @Override
-    public ClientOperation next() {
-      if (random.nextBoolean()) {
-        return balances();
-      }
-      int from = random.nextInt(ACCOUNTS);
-      int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
-      int amount = 1 + random.nextInt(MAX_AMOUNT);
-      return new ClientOperation.Transaction(
-          List.of(
-              new TransactionStep.Add(accounts.get(from), -amount),
-              new TransactionStep.Add(accounts.get(to), amount)));
-    }
-
-    @Override
-    public void onOutcome(ClientOperation operation, OperationOutcome outcome) {}
+    int from = random.nextInt(ACCOUNTS);
+    int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
+    int amount = 1 + random.nextInt(MAX_AMOUNT);
+    return new ClientOperation.Transaction(
+        List.of(
+            new TransactionStep.Add(accounts.get(from), -amount),
+            new TransactionStep.Add(accounts.get(to), amount)));
   }
 
   private ClientOperation balances() {
@@ -81,24 +66,9 @@ public final class BankWorkload implements ChaosWorkload {
         accounts.stream().<TransactionStep>map(TransactionStep.Balance::new).toList());
   }
 
-  @Override
-  public Progress progress() {
-    return clients.progress();
-  }
-
-  @Override
-  public void stop() throws InterruptedException {
-    clients.stop();
-  }
-
   /** Reads the accounts from every member. */
   @Override
   public void finish(ChaosEtcdCluster cluster, HistoryFile history) {
-    for (String member : cluster.members()) {
-      try (var store =
-          new ChaosOperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
-        clients.call(store, balances(), history);
-      }
-    }
+    callEveryMember(cluster, List.of(balances()), history);
   }
 }

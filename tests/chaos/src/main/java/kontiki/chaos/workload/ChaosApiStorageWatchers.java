@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
-import kontiki.chaos.history.Change;
 import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.kvstore.api.KeyRange;
@@ -15,7 +14,6 @@ import kontiki.kvstore.api.KvWatch;
 import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.WatchListener;
 import kontiki.kvstore.api.pb.Event;
-import kontiki.kvstore.api.pb.WatchCreateRequest;
 
 /**
  * Runs one watch per member on all objects, as API servers do, while the store is being compacted.
@@ -95,16 +93,7 @@ final class ChaosApiStorageWatchers {
         number = history.newProcess();
         history.append(new HistoryEvent.WatchOpened(history.nanos(), number, from, member));
       }
-      var range = KeyRange.prefix(prefix);
-      return client.watch(
-          WatchCreateRequest.newBuilder()
-              .setKey(range.key())
-              .setRangeEnd(range.end())
-              .setStartRevision(from)
-              .setProgressNotify(true)
-              .setPrevKv(true)
-              .build(),
-          this);
+      return client.watch(EtcdMessages.watchPrefix(prefix, from).setPrevKv(true).build(), this);
     }
 
     @Override
@@ -115,7 +104,7 @@ final class ChaosApiStorageWatchers {
         }
         long before = logged;
         for (var event : events) {
-          var change = change(event);
+          var change = EtcdMessages.change(event);
           history.append(new HistoryEvent.WatchSaw(history.nanos(), number, change));
           if (change.revision() > before) {
             history.append(new HistoryEvent.Logged(history.nanos(), change));
@@ -125,16 +114,6 @@ final class ChaosApiStorageWatchers {
         }
         ChaosApiStorageWatchers.this.notifyAll();
       }
-    }
-
-    private Change change(Event event) {
-      var kv = event.getKv();
-      boolean put = event.getType() == Event.EventType.PUT;
-      return new Change(
-          kv.getModRevision(),
-          put ? Change.Kind.PUT : Change.Kind.DELETE,
-          kv.getKey().toStringUtf8(),
-          put ? kv.getValue().toStringUtf8() : "");
     }
 
     @Override

@@ -1,6 +1,9 @@
 package kontiki.chaos.workload;
 
-import com.google.protobuf.ByteString;
+import static kontiki.chaos.workload.EtcdMessages.equal;
+import static kontiki.chaos.workload.EtcdMessages.getOp;
+import static kontiki.chaos.workload.EtcdMessages.putOp;
+
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -14,11 +17,8 @@ import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.Compare;
 import kontiki.kvstore.api.pb.LeaseKeepAliveRequest;
 import kontiki.kvstore.api.pb.LeaseKeepAliveResponse;
-import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
-import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.RequestOp;
-import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.TxnRequest;
 
 /** Executes lock steps against one member. Throws the store's errors, as {@link KvClient} does. */
@@ -43,10 +43,7 @@ final class ChaosLockClient {
         var response = client.leaseRevoke(revoke.lease());
         yield new OperationOutcome.Leased(response.getHeader().getRevision(), revoke.lease(), 0);
       }
-      case LockStep.Look look -> {
-        var response = client.range(owner(look.lock()));
-        yield read(response.getHeader(), response);
-      }
+      case LockStep.Look look -> EtcdMessages.read(client.range(owner(look.lock())));
     };
   }
 
@@ -97,18 +94,14 @@ final class ChaosLockClient {
         TxnRequest.newBuilder()
             .addCompare(created(ask.lock(), ask.lease(), 0))
             .addSuccess(
-                RequestOp.newBuilder()
-                    .setRequestPut(
-                        PutRequest.newBuilder()
-                            .setKey(entry(ask.lock(), ask.lease()))
-                            .setValue(ByteString.copyFromUtf8(Long.toString(ask.lease())))
-                            .setLease(ask.lease())))
+                putOp(entry(ask.lock(), ask.lease()), Long.toString(ask.lease()), ask.lease()))
             .addSuccess(owner)
             .addFailure(owner)
             .build();
     var response = client.txn(request);
     var found = response.getResponses(response.getResponsesCount() - 1).getResponseRange();
-    return read(response.getHeader(), found);
+    return new OperationOutcome.Read(
+        response.getHeader().getRevision(), EtcdMessages.observation(found.getKvsList()));
   }
 
   private static RangeRequest owner(String lock) {
@@ -122,44 +115,27 @@ final class ChaosLockClient {
         .build();
   }
 
-  private static OperationOutcome.Read read(ResponseHeader header, RangeResponse owner) {
-    return new OperationOutcome.Read(
-        header.getRevision(),
-        owner.getKvsCount() == 0
-            ? KeyObservation.ABSENT
-            : ChaosOperationExecutor.observation(owner.getKvs(0)));
-  }
-
   private OperationOutcome write(LockStep.Write write) {
-    var guarded = ByteString.copyFromUtf8(write.lock() + "-guarded");
+    String guarded = write.lock() + "-guarded";
     var request =
         TxnRequest.newBuilder()
             .addCompare(created(write.lock(), write.lease(), write.fence()))
-            .addSuccess(
-                RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(guarded)))
-            .addSuccess(
-                RequestOp.newBuilder()
-                    .setRequestPut(
-                        PutRequest.newBuilder()
-                            .setKey(guarded)
-                            .setValue(ByteString.copyFromUtf8(write.value()))))
+            .addSuccess(getOp(guarded))
+            .addSuccess(putOp(guarded, write.value()))
             .build();
     var response = client.txn(request);
     return response.getSucceeded()
-        ? TransactionClient.transacted(response)
+        ? EtcdMessages.transacted(response)
         : new OperationOutcome.Refused(response.getHeader().getRevision(), KeyObservation.ABSENT);
   }
 
   private static Compare created(String lock, long lease, long revision) {
-    return Compare.newBuilder()
-        .setKey(entry(lock, lease))
-        .setTarget(Compare.CompareTarget.CREATE)
-        .setResult(Compare.CompareResult.EQUAL)
+    return equal(entry(lock, lease), Compare.CompareTarget.CREATE)
         .setCreateRevision(revision)
         .build();
   }
 
-  private static ByteString entry(String lock, long lease) {
-    return ByteString.copyFromUtf8(lock + "/" + Long.toHexString(lease));
+  private static String entry(String lock, long lease) {
+    return lock + "/" + Long.toHexString(lease);
   }
 }

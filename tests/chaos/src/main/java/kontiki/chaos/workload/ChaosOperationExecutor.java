@@ -1,22 +1,23 @@
 package kontiki.chaos.workload;
 
-import com.google.protobuf.ByteString;
+import static kontiki.chaos.workload.EtcdMessages.bytes;
+import static kontiki.chaos.workload.EtcdMessages.equal;
+import static kontiki.chaos.workload.EtcdMessages.getOp;
+import static kontiki.chaos.workload.EtcdMessages.observation;
+import static kontiki.chaos.workload.EtcdMessages.putOp;
+
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.ConnectException;
 import java.time.Duration;
 import kontiki.chaos.history.ClientOperation;
-import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
+import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.pb.Compare;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
-import kontiki.kvstore.api.pb.KeyValue;
-import kontiki.kvstore.api.pb.PutRequest;
-import kontiki.kvstore.api.pb.RangeRequest;
-import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.pki.transport.internal.netty.FailureCauses;
 
@@ -43,7 +44,7 @@ final class ChaosOperationExecutor implements AutoCloseable {
   OperationOutcome execute(ClientOperation operation) {
     try {
       return switch (operation) {
-        case ClientOperation.Get get -> get(get);
+        case ClientOperation.Get get -> EtcdMessages.read(client.range(KeyRange.single(get.key())));
         case ClientOperation.Put put -> put(put);
         case ClientOperation.CompareAndSet cas -> compareAndSet(cas);
         case ClientOperation.Delete delete -> delete(delete);
@@ -59,13 +60,6 @@ final class ChaosOperationExecutor implements AutoCloseable {
     }
   }
 
-  private OperationOutcome get(ClientOperation.Get get) {
-    var response = client.range(RangeRequest.newBuilder().setKey(bytes(get.key())).build());
-    var found =
-        response.getKvsCount() == 0 ? KeyObservation.ABSENT : observation(response.getKvs(0));
-    return new OperationOutcome.Read(response.getHeader().getRevision(), found);
-  }
-
   private OperationOutcome put(ClientOperation.Put put) {
     var response = client.put(bytes(put.key()), bytes(put.value()));
     return new OperationOutcome.Written(response.getHeader().getRevision());
@@ -75,20 +69,9 @@ final class ChaosOperationExecutor implements AutoCloseable {
     var request =
         TxnRequest.newBuilder()
             .addCompare(
-                Compare.newBuilder()
-                    .setKey(bytes(cas.key()))
-                    .setTarget(Compare.CompareTarget.VALUE)
-                    .setResult(Compare.CompareResult.EQUAL)
-                    .setValue(bytes(cas.expected())))
-            .addSuccess(
-                RequestOp.newBuilder()
-                    .setRequestPut(
-                        PutRequest.newBuilder()
-                            .setKey(bytes(cas.key()))
-                            .setValue(bytes(cas.value()))))
-            .addFailure(
-                RequestOp.newBuilder()
-                    .setRequestRange(RangeRequest.newBuilder().setKey(bytes(cas.key()))))
+                equal(cas.key(), Compare.CompareTarget.VALUE).setValue(bytes(cas.expected())))
+            .addSuccess(putOp(cas.key(), cas.value()))
+            .addFailure(getOp(cas.key()))
             .build();
     var response = client.txn(request);
     long revision = response.getHeader().getRevision();
@@ -96,8 +79,7 @@ final class ChaosOperationExecutor implements AutoCloseable {
       return new OperationOutcome.Written(revision);
     }
     var range = response.getResponses(0).getResponseRange();
-    return new OperationOutcome.Refused(
-        revision, range.getKvsCount() == 0 ? KeyObservation.ABSENT : observation(range.getKvs(0)));
+    return new OperationOutcome.Refused(revision, observation(range.getKvsList()));
   }
 
   private OperationOutcome delete(ClientOperation.Delete delete) {
@@ -105,18 +87,7 @@ final class ChaosOperationExecutor implements AutoCloseable {
         client.delete(
             DeleteRangeRequest.newBuilder().setKey(bytes(delete.key())).setPrevKv(true).build());
     return new OperationOutcome.Deleted(
-        response.getHeader().getRevision(),
-        response.getPrevKvsCount() == 0
-            ? KeyObservation.ABSENT
-            : observation(response.getPrevKvs(0)));
-  }
-
-  static KeyObservation observation(KeyValue kv) {
-    return new KeyObservation.Present(kv.getValue().toStringUtf8(), kv.getModRevision());
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
+        response.getHeader().getRevision(), observation(response.getPrevKvsList()));
   }
 
   private static boolean definitelyFailed(Status status) {

@@ -8,7 +8,16 @@ import kontiki.chaos.history.HistoryFile;
 public interface ChaosWorkload {
 
   /** The outcome counts for the progress line. */
-  record Progress(long ok, long failed, long unknown) {}
+  record Progress(long ok, long failed, long unknown) {
+    long total() {
+      return ok + failed + unknown;
+    }
+
+    @Override
+    public String toString() {
+      return "%d acknowledged, %d failed, %d unknown".formatted(ok, failed, unknown);
+    }
+  }
 
   /** Starts the clients and returns immediately. */
   void start(ChaosEtcdCluster cluster, HistoryFile history);

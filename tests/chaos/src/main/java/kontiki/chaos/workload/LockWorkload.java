@@ -14,7 +14,7 @@ import kontiki.chaos.history.OperationOutcome;
  * Clients acquire locks and write the guarded keys. Some release the lock; others simulate a hung
  * client by no longer renewing their lease and writing until they are rejected.
  */
-public final class LockWorkload implements ChaosWorkload {
+public final class LockWorkload extends AbstractWorkload {
   private static final int LOCKS = 3;
   private static final long TTL_SECONDS = 2;
 
@@ -30,17 +30,14 @@ public final class LockWorkload implements ChaosWorkload {
 
   private static final int POLL_MILLIS = 200;
 
-  private final long seed;
   private final String prefix;
-  private final WorkloadClients clients;
 
   public LockWorkload(ChaosWorkloadSettings load, long seed) {
-    this.seed = seed;
+    super(
+        new ChaosWorkloadSettings(
+            load.clients(), load.pauseMillis() * PAUSE_FACTOR, load.maxCalls()),
+        seed);
     this.prefix = ChaosWorkloadKind.LOCKS.prefix(seed);
-    this.clients =
-        new WorkloadClients(
-            new ChaosWorkloadSettings(
-                load.clients(), load.pauseMillis() * PAUSE_FACTOR, load.maxCalls()));
   }
 
   @Override
@@ -109,16 +106,6 @@ public final class LockWorkload implements ChaosWorkload {
         hangs = false;
       }
     }
-  }
-
-  @Override
-  public Progress progress() {
-    return clients.progress();
-  }
-
-  @Override
-  public void stop() throws InterruptedException {
-    clients.stop();
   }
 
   /** Polls each lock until it has no owner, now that no client renews its lease. */

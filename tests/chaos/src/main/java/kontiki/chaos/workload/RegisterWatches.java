@@ -1,6 +1,5 @@
 package kontiki.chaos.workload;
 
-import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import kontiki.kvstore.api.KvWatch;
 import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.WatchListener;
 import kontiki.kvstore.api.pb.Event;
-import kontiki.kvstore.api.pb.WatchCreateRequest;
 
 /**
  * Runs one watch per member on every key of a run, from its first revision. At the end it replays
@@ -77,29 +75,14 @@ final class RegisterWatches {
     }
 
     private KvWatch openWatch(long revision) {
-      var range = KeyRange.prefix(prefix);
-      return client.watch(
-          WatchCreateRequest.newBuilder()
-              .setKey(range.key())
-              .setRangeEnd(range.end())
-              .setStartRevision(revision)
-              .setProgressNotify(true)
-              .build(),
-          this);
+      return client.watch(EtcdMessages.watchPrefix(prefix, revision).build(), this);
     }
 
     @Override
     public void onEvents(List<Event> events, long revision) {
       for (var event : events) {
-        var kv = event.getKv();
-        boolean put = event.getType() == Event.EventType.PUT;
-        record.accept(
-            new Change(
-                kv.getModRevision(),
-                put ? Change.Kind.PUT : Change.Kind.DELETE,
-                text(kv.getKey()),
-                put ? text(kv.getValue()) : ""));
-        reached = kv.getModRevision();
+        record.accept(EtcdMessages.change(event));
+        reached = event.getKv().getModRevision();
       }
       signalIfReached();
     }
@@ -207,9 +190,5 @@ final class RegisterWatches {
 
   private static long deadline() {
     return System.nanoTime() + FINISH_TIMEOUT.toNanos();
-  }
-
-  private static String text(ByteString bytes) {
-    return bytes.toStringUtf8();
   }
 }

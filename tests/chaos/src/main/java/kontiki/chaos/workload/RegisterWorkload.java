@@ -13,7 +13,7 @@ import kontiki.chaos.history.OperationOutcome;
  * Clients get, put, compare-and-set and delete a few keys at a time, each through one member, while
  * one watch per member follows all keys. At the end, every member's change log is read.
  */
-public final class RegisterWorkload implements ChaosWorkload {
+public final class RegisterWorkload extends AbstractWorkload {
   /** Generous, because the history cannot be checked without this call and the host may be busy. */
   private static final Duration LAST_CALL_TIMEOUT = Duration.ofMinutes(1);
 
@@ -26,17 +26,14 @@ public final class RegisterWorkload implements ChaosWorkload {
    */
   private static final int CLIENTS_PER_READER = 3;
 
-  private final long seed;
   private final String prefix;
   private final ChaosWorkloadKeyPool keys;
-  private final WorkloadClients clients;
   private final RegisterWatches watches;
 
   public RegisterWorkload(ChaosWorkloadSettings load, long seed) {
-    this.seed = seed;
+    super(load, seed);
     this.prefix = ChaosWorkloadKind.REGISTERS.prefix(seed);
     this.keys = new ChaosWorkloadKeyPool(prefix, KEYS_AT_ONCE, CALLS_PER_KEY);
-    this.clients = new WorkloadClients(load);
     this.watches = new RegisterWatches(prefix);
   }
 
@@ -101,28 +98,12 @@ public final class RegisterWorkload implements ChaosWorkload {
     }
   }
 
-  @Override
-  public Progress progress() {
-    return clients.progress();
-  }
-
-  @Override
-  public void stop() throws InterruptedException {
-    clients.stop();
-  }
-
   /** Reads the keys from every member, writes a final key, and reads every member's changes. */
   @Override
   public void finish(ChaosEtcdCluster cluster, HistoryFile history)
       throws IOException, InterruptedException {
-    for (String member : cluster.members()) {
-      try (var store =
-          new ChaosOperationExecutor(cluster.connect(member), WorkloadClients.CALL_TIMEOUT)) {
-        for (String key : keys.current()) {
-          clients.call(store, new ClientOperation.Get(key), history);
-        }
-      }
-    }
+    callEveryMember(
+        cluster, keys.current().stream().map(ClientOperation.Get::new).toList(), history);
     watches.finish(cluster, history, () -> writeLastKey(cluster, history));
   }
 

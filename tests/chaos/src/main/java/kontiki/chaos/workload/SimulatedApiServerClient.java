@@ -1,6 +1,10 @@
 package kontiki.chaos.workload;
 
-import com.google.protobuf.ByteString;
+import static kontiki.chaos.workload.EtcdMessages.bytes;
+import static kontiki.chaos.workload.EtcdMessages.equal;
+import static kontiki.chaos.workload.EtcdMessages.getOp;
+import static kontiki.chaos.workload.EtcdMessages.putOp;
+
 import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import kontiki.chaos.history.ApiStep;
@@ -10,7 +14,6 @@ import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.Compare;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
-import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
@@ -39,14 +42,7 @@ final class SimulatedApiServerClient {
 
   OperationOutcome execute(ApiStep step) {
     return switch (step) {
-      case ApiStep.Get get -> {
-        var response = client.range(RangeRequest.newBuilder().setKey(bytes(get.key())).build());
-        var found =
-            response.getKvsCount() == 0
-                ? KeyObservation.ABSENT
-                : ChaosOperationExecutor.observation(response.getKvs(0));
-        yield new OperationOutcome.Read(response.getHeader().getRevision(), found);
-      }
+      case ApiStep.Get get -> EtcdMessages.read(client.range(KeyRange.single(get.key())));
       case ApiStep.List list -> list(list.key());
       case ApiStep.Create create ->
           written(commit(create.key(), 0, put(create.key(), create.value())));
@@ -58,7 +54,7 @@ final class SimulatedApiServerClient {
             commit(
                 delete.key(),
                 delete.version(),
-                RequestOp.newBuilder().setRequestDeleteRange(request));
+                RequestOp.newBuilder().setRequestDeleteRange(request).build());
         yield response.getSucceeded()
             ? new OperationOutcome.Deleted(
                 response.getHeader().getRevision(),
@@ -70,12 +66,8 @@ final class SimulatedApiServerClient {
     };
   }
 
-  private RequestOp.Builder put(String key, String value) {
-    var put = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value));
-    if (key.contains(EVENTS)) {
-      put.setLease(lease());
-    }
-    return RequestOp.newBuilder().setRequestPut(put);
+  private RequestOp put(String key, String value) {
+    return putOp(key, value, key.contains(EVENTS) ? lease() : 0);
   }
 
   private long lease() {
@@ -86,19 +78,12 @@ final class SimulatedApiServerClient {
     return lease;
   }
 
-  private TxnResponse commit(String key, long version, RequestOp.Builder change) {
+  private TxnResponse commit(String key, long version, RequestOp change) {
     return client.txn(
         TxnRequest.newBuilder()
-            .addCompare(
-                Compare.newBuilder()
-                    .setKey(bytes(key))
-                    .setTarget(Compare.CompareTarget.MOD)
-                    .setResult(Compare.CompareResult.EQUAL)
-                    .setModRevision(version))
+            .addCompare(equal(key, Compare.CompareTarget.MOD).setModRevision(version))
             .addSuccess(change)
-            .addFailure(
-                RequestOp.newBuilder()
-                    .setRequestRange(RangeRequest.newBuilder().setKey(bytes(key))))
+            .addFailure(getOp(key))
             .build());
   }
 
@@ -126,7 +111,7 @@ final class SimulatedApiServerClient {
       for (var kv : response.getKvsList()) {
         String name = kv.getKey().toStringUtf8().substring(prefix.length());
         names.add(name + "@" + kv.getModRevision());
-        from = kv.getKey().concat(ByteString.copyFrom(new byte[1]));
+        from = kv.getKey().concat(KeyRange.ZERO);
       }
       revision = revision == 0 ? response.getHeader().getRevision() : revision;
       if (!response.getMore()) {
@@ -134,9 +119,5 @@ final class SimulatedApiServerClient {
             revision, new KeyObservation.Present(names.toString(), revision));
       }
     }
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
   }
 }

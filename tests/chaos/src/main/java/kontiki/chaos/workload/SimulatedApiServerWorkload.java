@@ -23,7 +23,7 @@ import kontiki.kvstore.api.pb.CompactionRequest;
  * Sends the requests that API servers send to their datastore; see {@link
  * SimulatedApiServerClient}. Events expire, and the store is compacted periodically.
  */
-public final class SimulatedApiServerWorkload implements ChaosWorkload {
+public final class SimulatedApiServerWorkload extends AbstractWorkload {
   private static final Duration LAST_CALL_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration COMPACTION_TIMEOUT = Duration.ofMinutes(2);
   private static final int COMPACT_EVERY_SECONDS = 3;
@@ -34,17 +34,14 @@ public final class SimulatedApiServerWorkload implements ChaosWorkload {
   /** One in this many clients writes Events. */
   private static final int CLIENTS_PER_EVENT_WRITER = 4;
 
-  private final long seed;
   private final String prefix;
-  private final WorkloadClients clients;
   private final ChaosApiStorageWatchers watches;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private Thread compactor = Thread.ofVirtual().unstarted(() -> {});
 
   public SimulatedApiServerWorkload(ChaosWorkloadSettings load, long seed) {
-    this.seed = seed;
+    super(load, seed);
     this.prefix = "/registry/" + Long.toHexString(seed) + "/";
-    this.clients = new WorkloadClients(load);
     this.watches = new ChaosApiStorageWatchers(prefix);
   }
 
@@ -98,11 +95,6 @@ public final class SimulatedApiServerWorkload implements ChaosWorkload {
       return new ClientOperation.Api(
           new ApiStep.Create(prefix + SimulatedApiServerClient.EVENTS.substring(1) + name, name));
     }
-
-    @Override
-    public void onOutcome(ClientOperation operation, OperationOutcome outcome) {
-      // The next Event has a new name, whatever the outcome.
-    }
   }
 
   /** Compacts through each member in turn. If one is unavailable, the next one compacts instead. */
@@ -126,11 +118,6 @@ public final class SimulatedApiServerWorkload implements ChaosWorkload {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  @Override
-  public Progress progress() {
-    return clients.progress();
   }
 
   @Override

@@ -1,24 +1,21 @@
 package kontiki.chaos.workload;
 
-import com.google.protobuf.ByteString;
+import static kontiki.chaos.workload.EtcdMessages.equal;
+import static kontiki.chaos.workload.EtcdMessages.getOp;
+import static kontiki.chaos.workload.EtcdMessages.putOp;
+
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import kontiki.chaos.history.ClientOperation;
-import kontiki.chaos.history.KeyObservation;
 import kontiki.chaos.history.OperationOutcome;
 import kontiki.chaos.history.TransactionStep;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.Compare;
 import kontiki.kvstore.api.pb.KeyValue;
-import kontiki.kvstore.api.pb.PutRequest;
-import kontiki.kvstore.api.pb.RangeRequest;
-import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
-import kontiki.kvstore.api.pb.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +44,7 @@ final class TransactionClient {
       }
       var response = client.txn(request(transaction, current));
       if (response.getSucceeded()) {
-        return transacted(response);
+        return EtcdMessages.transacted(response);
       }
     }
     return new OperationOutcome.Failed("others were quicker, " + MAX_ATTEMPTS + " times");
@@ -63,7 +60,7 @@ final class TransactionClient {
     }
     if (!current.isEmpty()) {
       var request = TxnRequest.newBuilder();
-      current.keySet().forEach(key -> request.addSuccess(range(key)));
+      current.keySet().forEach(key -> request.addSuccess(getOp(key)));
       for (var response : client.txn(request.build()).getResponsesList()) {
         response
             .getResponseRange()
@@ -83,25 +80,21 @@ final class TransactionClient {
     var request = TxnRequest.newBuilder();
     current.forEach((key, kv) ->
         request.addCompare(
-            Compare.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .setTarget(Compare.CompareTarget.MOD)
-                .setResult(Compare.CompareResult.EQUAL)
-                .setModRevision(kv.getModRevision())));
+            equal(key, Compare.CompareTarget.MOD).setModRevision(kv.getModRevision())));
     var written = new HashSet<String>();
     for (var step : transaction.steps()) {
       switch (step) {
         case TransactionStep.Read _, TransactionStep.Balance _ ->
-            request.addSuccess(range(step.key()));
+            request.addSuccess(getOp(step.key()));
         case TransactionStep.Add add -> {
           String before = text(current.get(add.key()));
           long balance = before.isEmpty() ? 0 : Long.parseLong(before);
-          request.addSuccess(put(add.key(), Long.toString(balance + add.amount())));
+          request.addSuccess(putOp(add.key(), Long.toString(balance + add.amount())));
         }
         case TransactionStep.Append append -> {
           if (written.add(append.key())) {
             String before = text(current.get(append.key()));
-            request.addSuccess(put(append.key(), appended(before, append.key(), transaction)));
+            request.addSuccess(putOp(append.key(), appended(before, append.key(), transaction)));
           }
         }
       }
@@ -125,34 +118,5 @@ final class TransactionClient {
       }
     }
     return String.join(" ", elements);
-  }
-
-  static OperationOutcome transacted(TxnResponse response) {
-    List<KeyObservation> found = new ArrayList<>();
-    for (var each : response.getResponsesList()) {
-      if (each.hasResponseRange()) {
-        var range = each.getResponseRange();
-        found.add(
-            range.getKvsCount() == 0
-                ? KeyObservation.ABSENT
-                : ChaosOperationExecutor.observation(range.getKvs(0)));
-      }
-    }
-    return new OperationOutcome.Transacted(response.getHeader().getRevision(), found);
-  }
-
-  private static RequestOp range(String key) {
-    return RequestOp.newBuilder()
-        .setRequestRange(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
-        .build();
-  }
-
-  private static RequestOp put(String key, String value) {
-    return RequestOp.newBuilder()
-        .setRequestPut(
-            PutRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8(key))
-                .setValue(ByteString.copyFromUtf8(value)))
-        .build();
   }
 }

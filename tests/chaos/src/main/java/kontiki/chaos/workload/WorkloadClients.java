@@ -5,12 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.ClientOperation;
-import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.history.OperationOutcome;
 
@@ -29,7 +27,7 @@ final class WorkloadClients {
     ClientOperation next();
 
     /** Receives the outcome of the operation last returned by {@link #next}. */
-    void onOutcome(ClientOperation operation, OperationOutcome outcome);
+    default void onOutcome(ClientOperation operation, OperationOutcome outcome) {}
   }
 
   /** Creates the client with the given zero-based number and its own {@code random}. */
@@ -40,9 +38,7 @@ final class WorkloadClients {
   private final ChaosWorkloadSettings load;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final List<Thread> threads = new ArrayList<>();
-  private final LongAdder ok = new LongAdder();
-  private final LongAdder failed = new LongAdder();
-  private final LongAdder unknown = new LongAdder();
+  private final CallRecorder recorder = new CallRecorder();
 
   WorkloadClients(ChaosWorkloadSettings load) {
     this.load = load;
@@ -65,51 +61,32 @@ final class WorkloadClients {
   private void runClient(
       Client client, ChaosEtcdCluster cluster, String member, HistoryFile history) {
     try (var store = new ChaosOperationExecutor(cluster.connect(member), CALL_TIMEOUT)) {
-      while (stopped.getCount() > 0 && calls() < load.maxCalls()) {
+      while (stopped.getCount() > 0 && progress().total() < load.maxCalls()) {
         var operation = client.next();
         var outcome = call(store, operation, history);
         client.onOutcome(operation, outcome);
-        pause(
+        int delayMillis =
             outcome instanceof OperationOutcome.Acknowledged
                 ? load.pauseMillis()
-                : ERROR_DELAY_MILLIS);
+                : ERROR_DELAY_MILLIS;
+        var _ = stopped.await(delayMillis, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /**
-   * Executes and records one operation. Each call gets its own process number, because its outcome
-   * may be unknown.
-   */
+  /** Executes and records one operation. */
   OperationOutcome call(
       ChaosOperationExecutor store, ClientOperation operation, HistoryFile history) {
-    int process = history.newProcess();
-    history.append(new HistoryEvent.Invoked(history.nanos(), process, operation));
+    int process = recorder.invoked(history, operation);
     var outcome = store.execute(operation);
-    history.append(new HistoryEvent.Returned(history.nanos(), process, outcome));
-    switch (outcome) {
-      case OperationOutcome.Acknowledged _ -> ok.increment();
-      case OperationOutcome.Failed _ -> failed.increment();
-      case OperationOutcome.Unknown _ -> unknown.increment();
-    }
+    recorder.returned(history, process, outcome);
     return outcome;
   }
 
-  private void pause(int millis) throws InterruptedException {
-    boolean stop = stopped.await(millis, TimeUnit.MILLISECONDS);
-    if (stop && Thread.currentThread().isInterrupted()) {
-      throw new InterruptedException();
-    }
-  }
-
-  private long calls() {
-    return ok.sum() + failed.sum() + unknown.sum();
-  }
-
   ChaosWorkload.Progress progress() {
-    return new ChaosWorkload.Progress(ok.sum(), failed.sum(), unknown.sum());
+    return recorder.progress();
   }
 
   void stop() throws InterruptedException {
