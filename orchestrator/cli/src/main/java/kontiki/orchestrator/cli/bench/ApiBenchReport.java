@@ -2,13 +2,12 @@ package kontiki.orchestrator.cli.bench;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 import kontiki.pki.transport.internal.bench.MedianRange;
+import kontiki.pki.transport.internal.bench.ReportText;
 
 /**
  * Formats benchmark results: one column per server with the median, minimum and maximum of its
@@ -21,7 +20,6 @@ record ApiBenchReport(
     String name, String unit, SequencedMap<String, String> settings, List<ServerResult> servers) {
   private static final double MAX_ERROR_RATE = 0.01;
   private static final int LABEL_WIDTH = 28;
-  private static final int COLUMN_WIDTH = 30;
   private static final double NANOS_PER_MILLI = 1e6;
 
   /** The completed rounds of one server. */
@@ -68,11 +66,7 @@ record ApiBenchReport(
 
   String text() {
     StringBuilder text = new StringBuilder(name).append(": ");
-    text.append(
-        settings.entrySet().stream()
-            .map(entry -> entry.getKey() + " " + entry.getValue())
-            .collect(Collectors.joining(", ")));
-    text.append("\n\n");
+    text.append(ReportText.pairs(settings)).append("\n\n");
     boolean compared = servers.size() == 2;
     List<String> names = new ArrayList<>(servers.stream().map(ServerResult::name).toList());
     if (compared) {
@@ -82,14 +76,14 @@ record ApiBenchReport(
     for (Metric metric : metrics()) {
       List<String> cells = new ArrayList<>();
       for (ServerResult server : servers) {
-        cells.add(cell(MedianRange.of(server.rounds, metric.of), metric.digits));
+        cells.add(ReportText.cell(MedianRange.of(server.rounds, metric.of), metric.digits));
       }
       if (cells.stream().allMatch("-"::equals)) {
         continue;
       }
       if (compared) {
         cells.add(
-            cell(
+            ReportText.cell(
                 MedianRange.ofRatios(
                     servers.getFirst().rounds, servers.getLast().rounds, metric.of),
                 2));
@@ -102,30 +96,11 @@ record ApiBenchReport(
   }
 
   private static void row(StringBuilder text, String label, List<String> cells) {
-    StringBuilder row = new StringBuilder(("%-" + LABEL_WIDTH + "s").formatted(label));
-    cells.forEach(cell -> row.append(("%-" + COLUMN_WIDTH + "s").formatted(cell)));
-    text.append(row.toString().stripTrailing()).append('\n');
-  }
-
-  private static String cell(MedianRange spread, int digits) {
-    if (Double.isNaN(spread.median())) {
-      return "-";
-    }
-    String number = "%." + digits + "f";
-    return String.format(
-        Locale.ROOT,
-        number + " (" + number + ".." + number + ")",
-        spread.median(),
-        spread.min(),
-        spread.max());
+    text.append(ReportText.row(label, LABEL_WIDTH, cells));
   }
 
   private static String codes(Map<String, Long> errors) {
-    return errors.isEmpty()
-        ? "0"
-        : errors.entrySet().stream()
-            .map(entry -> entry.getKey() + " " + entry.getValue())
-            .collect(Collectors.joining(", "));
+    return errors.isEmpty() ? "0" : ReportText.pairs(errors);
   }
 
   /** Returns why the benchmark failed, or an empty string if it succeeded. */

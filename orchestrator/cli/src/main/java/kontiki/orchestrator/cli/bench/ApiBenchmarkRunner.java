@@ -23,11 +23,10 @@ final class ApiBenchmarkRunner {
   }
 
   ApiBenchReport run(List<BenchmarkedApiServer> servers) throws IOException, InterruptedException {
-    List<List<ApiRoundResult>> rounds = new ArrayList<>();
+    List<List<ApiRoundResult>> rounds;
     List<BenchmarkedApiServer> prepared = new ArrayList<>();
     try {
       for (BenchmarkedApiServer server : servers) {
-        rounds.add(new ArrayList<>());
         progress.begin("preparing " + server.name());
         server.prepare();
         prepared.add(server);
@@ -37,7 +36,13 @@ final class ApiBenchmarkRunner {
           var _ = workload.run(server, limits(options.warmUp), progress);
         }
       }
-      measure(servers, rounds);
+      rounds =
+          RoundOrder.run(
+              workload.name(),
+              servers.stream().map(BenchmarkedApiServer::name).toList(),
+              options.rounds,
+              progress,
+              index -> workload.run(servers.get(index), limits(options.seconds), progress));
     } finally {
       for (BenchmarkedApiServer server : prepared) {
         progress.begin("deleting " + server.namespace() + " on " + server.name());
@@ -46,30 +51,13 @@ final class ApiBenchmarkRunner {
     }
     List<ApiBenchReport.ServerResult> measured = new ArrayList<>();
     for (int i = 0; i < servers.size(); i++) {
-      measured.add(
-          new ApiBenchReport.ServerResult(servers.get(i).name(), List.copyOf(rounds.get(i))));
+      measured.add(new ApiBenchReport.ServerResult(servers.get(i).name(), rounds.get(i)));
     }
     return new ApiBenchReport(workload.name(), workload.unit(), workload.settings(), measured);
   }
 
   private ApiWorkload.Limits limits(int seconds) {
     return new ApiWorkload.Limits(seconds, options.total);
-  }
-
-  private void measure(List<BenchmarkedApiServer> servers, List<List<ApiRoundResult>> rounds)
-      throws IOException, InterruptedException {
-    for (int index : RoundOrder.of(options.rounds, servers.size())) {
-      BenchmarkedApiServer server = servers.get(index);
-      List<ApiRoundResult> completed = rounds.get(index);
-      progress.begin(
-          "%s %s, round %d of %d"
-              .formatted(workload.name(), server.name(), completed.size() + 1, options.rounds));
-      ApiRoundResult result = workload.run(server, limits(options.seconds), progress);
-      if (progress.isInterrupted()) {
-        return;
-      }
-      completed.add(result);
-    }
   }
 
   private static void cleanUp(BenchmarkedApiServer server)
