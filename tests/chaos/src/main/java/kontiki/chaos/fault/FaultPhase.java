@@ -77,7 +77,7 @@ public final class FaultPhase {
   private void drive(Driver driver) {
     try {
       driver.run();
-    } catch (IOException | InterruptedException e) {
+    } catch (IOException | InterruptedException | RuntimeException e) {
       failure.set(e);
     }
   }
