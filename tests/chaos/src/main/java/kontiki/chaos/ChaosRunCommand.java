@@ -193,8 +193,11 @@ final class ChaosRunCommand implements Callable<Integer> {
         command.append(isPlain ? value : "'" + value.replace("'", "'\\''") + "'");
       }
     }
-    String flags = kinds.stream().map(FaultKind::flag).collect(Collectors.joining(","));
-    return command + " --faults " + (flags.isEmpty() ? "none" : flags) + " --seed " + chosen;
+    if (externalStore == null) {
+      String flags = kinds.stream().map(FaultKind::flag).collect(Collectors.joining(","));
+      command.append(" --faults ").append(flags.isEmpty() ? "none" : flags);
+    }
+    return command + " --seed " + chosen;
   }
 
   private void checkNumbers() {

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import kontiki.chaos.history.Change;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryEvent;
@@ -39,6 +41,17 @@ class ChaosCommandTest {
         .contains("work: only 2 of 62 calls acknowledged");
   }
 
+  /** The run saves its command, then fails before connecting because the certificate is missing. */
+  @Test
+  void savedCommandForExistingStoreHasNoFaultsOption() {
+    Path run = directory.resolve("run");
+    String options = "--endpoints 127.0.0.1:1 --cacert none.crt --cert none.crt --key none.key";
+    var arguments = new ArrayList<>(List.of("run", "--seed", "7", "--dir", run.toString()));
+    arguments.addAll(List.of(options.split(" ")));
+    assertThat(execute(arguments.toArray(String[]::new))).isEqualTo(1);
+    assertThat(run.resolve("command.txt")).hasContent("kontiki chaos run " + options + " --seed 7");
+  }
+
   /** Records a history without violations and runs the check command on it. */
   private int check(int acknowledged, int unanswered) throws IOException {
     Path path = directory.resolve("history.jsonl");
@@ -64,9 +77,13 @@ class ChaosCommandTest {
       file.append(new HistoryEvent.WatchProgressed(0, 1, end));
       file.append(new HistoryEvent.LogEnded(0, end));
     }
+    return execute("check", path.toString());
+  }
+
+  private int execute(String... arguments) {
     return new CommandLine(new ChaosCommand())
         .setOut(new PrintWriter(out))
         .setErr(new PrintWriter(err))
-        .execute("check", path.toString());
+        .execute(arguments);
   }
 }
