@@ -3,6 +3,7 @@
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} %msg%n</pattern></encoder>
   </appender>
   <logger name="org.apache.ratis" level="WARN"/>
+  <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <logger name="kontiki" level="INFO"/>
   <root level="WARN"><appender-ref ref="OUT"/></root>
 </configuration>
