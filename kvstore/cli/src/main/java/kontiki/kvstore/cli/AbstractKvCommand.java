@@ -50,8 +50,7 @@ public abstract class AbstractKvCommand implements Runnable {
     } catch (RuntimeException e) {
       throw e;
     } catch (Exception e) {
-      throw new KvCommandException(
-          KvCommandException.ExitCode.ERROR, String.valueOf(e.getMessage()), e);
+      throw KvCommandException.failed(String.valueOf(e.getMessage()), e);
     } finally {
       out().flush();
     }
@@ -82,16 +81,37 @@ public abstract class AbstractKvCommand implements Runnable {
     return kv().in();
   }
 
-  /** Sends one request and prints the success message. */
-  public final <Q, R extends Message> void callAndPrint(
-      MethodDescriptor<Q, R> method, Q request, String successMessage) {
-    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
-    try (var store = options().connection().open()) {
-      printer.auth(store.call(method, request), successMessage);
+  /** Returns the endpoints and credentials selected by the global flags. */
+  public final KvConnectionConfig connection() {
+    return KvConnectionConfig.of(options());
+  }
+
+  /** Connects, sends one request and disconnects. */
+  public final <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+    try (var store = connection().open()) {
+      return store.call(method, request);
     }
   }
 
+  /** Sends one request and prints the success message. */
+  public final <Q, R extends Message> void callAndPrint(
+      MethodDescriptor<Q, R> method, Q request, String successMessage) {
+    printer().auth(call(method, request), successMessage);
+  }
+
+  /** Prints text and flushes the output. */
+  public final void print(String text) {
+    out().text(text);
+    out().flush();
+  }
+
+  /** Returns the printer for ordinary responses. Call it before sending a request. */
+  public final ResponsePrinter printer() {
+    return printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+  }
+
   public final ResponsePrinter printer(EtcdctlOutputFormat.ResponseKind kind) {
-    return options().printer(kind, out());
+    return EtcdctlOutputFormat.parse(options().format())
+        .printer(kind, options().hex(), false, out());
   }
 }

@@ -23,11 +23,8 @@ final class CompactionCommand extends AbstractKvCommand {
 
   @Override
   public void execute() {
-    try (var store = options().connection().open()) {
-      store.call(
-          KVGrpc.getCompactMethod(),
-          CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical).build());
-    }
+    var request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical);
+    call(KVGrpc.getCompactMethod(), request.build());
     out().line("compacted revision " + revision);
   }
 }

@@ -5,9 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
-import kontiki.kvstore.cli.output.KvOutputWriter;
-import kontiki.kvstore.cli.output.ResponsePrinter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -26,11 +23,13 @@ public final class GlobalOptions {
   private final Supplier<Boolean> hex;
   private final Supplier<@Nullable String> user;
   private final Supplier<@Nullable String> password;
-  private InputStream in = InputStream.nullInputStream();
+  private final InputStream in;
   private @Nullable UserCredentials credentials;
   private boolean credentialsRead;
 
-  GlobalOptions(CommandSpecBuilder builder) {
+  /** A missing password is read from {@code in} when there is no terminal. */
+  GlobalOptions(CommandSpecBuilder builder, InputStream in) {
+    this.in = in;
     endpoints =
         builder.inheritedOption(
             OptionSpec.builder("--endpoints")
@@ -119,37 +118,17 @@ public final class GlobalOptions {
     return OptionSpec.builder(name)
         .type(Duration.class)
         .paramLabel("TIME")
-        .converters(new KvSubcommand.DurationConverter())
+        .converters(new DurationConverter())
         .defaultValue(value);
-  }
-
-  /** Sets the stream that a missing password is read from when there is no terminal. */
-  void setInput(InputStream input) {
-    in = input;
   }
 
   /** Returns the credentials, or null if no user is set. Prompts for the password at most once. */
   public @Nullable UserCredentials credentials() {
     if (!credentialsRead) {
       credentialsRead = true;
-      credentials = readCredentials();
+      credentials = UserCredentials.of(user.get(), password.get(), "Password: ", in);
     }
     return credentials;
-  }
-
-  private @Nullable UserCredentials readCredentials() {
-    String name = user.get();
-    if (name == null || name.isEmpty()) {
-      return null;
-    }
-    String flagPassword = password.get();
-    if (flagPassword != null && !flagPassword.isEmpty()) {
-      return new UserCredentials(name, flagPassword);
-    }
-    int colon = name.indexOf(':');
-    return colon >= 0
-        ? new UserCredentials(name.substring(0, colon), name.substring(colon + 1))
-        : new UserCredentials(name, PasswordReader.read("Password: ", in));
   }
 
   public List<String> endpoints() {
@@ -189,19 +168,11 @@ public final class GlobalOptions {
     return commandTimeout.get();
   }
 
-  String format() {
+  public String format() {
     return format.get();
   }
 
   boolean hex() {
     return hex.get();
-  }
-
-  ResponsePrinter printer(EtcdctlOutputFormat.ResponseKind kind, KvOutputWriter out) {
-    return EtcdctlOutputFormat.parse(format()).printer(kind, hex(), false, out);
-  }
-
-  public KvConnectionConfig connection() {
-    return KvConnectionConfig.of(this);
   }
 }

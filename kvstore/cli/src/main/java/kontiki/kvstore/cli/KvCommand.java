@@ -24,7 +24,7 @@ import kontiki.kvstore.cli.cluster.MemberCommand;
 import kontiki.kvstore.cli.cluster.MoveLeaderCommand;
 import kontiki.kvstore.cli.concurrency.ElectCommand;
 import kontiki.kvstore.cli.concurrency.LockCommand;
-import kontiki.kvstore.cli.direct.SingleConnectionKvClient;
+import kontiki.kvstore.cli.direct.UnaryKvClient;
 import kontiki.kvstore.cli.output.KvOutputWriter;
 import kontiki.kvstore.cli.snapshot.HashKvCommand;
 import kontiki.kvstore.cli.snapshot.KvHistoryHash;
@@ -124,7 +124,7 @@ public final class KvCommand implements Runnable {
   private final CommandSpecBuilder words =
       new CommandSpecBuilder(
           this, "kv", "Work with the key-value store, using etcdctl's flags and output.");
-  private final GlobalOptions options = new GlobalOptions(words);
+  private final GlobalOptions options;
   private final InputStream in;
   private final KvOutputWriter out;
   private OfflineStore offlineStore = new UnsupportedOfflineStore();
@@ -152,13 +152,13 @@ public final class KvCommand implements Runnable {
     this(
         new FileInputStream(FileDescriptor.in),
         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES));
-    SingleConnectionKvClient.warmUp();
+    UnaryKvClient.warmUp();
   }
 
   public KvCommand(InputStream in, OutputStream out) {
     this.in = in;
     this.out = new KvOutputWriter(out);
-    options.setInput(in);
+    this.options = new GlobalOptions(words, in);
     words.inheritedOption(
         OptionSpec.builder("-h", "--help").type(boolean.class).usageHelp(true), "Show this help.");
     words.examples(

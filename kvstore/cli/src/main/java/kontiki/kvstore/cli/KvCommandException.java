@@ -1,7 +1,6 @@
 package kontiki.kvstore.cli;
 
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import picocli.CommandLine.IExitCodeGenerator;
 
 /** An expected command failure, with a message for the user and etcdctl's exit code. */
@@ -45,9 +44,27 @@ public final class KvCommandException extends RuntimeException implements IExitC
     return new KvCommandException(ExitCode.BAD_ARGUMENTS, message);
   }
 
+  public static KvCommandException failed(String message) {
+    return new KvCommandException(ExitCode.ERROR, message);
+  }
+
+  public static KvCommandException failed(String message, Throwable cause) {
+    return new KvCommandException(ExitCode.ERROR, message, cause);
+  }
+
+  /** Returns an error for an unsupported format or option value. */
+  public static KvCommandException unsupported(String message) {
+    return new KvCommandException(ExitCode.BAD_FEATURE, message);
+  }
+
+  /** Returns an error for malformed input, or for existing data that blocks the command. */
+  public static KvCommandException invalidInput(String message) {
+    return new KvCommandException(ExitCode.INVALID_INPUT, message);
+  }
+
   /** Wraps a gRPC failure. Store errors keep their message, and network errors are reworded. */
-  public static KvCommandException of(StatusRuntimeException failure) {
-    return new KvCommandException(ExitCode.ERROR, statusMessage(failure.getStatus()), failure);
+  public static KvCommandException of(Exception failure) {
+    return failed(statusMessage(Status.fromThrowable(failure)), failure);
   }
 
   public static String statusMessage(Status status) {

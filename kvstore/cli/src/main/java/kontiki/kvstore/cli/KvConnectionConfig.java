@@ -4,7 +4,6 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.URI;
@@ -17,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import kontiki.kvstore.api.pb.AuthGrpc;
 import kontiki.kvstore.cli.direct.ClientTlsConfig;
-import kontiki.kvstore.cli.direct.SingleConnectionKvClient;
+import kontiki.kvstore.cli.direct.UnaryKvClient;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
@@ -135,7 +134,7 @@ public record KvConnectionConfig(
   }
 
   /** Returns a copy with other endpoints. Non-null TLS files replace the current ones. */
-  KvConnectionConfig withEndpoints(
+  public KvConnectionConfig withEndpoints(
       List<String> addresses, @Nullable Path cacert, @Nullable Path cert, @Nullable Path key) {
     ClientTlsConfig current = certificates;
     ClientTlsConfig merged =
@@ -208,10 +207,7 @@ public record KvConnectionConfig(
   /** Opens the lightweight client, which starts faster than grpc-java (see docs/decisions). */
   public UnaryKvClient open() {
     try {
-      var store =
-          certificates == null
-              ? new SingleConnectionKvClient(endpoints, dialTimeout, commandTimeout)
-              : new SingleConnectionKvClient(endpoints, certificates, dialTimeout, commandTimeout);
+      var store = new UnaryKvClient(endpoints, certificates, dialTimeout, commandTimeout);
       if (credentials != null) {
         try {
           store.setToken(
@@ -222,21 +218,9 @@ public record KvConnectionConfig(
           throw e;
         }
       }
-      return new DirectClientAdapter(store);
+      return store;
     } catch (IOException e) {
       throw KvCommandException.badArguments(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private record DirectClientAdapter(SingleConnectionKvClient direct) implements UnaryKvClient {
-    @Override
-    public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-      return direct.call(method, request);
-    }
-
-    @Override
-    public void close() {
-      direct.close();
     }
   }
 }

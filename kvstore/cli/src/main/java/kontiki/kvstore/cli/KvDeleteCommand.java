@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 
 /** The {@code del} command. */
 final class KvDeleteCommand extends AbstractKvCommand {
@@ -25,11 +24,7 @@ final class KvDeleteCommand extends AbstractKvCommand {
 
   @Override
   public void execute() {
-    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
-    var request = request();
-    try (var store = options().connection().open()) {
-      printer.delete(store.call(KVGrpc.getDeleteRangeMethod(), request));
-    }
+    printer().delete(call(KVGrpc.getDeleteRangeMethod(), request()));
   }
 
   DeleteRangeRequest request() {

@@ -56,9 +56,7 @@ final class KvGetCommand extends AbstractKvCommand {
     var printer =
         format.printer(
             EtcdctlOutputFormat.ResponseKind.MESSAGE, options().hex(), valuesOnly.get(), out());
-    try (var store = options().connection().open()) {
-      printer.get(store.call(KVGrpc.getRangeMethod(), request));
-    }
+    printer.get(call(KVGrpc.getRangeMethod(), request));
   }
 
   RangeRequest request() {
@@ -85,8 +83,7 @@ final class KvGetCommand extends AbstractKvCommand {
       case "l" -> false;
       case "s" -> true;
       default ->
-          throw new KvCommandException(
-              KvCommandException.ExitCode.BAD_FEATURE,
+          throw KvCommandException.unsupported(
               "unknown consistency flag \"" + consistency.get() + "\"");
     };
   }
@@ -95,12 +92,9 @@ final class KvGetCommand extends AbstractKvCommand {
   private RangeRequest.SortOrder sortOrder() {
     boolean byKey = sortTarget() == RangeRequest.SortTarget.KEY;
     return switch (order.get().toUpperCase(Locale.ROOT)) {
-      case "ASCEND" -> byKey ? RangeRequest.SortOrder.NONE : RangeRequest.SortOrder.ASCEND;
+      case "", "ASCEND" -> byKey ? RangeRequest.SortOrder.NONE : RangeRequest.SortOrder.ASCEND;
       case "DESCEND" -> RangeRequest.SortOrder.DESCEND;
-      case "" -> byKey ? RangeRequest.SortOrder.NONE : RangeRequest.SortOrder.ASCEND;
-      default ->
-          throw new KvCommandException(
-              KvCommandException.ExitCode.BAD_FEATURE, "bad sort order " + order.get());
+      default -> throw KvCommandException.unsupported("bad sort order " + order.get());
     };
   }
 
@@ -111,9 +105,7 @@ final class KvGetCommand extends AbstractKvCommand {
       case "MODIFY" -> RangeRequest.SortTarget.MOD;
       case "VALUE" -> RangeRequest.SortTarget.VALUE;
       case "VERSION" -> RangeRequest.SortTarget.VERSION;
-      default ->
-          throw new KvCommandException(
-              KvCommandException.ExitCode.BAD_FEATURE, "bad sort target " + sortBy.get());
+      default -> throw KvCommandException.unsupported("bad sort target " + sortBy.get());
     };
   }
 

@@ -81,8 +81,7 @@ final class KvWatchRunner {
       }
     } catch (StatusException e) {
       if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
-        throw new KvCommandException(
-            KvCommandException.ExitCode.ERROR, KvCommandException.statusMessage(e.getStatus()), e);
+        throw KvCommandException.of(e);
       }
     } finally {
       setCurrentStream(null);
@@ -164,8 +163,7 @@ final class KvWatchRunner {
     if (!error.isEmpty()) {
       String quotedCommand =
           spec.command().stream().map(GoFormat::quote).collect(Collectors.joining(" ", "[", "]"));
-      throw new KvCommandException(
-          KvCommandException.ExitCode.ERROR, "command " + quotedCommand + " error (" + error + ")");
+      throw KvCommandException.failed("command " + quotedCommand + " error (" + error + ")");
     }
   }
 }

@@ -12,7 +12,6 @@ import kontiki.kvstore.api.pb.LeaseKeepAliveResponse;
 import kontiki.kvstore.api.pb.LeaseLeasesRequest;
 import kontiki.kvstore.api.pb.LeaseRevokeRequest;
 import kontiki.kvstore.api.pb.LeaseTimeToLiveRequest;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.GoFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.pki.ca.internal.cli.GroupCommand;
@@ -56,11 +55,8 @@ final class LeaseCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
-      try (var store = options().connection().open()) {
-        var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
-        printer.grant(store.call(LeaseGrpc.getLeaseGrantMethod(), request));
-      }
+      var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
+      printer().grant(call(LeaseGrpc.getLeaseGrantMethod(), request));
     }
   }
 
@@ -75,16 +71,14 @@ final class LeaseCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+      var printer = printer();
       long id = parseId(lease, "bad lease ID arg");
-      try (var store = options().connection().open()) {
+      try (var store = connection().open()) {
         var request = LeaseRevokeRequest.newBuilder().setID(id).build();
         printer.revoke(id, store.call(LeaseGrpc.getLeaseRevokeMethod(), request));
       } catch (StatusRuntimeException e) {
-        throw new KvCommandException(
-            KvCommandException.ExitCode.ERROR,
-            "failed to revoke lease (" + KvCommandException.statusMessage(e.getStatus()) + ")",
-            e);
+        throw KvCommandException.failed(
+            "failed to revoke lease (" + KvCommandException.statusMessage(e.getStatus()) + ")", e);
       }
     }
   }
@@ -103,12 +97,10 @@ final class LeaseCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+      var printer = printer();
       long id = parseId(lease, "bad lease ID arg");
-      try (var store = options().connection().open()) {
-        var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
-        printer.timeToLive(store.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request), keys);
-      }
+      var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
+      printer.timeToLive(call(LeaseGrpc.getLeaseTimeToLiveMethod(), request), keys);
     }
   }
 
@@ -120,11 +112,9 @@ final class LeaseCommand extends GroupCommand {
   static final class ListLeases extends AbstractKvCommand {
     @Override
     public void execute() {
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
-      try (var store = options().connection().open()) {
-        printer.leases(
-            store.call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()));
-      }
+      var printer = printer();
+      printer.leases(
+          call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance()));
     }
   }
 
@@ -142,9 +132,9 @@ final class LeaseCommand extends GroupCommand {
 
     @Override
     public void execute() throws InterruptedException, StatusException {
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+      var printer = printer();
       long id = parseId(lease, "bad lease ID arg");
-      var connection = options().connection();
+      var connection = connection();
       var channel = connection.channel();
       try {
         var stream = LeaseGrpc.newBlockingV2Stub(connection.authenticate(channel)).leaseKeepAlive();

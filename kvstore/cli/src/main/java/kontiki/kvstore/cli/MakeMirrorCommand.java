@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
       "  kontiki kv make-mirror 10.0.0.9:2379 --prefix /config/ \\",
       "    --dest-cacert other-ca.crt --dest-cert other.crt --dest-key other.key"
     })
-final class MakeMirrorCommand extends KvSubcommand {
+final class MakeMirrorCommand extends AbstractKvCommand {
   @Parameters(arity = "0..*", paramLabel = "HOST:PORT", description = "The destination cluster.")
   private List<String> arguments = List.of();
 
@@ -79,14 +79,14 @@ final class MakeMirrorCommand extends KvSubcommand {
   private String password = "";
 
   @Override
-  protected void perform() throws InterruptedException {
+  public void execute() throws InterruptedException {
     requireArgumentCount(arguments, 1, "make-mirror takes one destination argument");
     if (noPrefix && !destinationPrefix.isEmpty()) {
-      throw badArguments(
+      throw KvCommandException.badArguments(
           "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
     }
     if (insecure) {
-      throw badArguments(
+      throw KvCommandException.badArguments(
           "--dest-insecure-transport is not supported: for plaintext, use an http:// destination");
     }
     KvConnectionConfig from = connection();
@@ -110,19 +110,8 @@ final class MakeMirrorCommand extends KvSubcommand {
   }
 
   private KvConnectionConfig destination() {
-    KvConnectionConfig base = connection(arguments, cacert, cert, key);
-    UserCredentials credentials = null;
-    if (!user.isEmpty()) {
-      int colon = user.indexOf(':');
-      if (!password.isEmpty()) {
-        credentials = new UserCredentials(user, password);
-      } else if (colon >= 0) {
-        credentials = new UserCredentials(user.substring(0, colon), user.substring(colon + 1));
-      } else {
-        credentials =
-            new UserCredentials(user, PasswordReader.read("Destination Password: ", in()));
-      }
-    }
+    KvConnectionConfig base = connection().withEndpoints(arguments, cacert, cert, key);
+    var credentials = UserCredentials.of(user, password, "Destination Password: ", in());
     return new KvConnectionConfig(
         base.endpoints(),
         base.certificates(),

@@ -96,8 +96,7 @@ final class MirrorSyncer {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof StatusRuntimeException statusError
           ? statusError
-          : new KvCommandException(
-              KvCommandException.ExitCode.ERROR, String.valueOf(e.getMessage()), e);
+          : KvCommandException.failed(String.valueOf(e.getMessage()), e);
     }
   }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.PutRequest;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 
 /** The {@code put} command. */
 final class PutCommand extends AbstractKvCommand {
@@ -33,13 +32,11 @@ final class PutCommand extends AbstractKvCommand {
 
   @Override
   public void execute() throws IOException {
-    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+    var printer = printer();
     // Read the password first, because it may precede the value on standard input.
     var _ = options().credentials();
     var request = request(arguments.get().size() == 1 && !ignoreValue.get());
-    try (var store = options().connection().open()) {
-      printer.put(store.call(KVGrpc.getPutMethod(), request));
-    }
+    printer.put(call(KVGrpc.getPutMethod(), request));
   }
 
   /** Within {@code txn}, standard input holds the transaction, so no value is read from it. */

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import kontiki.kvstore.api.pb.KVGrpc;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,18 +33,12 @@ final class TxnCommand extends AbstractKvCommand {
 
   @Override
   public void execute() throws IOException {
-    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+    var printer = printer();
     // Read the password first, because it may be the first line of standard input.
     var _ = options().credentials();
     var input = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8));
-    var request = new TxnReader(input, interactive ? this::prompt : _ -> {}).read();
-    try (var store = options().connection().open()) {
-      printer.txn(store.call(KVGrpc.getTxnMethod(), request));
-    }
-  }
-
-  private void prompt(String text) {
-    out().line(text);
-    out().flush();
+    var request =
+        new TxnReader(input, interactive ? prompt -> print(prompt + "\n") : _ -> {}).read();
+    printer.txn(call(KVGrpc.getTxnMethod(), request));
   }
 }

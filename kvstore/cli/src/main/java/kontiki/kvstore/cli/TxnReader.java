@@ -1,5 +1,7 @@
 package kontiki.kvstore.cli;
 
+import static kontiki.kvstore.cli.KvCommandException.invalidInput;
+
 import com.google.protobuf.ByteString;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -52,7 +54,7 @@ final class TxnReader {
     while (true) {
       String line = input.readLine();
       if (line == null) {
-        throw invalid("EOF: a transaction needs three sections, each ended by an empty line");
+        throw invalidInput("EOF: a transaction needs three sections, each ended by an empty line");
       }
       if (line.isBlank()) {
         return lines;
@@ -64,7 +66,7 @@ final class TxnReader {
   static Compare parseComparison(String line) {
     Matcher parts = COMPARISON.matcher(line);
     if (!parts.matches()) {
-      throw invalid("malformed comparison: " + line);
+      throw invalidInput("malformed comparison: " + line);
     }
     var compare =
         Compare.newBuilder()
@@ -90,7 +92,7 @@ final class TxnReader {
           compare.setTarget(Compare.CompareTarget.VALUE).setValue(ByteString.copyFromUtf8(value));
       case "lease" ->
           compare.setTarget(Compare.CompareTarget.LEASE).setLease(parseNumber(line, value, 16));
-      default -> throw invalid("malformed comparison: " + line + " (unknown target)");
+      default -> throw invalidInput("malformed comparison: " + line + " (unknown target)");
     }
     return compare.build();
   }
@@ -99,7 +101,7 @@ final class TxnReader {
     try {
       return Long.parseLong(value, radix);
     } catch (NumberFormatException e) {
-      throw invalid("malformed comparison: " + line + " (" + value + " is not a number)");
+      throw invalidInput("malformed comparison: " + line + " (" + value + " is not a number)");
     }
   }
 
@@ -123,10 +125,10 @@ final class TxnReader {
           new CommandLine(delete.spec()).parseArgs(arguments);
           yield RequestOp.newBuilder().setRequestDeleteRange(delete.request()).build();
         }
-        default -> throw invalid("invalid txn request: " + line);
+        default -> throw invalidInput("invalid txn request: " + line);
       };
     } catch (CommandLine.ParameterException e) {
-      throw invalid("invalid txn request: " + line + " (" + e.getMessage() + ")");
+      throw invalidInput("invalid txn request: " + line + " (" + e.getMessage() + ")");
     }
   }
 
@@ -149,11 +151,7 @@ final class TxnReader {
     try {
       return quoted.substring(1, quoted.length() - 1).translateEscapes();
     } catch (IllegalArgumentException e) {
-      throw invalid("malformed string " + quoted);
+      throw invalidInput("malformed string " + quoted);
     }
-  }
-
-  private static KvCommandException invalid(String message) {
-    return new KvCommandException(KvCommandException.ExitCode.INVALID_INPUT, message);
   }
 }

@@ -1,6 +1,7 @@
 package kontiki.kvstore.cli;
 
 import io.grpc.StatusRuntimeException;
+import java.io.InputStream;
 import java.util.function.Function;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.AuthenticateRequest;
@@ -9,6 +10,24 @@ import org.jspecify.annotations.Nullable;
 
 /** A user name and password. */
 record UserCredentials(String user, String password) {
+  /**
+   * Parses {@code NAME[:PASSWORD]} and a password flag, and prompts if neither has a password.
+   * Returns null if no user is given.
+   */
+  static @Nullable UserCredentials of(
+      @Nullable String user, @Nullable String password, String prompt, InputStream in) {
+    if (user == null || user.isEmpty()) {
+      return null;
+    }
+    if (password != null && !password.isEmpty()) {
+      return new UserCredentials(user, password);
+    }
+    int colon = user.indexOf(':');
+    return colon >= 0
+        ? new UserCredentials(user.substring(0, colon), user.substring(colon + 1))
+        : new UserCredentials(user, PasswordReader.read(prompt, in));
+  }
+
   /**
    * Requests an auth token. Like etcd's client, returns null if authentication is disabled or the
    * password is empty.

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -68,9 +67,9 @@ final class WatchCommand extends AbstractKvCommand {
       throw KvCommandException.badArguments(
           KEY_ENV + " is empty but got " + RANGE_END_ENV + "=" + env(RANGE_END_ENV));
     }
-    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+    var printer = printer();
     KvWatchRunner.WatchSpec watchSpec = interactive ? null : watchSpec(originalArgs());
-    var connection = options().connection();
+    var connection = connection();
     var channel = connection.channel();
     try {
       if (watchSpec == null) {
@@ -126,8 +125,7 @@ final class WatchCommand extends AbstractKvCommand {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof KvCommandException failure
           ? failure
-          : new KvCommandException(
-              KvCommandException.ExitCode.ERROR, String.valueOf(e.getMessage()), e);
+          : KvCommandException.failed(String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -153,8 +151,7 @@ final class WatchCommand extends AbstractKvCommand {
             System.err.println("Invalid command: " + line + " (watch and progress supported)");
       }
     }
-    throw new KvCommandException(
-        KvCommandException.ExitCode.INVALID_INPUT, "error reading watch request line: EOF");
+    throw KvCommandException.invalidInput("error reading watch request line: EOF");
   }
 
   private static void run(KvWatchRunner watcher, Channel channel, CompletableFuture<Void> done) {

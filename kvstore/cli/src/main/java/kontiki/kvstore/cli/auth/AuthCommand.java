@@ -11,8 +11,7 @@ import kontiki.kvstore.api.pb.AuthStatusRequest;
 import kontiki.kvstore.api.pb.AuthStatusResponse;
 import kontiki.kvstore.api.pb.AuthUserGrantRoleRequest;
 import kontiki.kvstore.cli.AbstractKvCommand;
-import kontiki.kvstore.cli.UnaryKvClient;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
+import kontiki.kvstore.cli.direct.UnaryKvClient;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -46,7 +45,7 @@ public final class AuthCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 0, "auth enable command does not accept any arguments");
-      try (var store = options().connection().open()) {
+      try (var store = connection().open()) {
         try {
           enable(store);
         } catch (StatusRuntimeException e) {
@@ -81,9 +80,7 @@ public final class AuthCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 0, "auth disable command does not accept any arguments");
-      try (var store = options().connection().open()) {
-        store.call(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
-      }
+      call(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
       out().line("Authentication Disabled");
     }
   }
@@ -100,17 +97,15 @@ public final class AuthCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 0, "auth status command does not accept any arguments");
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
-      try (var store = options().connection().open()) {
-        AuthStatusResponse status =
-            store.call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
-        printer.auth(
-            status,
-            "Authentication Status: "
-                + status.getEnabled()
-                + "\nAuthRevision: "
-                + Long.toUnsignedString(status.getAuthRevision()));
-      }
+      var printer = printer();
+      AuthStatusResponse status =
+          call(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
+      printer.auth(
+          status,
+          "Authentication Status: "
+              + status.getEnabled()
+              + "\nAuthRevision: "
+              + Long.toUnsignedString(status.getAuthRevision()));
     }
   }
 }

@@ -17,7 +17,6 @@ import kontiki.kvstore.api.pb.AuthRoleRevokePermissionRequest;
 import kontiki.kvstore.api.pb.Permission;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.kvstore.cli.output.SimplePrinter;
 import kontiki.pki.ca.internal.cli.GroupCommand;
@@ -134,12 +133,10 @@ public final class RoleCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 1, "role get command requires role name as its argument");
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+      var printer = printer();
       var request = AuthRoleGetRequest.newBuilder().setRole(arguments.getFirst()).build();
-      try (var store = options().connection().open()) {
-        var role = store.call(AuthGrpc.getRoleGetMethod(), request);
-        printer.auth(role, format(request.getRole(), role));
-      }
+      var role = call(AuthGrpc.getRoleGetMethod(), request);
+      printer.auth(role, format(request.getRole(), role));
     }
   }
 
@@ -155,12 +152,9 @@ public final class RoleCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 0, "role list command requires no arguments");
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
-      try (var store = options().connection().open()) {
-        var roles =
-            store.call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
-        printNames(printer, roles, roles.getRolesList());
-      }
+      var printer = printer();
+      var roles = call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
+      printNames(printer, roles, roles.getRolesList());
     }
   }
 

@@ -14,7 +14,6 @@ import kontiki.kvstore.api.pb.UserAddOptions;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.PasswordReader;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,11 +34,19 @@ import picocli.CommandLine.Parameters;
     })
 public final class UserCommand extends GroupCommand {
 
-  /** Reads a new password, from the terminal if interactive and otherwise from standard input. */
-  private static String newPassword(AbstractKvCommand command, String user, boolean interactive) {
-    return interactive
-        ? PasswordReader.readNew(user, command.in())
-        : PasswordReader.readLine(command.in());
+  /** Base class for the commands that read a new password. */
+  abstract static class NewPasswordCommand extends AbstractKvCommand {
+    @Option(
+        names = "--interactive",
+        arity = "0..1",
+        fallbackValue = "true",
+        paramLabel = "true|false",
+        description = "Prompt on a terminal (default), or read a line from standard input.")
+    private boolean interactive = true;
+
+    final String newPassword(String user) {
+      return interactive ? PasswordReader.readNew(user, in()) : PasswordReader.readLine(in());
+    }
   }
 
   @Command(
@@ -55,17 +62,9 @@ public final class UserCommand extends GroupCommand {
         "  kontiki kv user add ann --interactive=false < password-file",
         "  kontiki kv user add kube-apiserver --no-password     certificate authentication only"
       })
-  static final class Add extends AbstractKvCommand {
+  static final class Add extends NewPasswordCommand {
     @Parameters(arity = "0..*", paramLabel = "NAME[:PASSWORD]", description = "The user name.")
     private List<String> arguments = List.of();
-
-    @Option(
-        names = "--interactive",
-        arity = "0..1",
-        fallbackValue = "true",
-        paramLabel = "true|false",
-        description = "Prompt on a terminal (default), or read a line from standard input.")
-    private boolean interactive = true;
 
     @Option(
         names = "--new-user-password",
@@ -104,7 +103,7 @@ public final class UserCommand extends GroupCommand {
       }
       return colon > 0
           ? request.setName(name.substring(0, colon)).setPassword(name.substring(colon + 1)).build()
-          : request.setPassword(newPassword(this, name, interactive)).build();
+          : request.setPassword(newPassword(name)).build();
     }
   }
 
@@ -123,9 +122,9 @@ public final class UserCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 1, "user get command requires user name as its argument");
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+      var printer = printer();
       String name = arguments.getFirst();
-      try (var store = options().connection().open()) {
+      try (var store = connection().open()) {
         var user =
             store.call(
                 AuthGrpc.getUserGetMethod(), AuthUserGetRequest.newBuilder().setName(name).build());
@@ -158,12 +157,9 @@ public final class UserCommand extends GroupCommand {
     @Override
     public void execute() {
       requireArgumentCount(arguments, 0, "user list command requires no arguments");
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
-      try (var store = options().connection().open()) {
-        var users =
-            store.call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
-        RoleCommand.printNames(printer, users, users.getUsersList());
-      }
+      var printer = printer();
+      var users = call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
+      RoleCommand.printNames(printer, users, users.getUsersList());
     }
   }
 
@@ -193,17 +189,9 @@ public final class UserCommand extends GroupCommand {
         "  kontiki kv user passwd ann",
         "  kontiki kv user passwd ann --interactive=false < password-file"
       })
-  static final class Passwd extends AbstractKvCommand {
+  static final class Passwd extends NewPasswordCommand {
     @Parameters(arity = "0..*", paramLabel = "NAME", description = "The user name.")
     private List<String> arguments = List.of();
-
-    @Option(
-        names = "--interactive",
-        arity = "0..1",
-        fallbackValue = "true",
-        paramLabel = "true|false",
-        description = "Prompt on a terminal (default), or read a line from standard input.")
-    private boolean interactive = true;
 
     @Override
     public void execute() {
@@ -213,7 +201,7 @@ public final class UserCommand extends GroupCommand {
       var request =
           AuthUserChangePasswordRequest.newBuilder()
               .setName(name)
-              .setPassword(newPassword(this, name, interactive))
+              .setPassword(newPassword(name))
               .build();
       callAndPrint(AuthGrpc.getUserChangePasswordMethod(), request, "Password updated");
     }

@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import kontiki.kvstore.api.backup.Chain;
 import kontiki.kvstore.api.pb.BackupRecord;
 import kontiki.kvstore.api.pb.Event;
-import kontiki.kvstore.cli.KvSubcommand;
+import kontiki.kvstore.cli.AbstractKvCommand;
+import kontiki.kvstore.cli.output.GoFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -18,7 +19,7 @@ import picocli.CommandLine.Parameters;
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv backup changes /backup /config/ | grep DELETE")
-final class BackupChangesCommand extends KvSubcommand {
+final class BackupChangesCommand extends AbstractKvCommand {
   private static final int BUFFER_CHARACTERS = 1 << 16;
 
   @Parameters(index = "0", paramLabel = "DIR", description = "The backup directory.")
@@ -36,7 +37,7 @@ final class BackupChangesCommand extends KvSubcommand {
   private long lastPrintedRevision;
 
   @Override
-  protected void perform() throws IOException {
+  public void execute() throws IOException {
     ByteString keyPrefix = ByteString.copyFromUtf8(prefix);
     try {
       for (Chain chain : BackupListCommand.chains(directory)) {
@@ -64,7 +65,7 @@ final class BackupChangesCommand extends KvSubcommand {
             .append(' ')
             .append(event.getType())
             .append(' ')
-            .append(quote(event.getKv().getKey()))
+            .append(GoFormat.quote(event.getKv().getKey()))
             .append('\n');
       }
       lastPrintedRevision = Math.max(lastPrintedRevision, revision);

@@ -15,9 +15,11 @@ import java.util.concurrent.TimeoutException;
 import kontiki.kvstore.api.backup.BackupException;
 import kontiki.kvstore.api.backup.BackupWriter;
 import kontiki.kvstore.api.backup.Position;
+import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.CliInterruptSignal;
+import kontiki.kvstore.cli.DurationConverter;
+import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.KvConnectionConfig;
-import kontiki.kvstore.cli.KvSubcommand;
 import kontiki.kvstore.cli.output.TerminalDetector;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -43,7 +45,7 @@ import picocli.CommandLine.Option;
       "  kontiki kv backup list /backup               show the restorable revisions and times",
       "  kontiki kv snapshot restore /backup --to-time 2026-05-04T03:12:00Z --name m1 ..."
     })
-public final class BackupCommand extends KvSubcommand {
+public final class BackupCommand extends AbstractKvCommand {
   private static final int MAX_BACKOFF_SECONDS = 30;
 
   @Option(
@@ -87,13 +89,14 @@ public final class BackupCommand extends KvSubcommand {
   private long segmentBytes;
 
   @Override
-  protected void perform() throws Exception {
+  public void execute() throws Exception {
     Path target = directory;
     if (target == null) {
-      throw badArguments("backup requires --dir DIR, the directory to write to");
+      throw KvCommandException.badArguments("backup requires --dir DIR, the directory to write to");
     }
     if (keep < 1 || baseBytes < 1 || segmentBytes < 1 || baseEvery.toMillis() < 1) {
-      throw badArguments("--keep, --base-every, --base-bytes and --segment-bytes must be positive");
+      throw KvCommandException.badArguments(
+          "--keep, --base-every, --base-bytes and --segment-bytes must be positive");
     }
     KvConnectionConfig connection = connection();
     BackupConsole console = new BackupConsole(System.err, TerminalDetector.isStderrTerminal());
@@ -114,11 +117,12 @@ public final class BackupCommand extends KvSubcommand {
               : "recorded up to revision " + tip.revision() + " in " + target);
       signal.setExitCode(0);
     } catch (FileSystemException e) {
-      throw failed(e.getMessage() + ": cannot write the backup");
+      throw KvCommandException.failed(e.getMessage() + ": cannot write the backup");
     } catch (BackupException e) {
       throw e;
     } catch (IOException e) {
-      throw failed("cannot write the backup in " + target + ": " + e.getMessage());
+      throw KvCommandException.failed(
+          "cannot write the backup in " + target + ": " + e.getMessage());
     }
   }
 
@@ -147,7 +151,8 @@ public final class BackupCommand extends KvSubcommand {
           throw status.asRuntimeException();
         }
         int backoffSeconds = Math.min(MAX_BACKOFF_SECONDS, 1 << Math.min(failures++, 5));
-        console.warn(statusMessage(status) + "; retrying in " + backoffSeconds + " s");
+        console.warn(
+            KvCommandException.statusMessage(status) + "; retrying in " + backoffSeconds + " s");
         backOff(signal, backoffSeconds);
       } finally {
         channel.shutdownNow();

@@ -9,7 +9,8 @@ import java.util.List;
 import kontiki.kvstore.api.backup.Backup;
 import kontiki.kvstore.api.backup.BackupException;
 import kontiki.kvstore.api.backup.Chain;
-import kontiki.kvstore.cli.KvSubcommand;
+import kontiki.kvstore.cli.AbstractKvCommand;
+import kontiki.kvstore.cli.KvCommandException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -21,14 +22,14 @@ import picocli.CommandLine.Parameters;
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv backup list /backup")
-final class BackupListCommand extends KvSubcommand {
+final class BackupListCommand extends AbstractKvCommand {
   private static final String ROW_FORMAT = "%-24s %12s %12s  %-20s  %-20s %14s%n";
 
   @Parameters(paramLabel = "DIR", description = "The backup directory.")
   private Path directory = Path.of("");
 
   @Override
-  protected void perform() throws IOException {
+  public void execute() throws IOException {
     List<Chain> chains = chains(directory);
     StringBuilder text = new StringBuilder();
     text.append(
@@ -53,17 +54,18 @@ final class BackupListCommand extends KvSubcommand {
     }
     print(text.toString());
     if (damaged > 0) {
-      throw failed(damaged + " of " + chains.size() + " backup chains are damaged");
+      throw KvCommandException.failed(
+          damaged + " of " + chains.size() + " backup chains are damaged");
     }
   }
 
   static List<Chain> chains(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
-      throw badArguments(directory + " is not a directory");
+      throw KvCommandException.badArguments(directory + " is not a directory");
     }
     List<Chain> chains = new Backup(directory).chains();
     if (chains.isEmpty()) {
-      throw failed(directory + " contains no backup");
+      throw KvCommandException.failed(directory + " contains no backup");
     }
     return chains;
   }

@@ -6,7 +6,8 @@ import java.util.List;
 import kontiki.kvstore.api.backup.BackupException;
 import kontiki.kvstore.api.backup.Base;
 import kontiki.kvstore.api.backup.Chain;
-import kontiki.kvstore.cli.KvSubcommand;
+import kontiki.kvstore.cli.AbstractKvCommand;
+import kontiki.kvstore.cli.KvCommandException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -18,12 +19,12 @@ import picocli.CommandLine.Parameters;
     },
     footerHeading = "%nExample:%n",
     footer = "  kontiki kv backup verify /backup")
-final class BackupVerifyCommand extends KvSubcommand {
+final class BackupVerifyCommand extends AbstractKvCommand {
   @Parameters(paramLabel = "DIR", description = "The backup directory.")
   private Path directory = Path.of("");
 
   @Override
-  protected void perform() throws IOException {
+  public void execute() throws IOException {
     List<Chain> chains = BackupListCommand.chains(directory);
     int damaged = 0;
     for (Chain chain : chains) {
@@ -37,7 +38,8 @@ final class BackupVerifyCommand extends KvSubcommand {
       print(chain.directory().getFileName() + ": " + result + "\n");
     }
     if (damaged > 0) {
-      throw failed(damaged + " of " + chains.size() + " backup chains are damaged");
+      throw KvCommandException.failed(
+          damaged + " of " + chains.size() + " backup chains are damaged");
     }
   }
 

@@ -8,7 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.SequencedMap;
-import kontiki.kvstore.cli.KvSubcommand;
+import kontiki.kvstore.cli.AbstractKvCommand;
+import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.output.TerminalDetector;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Mixin;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Spec;
  * Base class for benchmark commands. Builds a plan from the flags, runs it, and turns the report
  * into output and an exit code.
  */
-abstract class AbstractBenchCommand extends KvSubcommand {
+abstract class AbstractBenchCommand extends AbstractKvCommand {
   static final double MAX_RATE = 10_000_000;
   private static final Duration DEFAULT_TIME_WITH_TOTAL = Duration.ofMinutes(10);
   private static final Duration DEFAULT_TIME = Duration.ofSeconds(10);
@@ -44,7 +45,7 @@ abstract class AbstractBenchCommand extends KvSubcommand {
   /** Rejects a flag value that is outside the inclusive range. */
   static void checkRange(String flag, double value, double min, double max) {
     if (!(value >= min && value <= max)) {
-      throw invalidFlag(
+      throw KvCommandException.badArguments(
           "%s must be between %s and %s".formatted(flag, formatBound(min), formatBound(max)));
     }
   }
@@ -53,29 +54,24 @@ abstract class AbstractBenchCommand extends KvSubcommand {
     return new BigDecimal(bound).round(new MathContext(12)).stripTrailingZeros().toPlainString();
   }
 
-  /** Returns an invalid-argument error, for use by the option mixins. */
-  static RuntimeException invalidFlag(String message) {
-    return badArguments(message);
-  }
-
   @Override
-  protected final void perform() throws InterruptedException {
-    if (!List.of("simple", "json").contains(format())) {
-      throw unsupported(
-          "unsupported output format '" + format() + "': benchmarks support simple and json");
+  public final void execute() throws InterruptedException {
+    if (!List.of("simple", "json").contains(options().format())) {
+      throw KvCommandException.unsupported(
+          "unsupported output format '"
+              + options().format()
+              + "': benchmarks support simple and json");
     }
     try (var progress = newProgressReporter()) {
       var report = runBenchmark(progress);
       print(
-          format().equals("json")
+          options().format().equals("json")
               ? JsonReportFormatter.format(report)
               : TextReportFormatter.format(report));
       String problem = report.failureMessage();
       if (!problem.isEmpty() && !progress.isInterrupted()) {
-        throw failed(problem);
+        throw KvCommandException.failed(problem);
       }
-    } catch (BenchmarkException e) {
-      throw failed(String.valueOf(e.getMessage()));
     }
   }
 
@@ -125,7 +121,8 @@ abstract class AbstractBenchCommand extends KvSubcommand {
 
   private List<KvBenchmarkRunner.TargetSpec> targets() {
     if (bench.names.size() != 2) {
-      throw badArguments("--names takes two names, for example --names kontiki,etcd");
+      throw KvCommandException.badArguments(
+          "--names takes two names, for example --names kontiki,etcd");
     }
     var targets = new ArrayList<KvBenchmarkRunner.TargetSpec>();
     targets.add(new KvBenchmarkRunner.TargetSpec(bench.names.getFirst(), connection()));
@@ -133,9 +130,10 @@ abstract class AbstractBenchCommand extends KvSubcommand {
       targets.add(
           new KvBenchmarkRunner.TargetSpec(
               bench.names.getLast(),
-              connection(bench.against, bench.cacert, bench.cert, bench.key)));
+              connection().withEndpoints(bench.against, bench.cacert, bench.cert, bench.key)));
     } else if (bench.cacert != null || bench.cert != null || bench.key != null) {
-      throw badArguments("--against-cacert, --against-cert and --against-key require --against");
+      throw KvCommandException.badArguments(
+          "--against-cacert, --against-cert and --against-key require --against");
     }
     return targets;
   }

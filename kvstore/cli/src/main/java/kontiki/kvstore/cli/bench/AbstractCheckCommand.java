@@ -1,15 +1,17 @@
 package kontiki.kvstore.cli.bench;
 
 import java.io.IOException;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import kontiki.kvstore.api.pb.CompactionRequest;
 import kontiki.kvstore.api.pb.DefragmentRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
-import kontiki.kvstore.cli.KvSubcommand;
+import kontiki.kvstore.cli.AbstractKvCommand;
+import kontiki.kvstore.cli.KvCommandException;
+import kontiki.kvstore.cli.bench.KvRequestWorkload.Load;
+import kontiki.kvstore.cli.bench.KvRequestWorkload.OperationFactory;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Option;
 
@@ -17,7 +19,7 @@ import picocli.CommandLine.Option;
  * Base class for the {@code check} commands. Writes under a prefix that must be empty, deletes the
  * keys afterwards, and prints the result.
  */
-abstract class AbstractCheckCommand extends KvSubcommand {
+abstract class AbstractCheckCommand extends AbstractKvCommand {
   private static final int CLIENTS_PER_CONNECTION = 50;
 
   @Option(
@@ -44,20 +46,20 @@ abstract class AbstractCheckCommand extends KvSubcommand {
   record CheckResult(boolean passed, List<String> lines) {}
 
   @Override
-  protected final void perform() throws IOException, InterruptedException {
+  public final void execute() throws IOException, InterruptedException {
     EtcdctlCheckLoad model = EtcdctlCheckLoad.parse(load);
     if (model == null) {
-      throw unsupported("unknown load option " + load);
+      throw KvCommandException.unsupported("unknown load option " + load);
     }
     var connection = connection();
     int connections =
-        Math.max(connection.endpoints().size(), model.clients() / CLIENTS_PER_CONNECTION);
+        Math.max(connection.endpoints().size(), model.clients / CLIENTS_PER_CONNECTION);
     CheckResult result;
     try (var progress = AbstractBenchCommand.newProgressReporter();
         var target = KvBenchTarget.open("the store", connection, connections)) {
       var keys = new BenchKeySpace(prefix(), prefix().length() + 1, 1, true);
       if (target.count(keys.prefix()) > 0) {
-        throw invalid(
+        throw KvCommandException.invalidInput(
             "prefix \"%s\" has keys. Delete with 'kontiki kv del --prefix %s' first"
                 .formatted(prefix(), prefix()));
       }
@@ -70,40 +72,38 @@ abstract class AbstractCheckCommand extends KvSubcommand {
     }
     result.lines().forEach(line -> print(line + "\n"));
     if (!result.passed()) {
-      throw failed("the check failed");
+      throw KvCommandException.failed("the check failed");
     }
   }
 
   /** Runs one round of puts and then deletes the keys. */
-  final RoundResult put(
+  static RoundResult put(
       KvBenchTarget target,
-      EtcdctlCheckLoad model,
+      Load load,
+      RoundLimits limits,
       BenchKeySpace keys,
       int valueBytes,
-      WriteLoad writeLoad,
       ProgressReporter progress)
       throws InterruptedException {
     var values = new RandomValuePool(valueBytes);
-    var requests =
-        IntStream.range(0, model.clients())
-            .mapToObj(client -> new PutBenchOperation(target, client, keys, values))
-            .toList();
+    OperationFactory put = (to, client) -> new PutBenchOperation(to, client, keys, values);
     progress.begin("writing");
     try {
-      return new ClosedLoopDriver(
-              requests,
-              target.connections(),
-              new RoundLimits(writeLoad.time(), writeLoad.total(), target.timeout()),
-              RequestPacer.of(writeLoad.perSecond(), model.clients()),
-              progress)
-          .run();
+      return KvRequestWorkload.run(target, limits, progress, load, put);
     } finally {
       target.delete(keys);
     }
   }
 
-  /** The duration, number and rate limit of the writes. A rate of 0 means no limit. */
-  record WriteLoad(Duration time, long total, double perSecond) {}
+  /** Returns etcdctl's lines for the errors of a round, or none if there were no errors. */
+  static List<String> errorLines(RoundResult round) {
+    var lines = new ArrayList<String>();
+    if (!round.errors().isEmpty()) {
+      lines.add("FAIL: too many errors");
+      round.errors().forEach((code, count) -> lines.add("FAIL: ERROR(" + code + ") -> " + count));
+    }
+    return lines;
+  }
 
   private void compactAndDefragment(KvBenchTarget target) {
     if (compact) {

@@ -49,8 +49,7 @@ abstract class AbstractKeyBenchCommand extends AbstractBenchCommand {
 
   @Override
   void addSettings(SequencedMap<String, String> settings) {
-    settings.put("clients", Integer.toString(clients.clients));
-    settings.put("rate", clients.rate == 0 ? "0" : Double.toString(clients.rate));
+    clients.addSettings(settings);
     settings.put("key-size", Integer.toString(keys.keyBytes));
     settings.put("key-space-size", Long.toString(size));
     settings.put("sequential-keys", Boolean.toString(sequential));

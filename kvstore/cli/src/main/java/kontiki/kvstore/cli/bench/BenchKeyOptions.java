@@ -1,5 +1,6 @@
 package kontiki.kvstore.cli.bench;
 
+import kontiki.kvstore.cli.KvCommandException;
 import picocli.CommandLine.Option;
 
 /** The flags of benchmarks that write keys. */
@@ -39,14 +40,14 @@ final class BenchKeyOptions {
 
   BenchKeySpace space(long keys, boolean sequential) {
     if (prefix.isEmpty()) {
-      throw AbstractBenchCommand.invalidFlag(
+      throw KvCommandException.badArguments(
           "--prefix must not be empty: all keys on the server would be deleted");
     }
     AbstractBenchCommand.checkRange("--key-size", keyBytes, 1, MAX_KEY_BYTES);
     try {
       return new BenchKeySpace(prefix, keyBytes, keys, sequential);
     } catch (IllegalArgumentException e) {
-      throw AbstractBenchCommand.invalidFlag(String.valueOf(e.getMessage()));
+      throw KvCommandException.badArguments(String.valueOf(e.getMessage()));
     }
   }
 

@@ -56,18 +56,6 @@ final class BenchKeySpace {
     return ByteString.copyFrom(prefix);
   }
 
-  /** Returns the first key after all keys with the prefix, or else "\0" (no upper bound). */
-  static ByteString prefixEnd(ByteString prefix) {
-    byte[] end = prefix.toByteArray();
-    for (int i = end.length - 1; i >= 0; i--) {
-      if (end[i] != (byte) 0xff) {
-        end[i]++;
-        return ByteString.copyFrom(end, 0, i + 1);
-      }
-    }
-    return ByteString.copyFrom(new byte[1]);
-  }
-
   long size() {
     return size;
   }

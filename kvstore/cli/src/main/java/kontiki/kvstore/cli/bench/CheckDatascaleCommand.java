@@ -5,11 +5,12 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.kvstore.cli.KvCommandException;
+import kontiki.kvstore.cli.bench.KvRequestWorkload.Load;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Command;
@@ -48,16 +49,14 @@ final class CheckDatascaleCommand extends AbstractCheckCommand {
     double before = residentMemory(target, "before");
     print(
         "Start data scale check for work load [%d key-value pairs, %d bytes per key-value, %d"
-                .formatted(model.pairs(), 2 * HALF_BYTES, model.clients())
+                .formatted(model.pairs, 2 * HALF_BYTES, model.clients)
             + " concurrent clients].\n");
-    var keys = new BenchKeySpace(prefix, prefix.length() + HALF_BYTES, model.pairs(), true);
-    var writeLoad = new WriteLoad(RoundLimits.MAX_TIME, model.pairs(), 0);
-    RoundResult round = put(target, model, keys, HALF_BYTES, writeLoad, progress);
+    var keys = new BenchKeySpace(prefix, prefix.length() + HALF_BYTES, model.pairs, true);
+    var limits = new RoundLimits(RoundLimits.MAX_TIME, model.pairs, target.timeout());
+    RoundResult round = put(target, new Load(model.clients, 0), limits, keys, HALF_BYTES, progress);
     double after = residentMemory(target, "after");
     if (!round.errors().isEmpty()) {
-      var lines = new ArrayList<String>(List.of("FAIL: too many errors"));
-      round.errors().forEach((code, count) -> lines.add("FAIL: ERROR(" + code + ") -> " + count));
-      return new CheckResult(false, lines);
+      return new CheckResult(false, errorLines(round));
     }
     return new CheckResult(
         true,
@@ -83,7 +82,7 @@ final class CheckDatascaleCommand extends AbstractCheckCommand {
               .body();
       Matcher found = MEMORY.matcher(text);
       if (!found.find()) {
-        throw failed(
+        throw KvCommandException.failed(
             "could not read process_resident_memory_bytes " + when + " the put operations");
       }
       return Double.parseDouble(found.group(1));

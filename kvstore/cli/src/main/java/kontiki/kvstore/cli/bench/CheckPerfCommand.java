@@ -2,7 +2,8 @@ package kontiki.kvstore.cli.bench;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
+import kontiki.kvstore.cli.DurationConverter;
+import kontiki.kvstore.cli.bench.KvRequestWorkload.Load;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,19 +49,14 @@ final class CheckPerfCommand extends AbstractCheckCommand {
   CheckResult check(KvBenchTarget target, EtcdctlCheckLoad model, ProgressReporter progress)
       throws InterruptedException {
     var keys = new BenchKeySpace(prefix, prefix.length() + KEY_BYTES, KEYS, false);
-    var rate = new WriteLoad(time, Long.MAX_VALUE, model.rate());
-    return evaluate(put(target, model, keys, VALUE_BYTES, rate, progress), model.rate());
+    var load = new Load(model.clients, model.rate);
+    var limits = new RoundLimits(time, Long.MAX_VALUE, target.timeout());
+    return evaluate(put(target, load, limits, keys, VALUE_BYTES, progress), model.rate);
   }
 
   /** Evaluates a round with etcdctl's thresholds and messages. */
   static CheckResult evaluate(RoundResult round, int targetRate) {
-    List<String> lines = new ArrayList<>();
-    boolean passed = true;
-    if (!round.errors().isEmpty()) {
-      lines.add("FAIL: too many errors");
-      round.errors().forEach((code, count) -> lines.add("FAIL: ERROR(" + code + ") -> " + count));
-      passed = false;
-    }
+    var lines = new ArrayList<>(errorLines(round));
     int throughput = (int) round.perSecond() + 1;
     boolean throughputOk = round.perSecond() / targetRate > MIN_THROUGHPUT_RATIO;
     lines.add(
@@ -75,7 +71,7 @@ final class CheckPerfCommand extends AbstractCheckCommand {
     double deviation = round.latency().deviation() / 1e9;
     boolean stddevOk = deviation <= MAX_STDDEV_SECONDS;
     lines.add((stddevOk ? "PASS: Stddev is %fs" : "Stddev too high: %fs").formatted(deviation));
-    passed &= throughputOk && latencyOk && stddevOk;
+    boolean passed = round.errors().isEmpty() && throughputOk && latencyOk && stddevOk;
     lines.add(passed ? "PASS" : "FAIL");
     return new CheckResult(passed, lines);
   }

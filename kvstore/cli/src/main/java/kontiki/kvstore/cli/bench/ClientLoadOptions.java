@@ -1,5 +1,6 @@
 package kontiki.kvstore.cli.bench;
 
+import java.util.SequencedMap;
 import picocli.CommandLine.Option;
 
 /** The client count and request rate flags of the request benchmarks. */
@@ -23,6 +24,11 @@ final class ClientLoadOptions {
           "Total requests per second. Requests that a stalled server prevents from being sent count"
               + " as slow (default: 0, unlimited).")
   double rate;
+
+  void addSettings(SequencedMap<String, String> settings) {
+    settings.put("clients", Integer.toString(clients));
+    settings.put("rate", rate == 0 ? "0" : Double.toString(rate));
+  }
 
   KvRequestWorkload.Load load() {
     AbstractBenchCommand.checkRange("--clients", clients, 1, MAX_CLIENTS);

@@ -10,9 +10,14 @@ enum EtcdctlCheckLoad {
   XLARGE("xl", 15_000, 1_000, 3_000_000);
 
   private final String abbreviation;
-  private final int rate;
-  private final int clients;
-  private final long pairs;
+
+  /** The writes per second that the cluster must sustain. */
+  final int rate;
+
+  final int clients;
+
+  /** The number of keys to write. */
+  final long pairs;
 
   EtcdctlCheckLoad(String abbreviation, int rate, int clients, long pairs) {
     this.abbreviation = abbreviation;
@@ -29,20 +34,5 @@ enum EtcdctlCheckLoad {
       }
     }
     return null;
-  }
-
-  /** Returns the writes per second that the cluster must sustain. */
-  int rate() {
-    return rate;
-  }
-
-  /** Returns the number of concurrent clients. */
-  int clients() {
-    return clients;
-  }
-
-  /** Returns the number of keys to write. */
-  long pairs() {
-    return pairs;
   }
 }

@@ -1,7 +1,5 @@
 package kontiki.kvstore.cli.bench;
 
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.Map;
 import kontiki.kvstore.cli.output.GoJsonWriter;
 import kontiki.pki.transport.internal.bench.MedianRange;
@@ -50,7 +48,7 @@ final class JsonReportFormatter {
   private static void round(GoJsonWriter json, RoundResult round) {
     json.open('{').field("operations", round.operations());
     for (var metric : KvBenchReport.Metric.values()) {
-      json.name(metric.jsonName).literal(number(metric.extractor.applyAsDouble(round)));
+      json.field(metric.jsonName, metric.extractor.applyAsDouble(round), DIGITS);
     }
     errors(json, round.errors());
     json.close('}');
@@ -65,14 +63,9 @@ final class JsonReportFormatter {
   private static void spread(GoJsonWriter json, String name, MedianRange spread) {
     if (Double.isFinite(spread.median())) {
       json.name(name).open('{');
-      json.name("median").literal(number(spread.median()));
-      json.name("min").literal(number(spread.min()));
-      json.name("max").literal(number(spread.max())).close('}');
+      json.field("median", spread.median(), DIGITS);
+      json.field("min", spread.min(), DIGITS);
+      json.field("max", spread.max(), DIGITS).close('}');
     }
-  }
-
-  private static String number(double value) {
-    var number = BigDecimal.valueOf(value).setScale(DIGITS, RoundingMode.HALF_UP);
-    return number.signum() == 0 ? "0" : number.stripTrailingZeros().toPlainString();
   }
 }

@@ -3,7 +3,7 @@ package kontiki.kvstore.cli.bench;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import kontiki.kvstore.cli.KvSubcommand;
+import kontiki.kvstore.cli.DurationConverter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -64,7 +64,7 @@ final class KvBenchOptions {
   @Option(
       names = "--time",
       paramLabel = "TIME",
-      converter = KvSubcommand.DurationConverter.class,
+      converter = DurationConverter.class,
       description = "Duration of a round (default: 10s; with --total: up to 10m).")
   @Nullable Duration time;
 
@@ -79,7 +79,7 @@ final class KvBenchOptions {
       names = "--warm-up",
       paramLabel = "TIME",
       defaultValue = "5s",
-      converter = KvSubcommand.DurationConverter.class,
+      converter = DurationConverter.class,
       description =
           "Duration of the unmeasured load before the first round (default: ${DEFAULT-VALUE}).")
   Duration warmUp = Duration.ofSeconds(5);

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import kontiki.pki.transport.internal.bench.MedianRange;
+import kontiki.pki.transport.internal.bench.ReportText;
 
 /**
  * The results of a benchmark.
@@ -103,6 +104,6 @@ record KvBenchReport(
   }
 
   private static String errorSuffix(Map<String, Long> errors) {
-    return errors.isEmpty() ? "" : " (" + TextReportFormatter.formatErrors(errors) + ")";
+    return errors.isEmpty() ? "" : " (" + ReportText.pairs(errors) + ")";
   }
 }

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
+import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.KvConnectionConfig;
 import kontiki.pki.transport.GrpcChannels;
 
@@ -74,7 +76,7 @@ final class KvBenchTarget implements AutoCloseable {
             request.setCountOnly(true).setSerializable(true).build(),
             dialTimeout);
     if (!response.hasHeader()) {
-      throw new BenchmarkException(
+      throw KvCommandException.failed(
           name + ": " + endpoint(i) + " did not return a valid etcd response");
     }
   }
@@ -114,7 +116,7 @@ final class KvBenchTarget implements AutoCloseable {
     var range =
         RangeRequest.newBuilder()
             .setKey(prefix)
-            .setRangeEnd(BenchKeySpace.prefixEnd(prefix))
+            .setRangeEnd(KeyRange.prefixEnd(prefix))
             .setCountOnly(true);
     return call(0, KVGrpc.getRangeMethod(), range.build(), timeout).getCount();
   }
@@ -124,7 +126,7 @@ final class KvBenchTarget implements AutoCloseable {
     for (long from = 0; from + DELETE_BATCH_SIZE < keys.size(); from += DELETE_BATCH_SIZE) {
       delete(keys.key(from), keys.key(from + DELETE_BATCH_SIZE));
     }
-    delete(keys.prefix(), BenchKeySpace.prefixEnd(keys.prefix()));
+    delete(keys.prefix(), KeyRange.prefixEnd(keys.prefix()));
   }
 
   private void delete(ByteString from, ByteString end) {

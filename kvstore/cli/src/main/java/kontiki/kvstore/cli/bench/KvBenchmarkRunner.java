@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SequencedMap;
+import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.KvConnectionConfig;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 import kontiki.pki.transport.internal.bench.RoundOrder;
@@ -38,7 +39,6 @@ final class KvBenchmarkRunner {
   private final SequencedMap<String, String> settings;
   private final ProgressReporter progress;
   private final List<KvBenchTarget> targets = new ArrayList<>();
-  private final List<List<RoundResult>> rounds = new ArrayList<>();
 
   KvBenchmarkRunner(
       KvBenchWorkload workload,
@@ -55,7 +55,7 @@ final class KvBenchmarkRunner {
    * Runs the benchmark.
    *
    * @throws StatusRuntimeException if a target is unreachable or rejects a request
-   * @throws BenchmarkException if the benchmark cannot be run
+   * @throws KvCommandException if the benchmark cannot be run
    */
   KvBenchReport run(List<TargetSpec> specs) throws InterruptedException {
     try {
@@ -63,22 +63,20 @@ final class KvBenchmarkRunner {
         progress.begin("connecting to " + spec.name());
         int connections = plan.connections() + workload.extraConnections();
         targets.add(KvBenchTarget.open(spec.name(), spec.connection(), connections));
-        rounds.add(new ArrayList<>());
       }
       if (!plan.overwrite()) {
         targets.forEach(this::checkPrefix);
       }
-      measureAndCleanUp();
-      return report();
+      return report(measureAndCleanUp());
     } finally {
       targets.forEach(KvBenchTarget::close);
       progress.clear();
     }
   }
 
-  private void measureAndCleanUp() throws InterruptedException {
+  private List<List<RoundResult>> measureAndCleanUp() throws InterruptedException {
     try {
-      measure();
+      return measure();
     } finally {
       if (!plan.keep()) {
         workload.keys().ifPresent(this::cleanUp);
@@ -105,7 +103,7 @@ final class KvBenchmarkRunner {
         .ifPresent(keys -> {
           long found = target.count(keys.prefix());
           if (found > 0) {
-            throw new BenchmarkException(
+            throw KvCommandException.failed(
                 "%s: %d keys already have the prefix '%s', and the benchmark would overwrite and"
                         .formatted(target.name(), found, keys.prefix().toStringUtf8())
                     + " delete them: use another --prefix, or --yes");
@@ -113,7 +111,7 @@ final class KvBenchmarkRunner {
         });
   }
 
-  private void measure() throws InterruptedException {
+  private List<List<RoundResult>> measure() throws InterruptedException {
     for (var target : targets) {
       workload.prepare(target, progress);
       if (!plan.warmUp().isZero() && !progress.isInterrupted()) {
@@ -124,29 +122,20 @@ final class KvBenchmarkRunner {
         var _ = workload.run(target, limits, progress);
       }
     }
-    for (int index : RoundOrder.of(plan.rounds(), targets.size())) {
-      var target = targets.get(index);
-      var completed = rounds.get(index);
-      progress.begin(
-          "%s %s, round %d of %d"
-              .formatted(workload.name(), target.name(), completed.size() + 1, plan.rounds()));
-      if (progress.isInterrupted()) {
-        return;
-      }
-      var round = workload.run(target, plan.limits(), progress);
-      if (!progress.isInterrupted()) {
-        completed.add(round);
-      }
-    }
+    return RoundOrder.run(
+        workload.name(),
+        targets.stream().map(KvBenchTarget::name).toList(),
+        plan.rounds(),
+        progress,
+        index -> workload.run(targets.get(index), plan.limits(), progress));
   }
 
-  private KvBenchReport report() {
+  private KvBenchReport report(List<List<RoundResult>> rounds) {
     var measured = new ArrayList<KvBenchReport.TargetResult>();
     for (int i = 0; i < targets.size(); i++) {
       var target = targets.get(i);
       measured.add(
-          new KvBenchReport.TargetResult(
-              target.name(), target.endpoints(), List.copyOf(rounds.get(i))));
+          new KvBenchReport.TargetResult(target.name(), target.endpoints(), rounds.get(i)));
     }
     return new KvBenchReport(workload.name(), workload.unit(), settings, plan.rounds(), measured);
   }

@@ -2,7 +2,9 @@ package kontiki.kvstore.cli.bench;
 
 import java.util.Optional;
 import java.util.stream.IntStream;
+import kontiki.kvstore.cli.KvCommandException;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
+import kontiki.pki.transport.internal.bench.ReportText;
 
 /**
  * A workload in which all clients repeat the same kind of request.
@@ -40,10 +42,8 @@ record KvRequestWorkload(
         (to, client) -> new PutBenchOperation(to, client, inOrder, preloadValues.get());
     var round = run(target, limits, progress, new Load(PRELOAD_CLIENTS, 0), put);
     if (round.failed() > 0 && !progress.isInterrupted()) {
-      throw new BenchmarkException(
-          target.name()
-              + ": failed to load the keys: "
-              + TextReportFormatter.formatErrors(round.errors()));
+      throw KvCommandException.failed(
+          target.name() + ": failed to load the keys: " + ReportText.pairs(round.errors()));
     }
   }
 
@@ -53,7 +53,7 @@ record KvRequestWorkload(
     return run(target, limits, progress, load, factory);
   }
 
-  private static RoundResult run(
+  static RoundResult run(
       KvBenchTarget target,
       RoundLimits limits,
       ProgressReporter progress,

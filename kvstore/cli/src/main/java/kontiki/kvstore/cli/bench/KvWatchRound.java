@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
+import kontiki.kvstore.cli.KvCommandException;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
 
 /** Runs a {@link KvWatchWorkload} round on the command's thread. Events arrive on event loops. */
@@ -71,7 +72,7 @@ final class KvWatchRound implements AutoCloseable {
     }
     boolean allCreated = created.await(target.timeout().toMillis(), TimeUnit.MILLISECONDS);
     if (!allCreated) {
-      throw new BenchmarkException(
+      throw KvCommandException.failed(
           "%s: %d of %d watchers were not confirmed within %d ms: use fewer --watchers or a longer"
                   .formatted(
                       target.name(),

@@ -24,7 +24,6 @@ final class LeaseBenchCommand extends AbstractBenchCommand {
 
   @Override
   void addSettings(SequencedMap<String, String> settings) {
-    settings.put("clients", Integer.toString(clients.clients));
-    settings.put("rate", clients.rate == 0 ? "0" : Double.toString(clients.rate));
+    clients.addSettings(settings);
   }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import kontiki.kvstore.api.pb.RangeRequest;
+import kontiki.kvstore.cli.KvCommandException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -50,7 +51,7 @@ final class RangeBenchCommand extends AbstractKeyBenchCommand {
   @Override
   KvBenchWorkload workload() {
     if (!consistency.equals("l") && !consistency.equals("s")) {
-      throw badArguments("--consistency must be l or s");
+      throw KvCommandException.badArguments("--consistency must be l or s");
     }
     checkRange("--limit", limit, 0, Integer.MAX_VALUE);
     var template =

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import java.util.Optional;
+import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.EncodedRangeResponse;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
@@ -37,7 +38,7 @@ final class RangeBenchOperation
     this.keys = keys.map(space -> space.keys(client, 1));
     this.end =
         template.getLimit() > 1
-            ? keys.map(space -> BenchKeySpace.prefixEnd(space.prefix())).orElse(ByteString.EMPTY)
+            ? keys.map(space -> KeyRange.prefixEnd(space.prefix())).orElse(ByteString.EMPTY)
             : ByteString.EMPTY;
   }
 

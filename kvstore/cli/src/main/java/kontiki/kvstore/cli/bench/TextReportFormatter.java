@@ -2,30 +2,24 @@ package kontiki.kvstore.cli.bench;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
-import kontiki.pki.transport.internal.bench.MedianRange;
+import kontiki.pki.transport.internal.bench.ReportText;
 
 /**
  * Formats a benchmark report as text: one column per target, with the median, minimum and maximum
  * over the rounds.
  */
 final class TextReportFormatter {
-  private static final int COLUMN_WIDTH = 30;
+  private static final int LABEL_WIDTH = 16;
 
   private TextReportFormatter() {}
 
   static String format(KvBenchReport report) {
     var text = new StringBuilder(report.name()).append(": ");
-    text.append(
-        report.settings().entrySet().stream()
-            .map(entry -> entry.getKey() + " " + entry.getValue())
-            .collect(Collectors.joining(", ")));
-    text.append("\n\n");
+    text.append(ReportText.pairs(report.settings())).append("\n\n");
     var measured = report.targets().stream().filter(result -> !result.rounds().isEmpty()).toList();
     if (!measured.isEmpty()) {
-      rows(report, measured).forEach(row -> text.append(row.stripTrailing()).append('\n'));
+      rows(report, measured).forEach(text::append);
     }
     for (var target : report.targets()) {
       if (target.rounds().size() < report.rounds()) {
@@ -40,13 +34,6 @@ final class TextReportFormatter {
     return text.toString();
   }
 
-  /** Formats error counts as in {@code UNAVAILABLE 3, UNKNOWN 1}. */
-  static String formatErrors(Map<String, Long> errors) {
-    return errors.entrySet().stream()
-        .map(entry -> entry.getKey() + " " + entry.getValue())
-        .collect(Collectors.joining(", "));
-  }
-
   private static List<String> rows(KvBenchReport report, List<KvBenchReport.TargetResult> targets) {
     var rows = new ArrayList<String>();
     rows.add(
@@ -58,18 +45,20 @@ final class TextReportFormatter {
         rows.add(
             row(
                 label(metric, report.unit()),
-                targets.stream().map(result -> spread(result.spread(metric), digits)).toList()));
+                targets.stream()
+                    .map(result -> ReportText.cell(result.spread(metric), digits))
+                    .toList()));
       }
     }
     rows.add(
         row(
             report.unit(),
-            targets.stream().map(result -> number(result.operations(), 0)).toList()));
+            targets.stream().map(result -> Long.toString(result.operations())).toList()));
     rows.add(
         row(
             "errors",
             targets.stream()
-                .map(result -> result.failed() == 0 ? "0" : formatErrors(result.errors()))
+                .map(result -> result.failed() == 0 ? "0" : ReportText.pairs(result.errors()))
                 .toList()));
     return rows;
   }
@@ -91,9 +80,7 @@ final class TextReportFormatter {
   }
 
   private static String row(String label, List<String> cells) {
-    var row = new StringBuilder("%-16s".formatted(label));
-    cells.forEach(cell -> row.append(String.format(Locale.ROOT, "%-" + COLUMN_WIDTH + "s", cell)));
-    return row.toString();
+    return ReportText.row(label, LABEL_WIDTH, cells);
   }
 
   private static void appendRatios(KvBenchReport report, StringBuilder text) {
@@ -107,24 +94,8 @@ final class TextReportFormatter {
             .map(metric ->
                 label(metric, report.unit()).replace(" ms", "")
                     + " "
-                    + spread(report.ratio(metric), 2))
+                    + ReportText.cell(report.ratio(metric), 2))
             .collect(Collectors.joining(", ")));
     text.append('\n');
-  }
-
-  private static String spread(MedianRange spread, int digits) {
-    if (Double.isNaN(spread.median())) {
-      return "-";
-    }
-    return number(spread.median(), digits)
-        + " ("
-        + number(spread.min(), digits)
-        + ".."
-        + number(spread.max(), digits)
-        + ")";
-  }
-
-  private static String number(double value, int digits) {
-    return String.format(Locale.ROOT, "%." + digits + "f", value);
   }
 }

@@ -3,7 +3,6 @@ package kontiki.kvstore.cli.cluster;
 import kontiki.kvstore.api.pb.AlarmRequest;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.cli.AbstractKvCommand;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
@@ -15,11 +14,8 @@ import picocli.CommandLine.Command;
 public final class AlarmCommand extends GroupCommand {
 
   private static void send(AbstractKvCommand command, AlarmRequest.AlarmAction action) {
-    var printer = command.printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
-    try (var store = command.options().connection().open()) {
-      var request = AlarmRequest.newBuilder().setAction(action).build();
-      printer.alarms(store.call(MaintenanceGrpc.getAlarmMethod(), request));
-    }
+    var request = AlarmRequest.newBuilder().setAction(action).build();
+    command.printer().alarms(command.call(MaintenanceGrpc.getAlarmMethod(), request));
   }
 
   @Command(

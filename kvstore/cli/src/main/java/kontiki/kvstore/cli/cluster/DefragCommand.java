@@ -1,9 +1,7 @@
 package kontiki.kvstore.cli.cluster;
 
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import kontiki.kvstore.api.pb.DefragmentRequest;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.cli.KvCommandException;
@@ -35,19 +33,13 @@ public final class DefragCommand extends PerEndpointCommand {
       offlineStore().defragment(directory);
       return;
     }
-    var failed = new ArrayList<String>();
-    forEachEndpoint((endpoint, store) -> {
-      try {
-        store.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
-        out().line("Finished defragmenting etcd member[" + endpoint + "]");
-        out().flush();
-      } catch (StatusRuntimeException e) {
-        failed.add(endpoint + " (" + KvCommandException.statusMessage(e.getStatus()) + ")");
-      }
-    });
+    var failed =
+        tryEachEndpoint((endpoint, store) -> {
+          store.call(MaintenanceGrpc.getDefragmentMethod(), DefragmentRequest.getDefaultInstance());
+          print("Finished defragmenting etcd member[" + endpoint + "]\n");
+        });
     if (!failed.isEmpty()) {
-      throw new KvCommandException(
-          KvCommandException.ExitCode.ERROR, "failed to defragment " + String.join(", ", failed));
+      throw KvCommandException.failed("failed to defragment " + String.join(", ", failed));
     }
   }
 }

@@ -26,11 +26,9 @@ public final class DowngradeCommand extends GroupCommand {
       AbstractKvCommand command, DowngradeAction action, String name, String version) {
     var printer = command.printer(EtcdctlOutputFormat.ResponseKind.LINE);
     var request = DowngradeRequest.newBuilder().setAction(action).setVersion(version).build();
-    try (var store = command.options().connection().open()) {
-      var response = store.call(MaintenanceGrpc.getDowngradeMethod(), request);
-      printer.auth(
-          response, "Downgrade " + name + " success, cluster version " + response.getVersion());
-    }
+    var response = command.call(MaintenanceGrpc.getDowngradeMethod(), request);
+    printer.auth(
+        response, "Downgrade " + name + " success, cluster version " + response.getVersion());
   }
 
   private static String version(List<String> arguments) {

@@ -11,7 +11,7 @@ import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.StatusRequest;
 import kontiki.kvstore.cli.KvCommandException;
-import kontiki.kvstore.cli.UnaryKvClient;
+import kontiki.kvstore.cli.direct.UnaryKvClient;
 import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.pki.ca.internal.cli.GroupCommand;
@@ -60,7 +60,7 @@ public final class EndpointCommand extends GroupCommand {
       forEachEndpoint((endpoint, store) -> results.add(health(endpoint, store)));
       printer.health(results);
       if (!results.stream().allMatch(ResponsePrinter.EndpointHealth::healthy)) {
-        throw new KvCommandException(KvCommandException.ExitCode.ERROR, "unhealthy cluster");
+        throw KvCommandException.failed("unhealthy cluster");
       }
     }
 
@@ -90,20 +90,15 @@ public final class EndpointCommand extends GroupCommand {
     public void execute() {
       var printer = printer(EtcdctlOutputFormat.ResponseKind.ROWS);
       var results = new ArrayList<ResponsePrinter.EndpointStatus>();
-      var failed = new ArrayList<String>();
-      forEachEndpoint((endpoint, store) -> {
-        try {
-          var status =
-              store.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-          results.add(new ResponsePrinter.EndpointStatus(endpoint, status));
-        } catch (StatusRuntimeException e) {
-          failed.add(endpoint + " (" + KvCommandException.statusMessage(e.getStatus()) + ")");
-        }
-      });
+      var failed =
+          tryEachEndpoint((endpoint, store) -> {
+            var status =
+                store.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+            results.add(new ResponsePrinter.EndpointStatus(endpoint, status));
+          });
       printer.status(results);
       if (!failed.isEmpty()) {
-        throw new KvCommandException(
-            KvCommandException.ExitCode.ERROR,
+        throw KvCommandException.failed(
             "failed to get the status of endpoint " + String.join(", ", failed));
       }
     }

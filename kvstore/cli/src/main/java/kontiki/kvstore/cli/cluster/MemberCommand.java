@@ -18,7 +18,7 @@ import kontiki.kvstore.api.pb.MemberUpdateRequest;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
-import kontiki.kvstore.cli.UnaryKvClient;
+import kontiki.kvstore.cli.direct.UnaryKvClient;
 import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.GoFormat;
 import kontiki.kvstore.cli.output.MemberCommandOutput;
@@ -57,7 +57,7 @@ public final class MemberCommand extends GroupCommand {
     @Override
     public void execute() {
       var printer = printer(EtcdctlOutputFormat.ResponseKind.MEMBERS);
-      try (var store = options().connection().open()) {
+      try (var store = connection().open()) {
         printer.members(list(store));
       }
     }
@@ -126,16 +126,10 @@ public final class MemberCommand extends GroupCommand {
 
     @Override
     public void execute() throws InterruptedException {
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
-      try (var store = options().connection().open()) {
-        MemberAddResponse added =
-            callWithRetry(
-                store,
-                ClusterGrpc.getMemberAddMethod(),
-                MemberAddRequest.newBuilder()
-                    .addAllPeerURLs(peerUrls)
-                    .setIsLearner(learner)
-                    .build());
+      var printer = printer();
+      try (var store = connection().open()) {
+        var request = MemberAddRequest.newBuilder().addAllPeerURLs(peerUrls).setIsLearner(learner);
+        var added = callWithRetry(store, ClusterGrpc.getMemberAddMethod(), request.build());
         printer.memberChange(new MemberCommandOutput(lines(added), added.getHeader(), added));
       }
     }
@@ -172,14 +166,11 @@ public final class MemberCommand extends GroupCommand {
 
     @Override
     public void execute() throws InterruptedException {
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+      var printer = printer();
       long id = parseId(member);
-      try (var store = options().connection().open()) {
-        var removed =
-            callWithRetry(
-                store,
-                ClusterGrpc.getMemberRemoveMethod(),
-                MemberRemoveRequest.newBuilder().setID(id).build());
+      try (var store = connection().open()) {
+        var request = MemberRemoveRequest.newBuilder().setID(id).build();
+        var removed = callWithRetry(store, ClusterGrpc.getMemberRemoveMethod(), request);
         printer.memberChange(changeResult(id, "removed from", removed.getHeader(), removed));
       }
     }
@@ -204,15 +195,11 @@ public final class MemberCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+      var printer = printer();
       long id = parseId(member);
-      try (var store = options().connection().open()) {
-        var updated =
-            store.call(
-                ClusterGrpc.getMemberUpdateMethod(),
-                MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(peerUrls).build());
-        printer.memberChange(changeResult(id, "updated in", updated.getHeader(), updated));
-      }
+      var request = MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(peerUrls).build();
+      var updated = call(ClusterGrpc.getMemberUpdateMethod(), request);
+      printer.memberChange(changeResult(id, "updated in", updated.getHeader(), updated));
     }
   }
 
@@ -227,15 +214,11 @@ public final class MemberCommand extends GroupCommand {
 
     @Override
     public void execute() {
-      var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
+      var printer = printer();
       long id = parseId(member);
-      try (var store = options().connection().open()) {
-        var promoted =
-            store.call(
-                ClusterGrpc.getMemberPromoteMethod(),
-                MemberPromoteRequest.newBuilder().setID(id).build());
-        printer.memberChange(changeResult(id, "promoted in", promoted.getHeader(), promoted));
-      }
+      var request = MemberPromoteRequest.newBuilder().setID(id).build();
+      var promoted = call(ClusterGrpc.getMemberPromoteMethod(), request);
+      printer.memberChange(changeResult(id, "promoted in", promoted.getHeader(), promoted));
     }
   }
 }

@@ -31,7 +31,7 @@ public final class MoveLeaderCommand extends AbstractKvCommand {
     requireArgumentCount(arguments, 1, "move-leader command needs 1 argument");
     var printer = printer(EtcdctlOutputFormat.ResponseKind.LINE);
     long target = MemberCommand.parseId(arguments.getFirst());
-    var connection = options().connection();
+    var connection = connection();
     for (String endpoint : options().endpoints()) {
       try (var store = connection.withEndpoints(List.of(endpoint)).open()) {
         StatusResponse status =

@@ -18,7 +18,6 @@ import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.CliInterruptSignal;
 import kontiki.kvstore.cli.KvCommandException;
-import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.pki.ca.TerminalWriter;
 
@@ -32,8 +31,8 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
 
   @Override
   public final void execute() throws Exception {
-    var printer = printer(EtcdctlOutputFormat.ResponseKind.MESSAGE);
-    var connection = options().connection();
+    var printer = printer();
+    var connection = connection();
     var channel = connection.channel();
     try (var signal = CliInterruptSignal.install()) {
       try {
@@ -59,7 +58,7 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
   }
 
   final long timeoutSeconds() {
-    return Math.max(1, options().connection().commandTimeout().toSeconds());
+    return Math.max(1, connection().commandTimeout().toSeconds());
   }
 
   /** Prints the held key, or fails if the key no longer exists. */
@@ -70,7 +69,7 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
             .withDeadlineAfter(timeoutSeconds(), TimeUnit.SECONDS)
             .range(RangeRequest.newBuilder().setKey(key).build());
     if (held.getKvsCount() == 0) {
-      throw new KvCommandException(KvCommandException.ExitCode.ERROR, lostMessage);
+      throw KvCommandException.failed(lostMessage);
     }
     printer.get(held);
     out().flush();
@@ -99,9 +98,7 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
         return response.join();
       }
       call.cancel(true);
-      throw new KvCommandException(
-          KvCommandException.ExitCode.ERROR,
-          signal.hasArrived() ? "context canceled" : "session expired");
+      throw KvCommandException.failed(signal.hasArrived() ? "context canceled" : "session expired");
     }
   }
 
@@ -109,7 +106,7 @@ abstract class ConcurrencyCommand extends AbstractKvCommand {
   static void holdUntilSignal(LeaseSession session, CliInterruptSignal signal, String lostMessage) {
     var _ = CompletableFuture.anyOf(signal.arrived(), session.lost()).join();
     if (!signal.hasArrived()) {
-      throw new KvCommandException(KvCommandException.ExitCode.ERROR, lostMessage);
+      throw KvCommandException.failed(lostMessage);
     }
   }
 

@@ -104,10 +104,7 @@ public final class ElectCommand extends ConcurrencyCommand {
         }
       } catch (StatusException e) {
         if (!signal.hasArrived() && e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
-          throw new KvCommandException(
-              KvCommandException.ExitCode.ERROR,
-              KvCommandException.statusMessage(e.getStatus()),
-              e);
+          throw KvCommandException.of(e);
         }
       } finally {
         stream.cancel("observation finished", null);

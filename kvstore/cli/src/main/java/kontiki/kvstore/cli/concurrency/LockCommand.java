@@ -98,8 +98,7 @@ public final class LockCommand extends ConcurrencyCommand {
     try {
       command = builder.start();
     } catch (IOException e) {
-      throw new KvCommandException(
-          KvCommandException.ExitCode.ERROR, String.valueOf(e.getMessage()), e);
+      throw KvCommandException.failed(String.valueOf(e.getMessage()), e);
     }
     var _ = signal.arrived().thenRun(command::destroy);
     int code = command.waitFor();

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -253,15 +254,10 @@ final class KvHttp2Client {
   }
 
   private static byte[] number(int value) {
-    return new byte[] {
-      (byte) (value >> 24), (byte) (value >> 16), (byte) (value >> 8), (byte) value
-    };
+    return ByteBuffer.allocate(Integer.BYTES).putInt(value).array();
   }
 
   private static int number(byte[] bytes, int offset) {
-    return (bytes[offset] & 0xff) << 24
-        | (bytes[offset + 1] & 0xff) << 16
-        | (bytes[offset + 2] & 0xff) << 8
-        | bytes[offset + 3] & 0xff;
+    return ByteBuffer.wrap(bytes).getInt(offset);
   }
 }

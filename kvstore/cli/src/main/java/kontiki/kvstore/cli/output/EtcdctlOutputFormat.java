@@ -26,8 +26,7 @@ public enum EtcdctlOutputFormat {
         return format;
       }
     }
-    throw new KvCommandException(
-        KvCommandException.ExitCode.BAD_FEATURE,
+    throw KvCommandException.unsupported(
         "unsupported output format '" + name + "': choose simple, fields, json, table or protobuf");
   }
 
@@ -45,8 +44,7 @@ public enum EtcdctlOutputFormat {
           case PROTOBUF -> kind == ResponseKind.MESSAGE || kind == ResponseKind.MEMBERS;
         };
     if (!supported) {
-      throw new KvCommandException(
-          KvCommandException.ExitCode.BAD_FEATURE,
+      throw KvCommandException.unsupported(
           name().toLowerCase(Locale.ROOT) + " not supported as output format");
     }
     return switch (this) {

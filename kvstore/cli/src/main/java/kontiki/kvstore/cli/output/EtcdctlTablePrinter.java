@@ -7,19 +7,14 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kontiki.kvstore.api.pb.MemberListResponse;
-import kontiki.kvstore.cli.snapshot.KvHistoryHash;
-import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 
 /** Prints {@code -w table} output, only for tabular responses such as members and endpoints. */
-final class EtcdctlTablePrinter extends UnsupportedPrinter {
+final class EtcdctlTablePrinter extends ResponsePrinter {
   /** Cells that contain spaces wrap at this width, as in etcdctl. */
   private static final int WRAP_WIDTH = 30;
 
-  private final KvOutputWriter out;
-
   EtcdctlTablePrinter(KvOutputWriter out) {
-    super("table");
-    this.out = out;
+    super(out);
   }
 
   @Override
@@ -28,31 +23,7 @@ final class EtcdctlTablePrinter extends UnsupportedPrinter {
   }
 
   @Override
-  public void health(List<EndpointHealth> endpoints) {
-    table(KvOutputRows.HEALTH, KvOutputRows.health(endpoints));
-  }
-
-  @Override
-  public void status(List<EndpointStatus> endpoints) {
-    table(KvOutputRows.STATUS, KvOutputRows.status(endpoints));
-  }
-
-  @Override
-  public void hash(List<EndpointHash> endpoints) {
-    table(KvOutputRows.HASH, KvOutputRows.hash(endpoints));
-  }
-
-  @Override
-  public void snapshot(SnapshotStatus snapshot) {
-    table(KvOutputRows.SNAPSHOT, KvOutputRows.snapshot(snapshot));
-  }
-
-  @Override
-  public void hashKv(KvHistoryHash hash) {
-    table(KvOutputRows.HASH_KV, KvOutputRows.hashKv(hash));
-  }
-
-  private void table(List<String> header, List<List<String>> rows) {
+  void table(List<String> header, List<List<String>> rows) {
     var wrapped =
         rows.stream().map(row -> row.stream().map(EtcdctlTablePrinter::wrap).toList()).toList();
     int[] widths = header.stream().mapToInt(String::length).toArray();

@@ -27,11 +27,9 @@ import kontiki.kvstore.cli.snapshot.KvHistoryHash;
 import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 
 /** Prints {@code -w fields} output: one field per line. */
-final class FieldsPrinter implements ResponsePrinter {
-  private final KvOutputWriter out;
-
+final class FieldsPrinter extends ResponsePrinter {
   FieldsPrinter(KvOutputWriter out) {
-    this.out = out;
+    super(out);
   }
 
   private void field(String name, Object value) {
@@ -77,8 +75,7 @@ final class FieldsPrinter implements ResponsePrinter {
         out.line("");
       }
       case AuthUserGetResponse _, AuthUserListResponse _, AuthStatusResponse _ ->
-          throw new KvCommandException(
-              KvCommandException.ExitCode.BAD_FEATURE, "fields not supported as output format");
+          throw KvCommandException.unsupported("fields not supported as output format");
       default -> {
         var field = response.getDescriptorForType().findFieldByName("header");
         header((ResponseHeader) response.getField(field));

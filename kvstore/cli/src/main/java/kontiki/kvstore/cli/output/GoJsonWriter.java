@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.Base64;
 import java.util.List;
 import kontiki.kvstore.api.pb.ResponseHeader;
@@ -64,6 +66,12 @@ public final class GoJsonWriter {
 
   public GoJsonWriter field(String name, long value) {
     return name(name).literal(value);
+  }
+
+  /** Writes a finite number, rounded to the given decimal places and without trailing zeros. */
+  public GoJsonWriter field(String name, double value, int places) {
+    var number = BigDecimal.valueOf(value).setScale(places, RoundingMode.HALF_UP);
+    return name(name).literal(number.stripTrailingZeros().toPlainString());
   }
 
   GoJsonWriter message(Message message) {

@@ -11,12 +11,9 @@ import kontiki.kvstore.cli.snapshot.KvHistoryHash;
 import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 
 /** Prints {@code -w json} output: one document per line, with keys and values in base64. */
-final class JsonPrinter extends MessagePrinter {
-  private final KvOutputWriter out;
-
+final class JsonPrinter extends ResponsePrinter {
   JsonPrinter(KvOutputWriter out) {
-    super("json");
-    this.out = out;
+    super(out);
   }
 
   @Override

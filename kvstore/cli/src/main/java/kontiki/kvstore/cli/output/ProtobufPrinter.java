@@ -7,12 +7,9 @@ import com.google.protobuf.Message;
  * header, because its client embeds the header in its own types; this class writes the whole
  * response.
  */
-final class ProtobufPrinter extends MessagePrinter {
-  private final KvOutputWriter out;
-
+final class ProtobufPrinter extends ResponsePrinter {
   ProtobufPrinter(KvOutputWriter out) {
-    super("protobuf");
-    this.out = out;
+    super(out);
   }
 
   @Override

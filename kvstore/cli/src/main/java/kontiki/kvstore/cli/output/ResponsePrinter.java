@@ -20,56 +20,112 @@ import kontiki.kvstore.api.pb.WatchResponse;
 import kontiki.kvstore.cli.snapshot.KvHistoryHash;
 import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 
-/** Prints responses in one of etcdctl's output formats. Not thread-safe. */
-public interface ResponsePrinter {
+/**
+ * Prints responses in one of etcdctl's output formats. Unless a format overrides a method, it
+ * passes the response to {@link #message} or its rows to {@link #table}. Not thread-safe.
+ */
+public abstract class ResponsePrinter {
 
   /** The result of a health check. {@code error} is empty if the endpoint is healthy. */
-  record EndpointHealth(String endpoint, boolean healthy, Duration took, String error) {}
+  public record EndpointHealth(String endpoint, boolean healthy, Duration took, String error) {}
 
-  record EndpointStatus(String endpoint, StatusResponse status) {}
+  public record EndpointStatus(String endpoint, StatusResponse status) {}
 
-  record EndpointHash(String endpoint, HashKVResponse hash) {}
+  public record EndpointHash(String endpoint, HashKVResponse hash) {}
 
-  void get(RangeResponse response);
+  final KvOutputWriter out;
 
-  void put(PutResponse response);
+  ResponsePrinter(KvOutputWriter out) {
+    this.out = out;
+  }
 
-  void delete(DeleteRangeResponse response);
+  /** {@link EtcdctlOutputFormat#printer} rejects formats that cannot print a command's response. */
+  void message(Message message) {
+    throw new IllegalStateException(getClass().getSimpleName() + " cannot print messages");
+  }
 
-  void txn(TxnResponse response);
+  void table(List<String> header, List<List<String>> rows) {
+    throw new IllegalStateException(getClass().getSimpleName() + " cannot print tables");
+  }
 
-  void watch(WatchResponse response);
+  public void get(RangeResponse response) {
+    message(response);
+  }
 
-  void grant(LeaseGrantResponse response);
+  public void put(PutResponse response) {
+    message(response);
+  }
 
-  void revoke(long lease, LeaseRevokeResponse response);
+  public void delete(DeleteRangeResponse response) {
+    message(response);
+  }
 
-  void keepAlive(LeaseKeepAliveResponse response);
+  public void txn(TxnResponse response) {
+    message(response);
+  }
 
-  void timeToLive(LeaseTimeToLiveResponse response, boolean keys);
+  public void watch(WatchResponse response) {
+    message(response);
+  }
 
-  void leases(LeaseLeasesResponse response);
+  public void grant(LeaseGrantResponse response) {
+    message(response);
+  }
 
-  void alarms(AlarmResponse response);
+  public void revoke(long lease, LeaseRevokeResponse response) {
+    message(response);
+  }
 
-  void members(MemberListResponse response);
+  public void keepAlive(LeaseKeepAliveResponse response) {
+    message(response);
+  }
 
-  void memberChange(MemberCommandOutput change);
+  public void timeToLive(LeaseTimeToLiveResponse response, boolean keys) {
+    message(response);
+  }
 
-  void health(List<EndpointHealth> endpoints);
+  public void leases(LeaseLeasesResponse response) {
+    message(response);
+  }
 
-  void status(List<EndpointStatus> endpoints);
+  public void alarms(AlarmResponse response) {
+    message(response);
+  }
 
-  void hash(List<EndpointHash> endpoints);
+  public void members(MemberListResponse response) {
+    message(response);
+  }
 
-  void snapshot(SnapshotStatus snapshot);
+  public void memberChange(MemberCommandOutput change) {
+    message(change.response());
+  }
 
-  void hashKv(KvHistoryHash hash);
+  public void health(List<EndpointHealth> endpoints) {
+    table(KvOutputRows.HEALTH, KvOutputRows.health(endpoints));
+  }
+
+  public void status(List<EndpointStatus> endpoints) {
+    table(KvOutputRows.STATUS, KvOutputRows.status(endpoints));
+  }
+
+  public void hash(List<EndpointHash> endpoints) {
+    table(KvOutputRows.HASH, KvOutputRows.hash(endpoints));
+  }
+
+  public void snapshot(SnapshotStatus snapshot) {
+    table(KvOutputRows.SNAPSHOT, KvOutputRows.snapshot(snapshot));
+  }
+
+  public void hashKv(KvHistoryHash hash) {
+    table(KvOutputRows.HASH_KV, KvOutputRows.hashKv(hash));
+  }
 
   /**
    * Prints a response whose simple form is plain text, such as that of a user or role command.
    *
    * @param text the output for {@code -w simple}, without the final newline
    */
-  void auth(Message response, String text);
+  public void auth(Message response, String text) {
+    message(response);
+  }
 }

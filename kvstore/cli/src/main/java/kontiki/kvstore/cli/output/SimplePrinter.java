@@ -3,7 +3,6 @@ package kontiki.kvstore.cli.output;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.List;
-import java.util.stream.Collectors;
 import kontiki.kvstore.api.pb.AlarmMember;
 import kontiki.kvstore.api.pb.AlarmResponse;
 import kontiki.kvstore.api.pb.DeleteRangeResponse;
@@ -20,18 +19,15 @@ import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.ResponseOp;
 import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchResponse;
-import kontiki.kvstore.cli.snapshot.KvHistoryHash;
-import kontiki.kvstore.cli.snapshot.SnapshotStatus;
 import kontiki.pki.ca.TerminalWriter;
 
 /** Prints {@code -w simple} output: each key and each value on its own line. */
-public final class SimplePrinter implements ResponsePrinter {
-  private final KvOutputWriter out;
+public final class SimplePrinter extends ResponsePrinter {
   private final boolean hex;
   private final boolean valuesOnly;
 
   SimplePrinter(KvOutputWriter out, boolean hex, boolean valuesOnly) {
-    this.out = out;
+    super(out);
     this.hex = hex;
     this.valuesOnly = valuesOnly;
   }
@@ -154,7 +150,7 @@ public final class SimplePrinter implements ResponsePrinter {
 
   @Override
   public void members(MemberListResponse response) {
-    rows(KvOutputRows.members(response));
+    table(KvOutputRows.MEMBERS, KvOutputRows.members(response));
   }
 
   @Override
@@ -175,31 +171,12 @@ public final class SimplePrinter implements ResponsePrinter {
   }
 
   @Override
-  public void status(List<EndpointStatus> endpoints) {
-    rows(KvOutputRows.status(endpoints));
-  }
-
-  @Override
-  public void hash(List<EndpointHash> endpoints) {
-    rows(KvOutputRows.hash(endpoints));
-  }
-
-  @Override
-  public void snapshot(SnapshotStatus snapshot) {
-    rows(KvOutputRows.snapshot(snapshot));
-  }
-
-  @Override
-  public void hashKv(KvHistoryHash hash) {
-    rows(KvOutputRows.hashKv(hash));
-  }
-
-  @Override
   public void auth(Message response, String text) {
     out.line(text);
   }
 
-  private void rows(List<List<String>> rows) {
-    rows.forEach(row -> out.line(row.stream().collect(Collectors.joining(", "))));
+  @Override
+  void table(List<String> header, List<List<String>> rows) {
+    rows.forEach(row -> out.line(String.join(", ", row)));
   }
 }

@@ -40,7 +40,7 @@ public final class SnapshotCommand extends GroupCommand {
 
     @Override
     public void execute() throws IOException, InterruptedException {
-      if (options().connection().endpoints().size() != 1) {
+      if (connection().endpoints().size() != 1) {
         throw KvCommandException.badArguments("snapshot must be requested to one selected node");
       }
       Path part = file.resolveSibling(file.getFileName() + ".part");
@@ -59,7 +59,7 @@ public final class SnapshotCommand extends GroupCommand {
     }
 
     private void receive(Path part) throws IOException, InterruptedException {
-      KvConnectionConfig connection = options().connection();
+      KvConnectionConfig connection = connection();
       ManagedChannel channel = connection.channel();
       ProgressLine progress = new ProgressLine();
       try {

@@ -1,12 +1,15 @@
 package kontiki.kvstore.cli.top;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import kontiki.kvstore.cli.KvSubcommand;
+import kontiki.kvstore.cli.AbstractKvCommand;
+import kontiki.kvstore.cli.DurationConverter;
+import kontiki.kvstore.cli.KvCommandException;
 import kontiki.pki.ca.TerminalWriter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,7 +30,7 @@ import picocli.CommandLine.Option;
       "FSYNC that of WAL fsync latency. Without a terminal, prints once unless",
       "--interval is given. Press Ctrl-C to exit.",
     })
-public final class KvTopCommand extends KvSubcommand {
+public final class KvTopCommand extends AbstractKvCommand {
   private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
   private static final Duration MAX_INTERVAL = Duration.ofHours(1);
@@ -50,14 +53,14 @@ public final class KvTopCommand extends KvSubcommand {
   private @Nullable Duration interval;
 
   @Override
-  protected void perform() throws InterruptedException {
-    if (!List.of("simple", "json").contains(format())) {
-      throw unsupported(
-          "unsupported output format '" + format() + "': top supports simple and json");
+  public void execute() throws InterruptedException {
+    if (!List.of("simple", "json").contains(options().format())) {
+      throw KvCommandException.unsupported(
+          "unsupported output format '" + options().format() + "': top supports simple and json");
     }
     Duration period = interval == null ? DEFAULT_INTERVAL : interval;
     if (period.compareTo(MIN_INTERVAL) < 0 || period.compareTo(MAX_INTERVAL) > 0) {
-      throw badArguments("--interval must be between 100ms and 1h");
+      throw KvCommandException.badArguments("--interval must be between 100ms and 1h");
     }
     boolean terminal = System.console() != null && System.console().isTerminal();
     try (var cluster = new KvTopClusterPoller(connection())) {
@@ -81,11 +84,11 @@ public final class KvTopCommand extends KvSubcommand {
 
   private void show(List<KvTopRow> members, boolean terminal) {
     if (members.stream().allMatch(member -> member.status() == null) && !terminal) {
-      throw failed(
+      throw KvCommandException.failed(
           "no member is reachable: "
               + String.join(", ", members.stream().map(KvTopCommand::describeError).toList()));
     }
-    if (format().equals("json")) {
+    if (options().format().equals("json")) {
       print(KvTopJsonFormatter.format(Instant.now(), members));
     } else if (terminal) {
       redraw(KvTopTableFormatter.lines(members));
@@ -105,6 +108,8 @@ public final class KvTopCommand extends KvSubcommand {
     all.add(Instant.now().truncatedTo(ChronoUnit.SECONDS) + "  Ctrl-C to exit");
     all.forEach(
         line -> screen.append(TerminalWriter.escape(line)).append(ERASE_TO_LINE_END).append('\n'));
-    printRaw(screen + ERASE_TO_SCREEN_END + ENABLE_WRAP);
+    // Written as bytes, because text would have its control sequences escaped.
+    out().bytes(ByteString.copyFromUtf8(screen + ERASE_TO_SCREEN_END + ENABLE_WRAP));
+    out().flush();
   }
 }

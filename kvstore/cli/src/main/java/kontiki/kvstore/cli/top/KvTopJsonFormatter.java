@@ -1,7 +1,5 @@
 package kontiki.kvstore.cli.top;
 
-import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.time.Instant;
 import java.util.List;
 import kontiki.kvstore.cli.output.GoJsonWriter;
@@ -44,9 +42,7 @@ final class KvTopJsonFormatter {
 
   private static void optionalNumber(GoJsonWriter json, String name, double value) {
     if (Double.isFinite(value)) {
-      var number = BigDecimal.valueOf(value).setScale(DIGITS, RoundingMode.HALF_UP);
-      json.name(name)
-          .literal(number.signum() == 0 ? "0" : number.stripTrailingZeros().toPlainString());
+      json.field(name, value, DIGITS);
     }
   }
 }

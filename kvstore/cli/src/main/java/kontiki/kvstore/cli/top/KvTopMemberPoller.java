@@ -2,12 +2,14 @@ package kontiki.kvstore.cli.top;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -16,8 +18,8 @@ import kontiki.kvstore.api.pb.ClusterGrpc;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.api.pb.MemberListRequest;
 import kontiki.kvstore.api.pb.StatusRequest;
+import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.KvConnectionConfig;
-import kontiki.kvstore.cli.KvSubcommand;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
@@ -100,9 +102,16 @@ final class KvTopMemberPoller implements AutoCloseable {
       error = "no response yet";
       return;
     } catch (ExecutionException e) {
-      error = KvSubcommand.errorMessage(e);
+      error = errorMessage(Objects.requireNonNullElse(e.getCause(), e));
     }
     pending = null;
+  }
+
+  private static String errorMessage(Throwable failure) {
+    if (failure instanceof StatusRuntimeException statusError) {
+      return KvCommandException.statusMessage(statusError.getStatus());
+    }
+    return failure.getMessage() == null ? failure.toString() : failure.getMessage();
   }
 
   private KvTopMemberSample sample() throws IOException, InterruptedException {

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import kontiki.kvstore.cli.KvSubcommand;
+import kontiki.kvstore.cli.output.GoFormat;
 
 /** Formats {@code top} output as a table with one row per member, then alarms and errors. */
 final class KvTopTableFormatter {
@@ -58,8 +58,8 @@ final class KvTopTableFormatter {
         Long.toString(status.term()),
         Long.toString(status.index()),
         Long.toString(status.lag()),
-        KvSubcommand.formatBytes(status.size()),
-        KvSubcommand.formatBytes(status.sizeInUse()),
+        GoFormat.bytes(status.size()),
+        GoFormat.bytes(status.sizeInUse()),
         rate(status.requests()),
         rate(status.puts()),
         time(status.p99()),

@@ -3,7 +3,6 @@ package kontiki.kvstore.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -64,16 +63,6 @@ class BenchKeySpaceTest {
     assertThat(new BenchKeySpace("p/", 3, 10, true).key(9).toStringUtf8()).isEqualTo("p/9");
     assertThatThrownBy(() -> new BenchKeySpace("p/", 3, 11, true))
         .hasMessageContaining("--key-size 4");
-  }
-
-  @Test
-  void computesPrefixEnd() {
-    assertThat(BenchKeySpace.prefixEnd(ByteString.copyFromUtf8("a/")))
-        .isEqualTo(ByteString.copyFromUtf8("a0"));
-    assertThat(BenchKeySpace.prefixEnd(ByteString.fromHex("61ffff")))
-        .isEqualTo(ByteString.fromHex("62"));
-    assertThat(BenchKeySpace.prefixEnd(ByteString.fromHex("ff")))
-        .isEqualTo(ByteString.fromHex("00"));
   }
 
   @Test

@@ -11,7 +11,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Makes unary calls over a single connection to the first reachable endpoint. Not thread-safe. */
-public final class SingleConnectionKvClient implements AutoCloseable {
+public final class UnaryKvClient implements AutoCloseable {
   private final List<URI> endpoints;
   private final @Nullable SSLContext context;
   private final Duration dialTimeout;
@@ -20,24 +20,18 @@ public final class SingleConnectionKvClient implements AutoCloseable {
   private @Nullable String token;
 
   /**
-   * Creates a TLS client.
-   *
-   * @param endpoints at least one {@code https://HOST:PORT}
+   * @param endpoints at least one {@code https://HOST:PORT} or {@code http://HOST:PORT}
+   * @param certificates the TLS files, or null for plaintext
    * @throws IOException if a file cannot be read
    */
-  public SingleConnectionKvClient(
-      List<URI> endpoints, ClientTlsConfig certificates, Duration dialTimeout, Duration timeout)
+  public UnaryKvClient(
+      List<URI> endpoints,
+      @Nullable ClientTlsConfig certificates,
+      Duration dialTimeout,
+      Duration timeout)
       throws IOException {
     this.endpoints = endpoints;
-    this.context = ClientTls.context(certificates);
-    this.dialTimeout = dialTimeout;
-    this.timeout = timeout;
-  }
-
-  /** Creates a plaintext client for at least one {@code http://HOST:PORT} endpoint. */
-  public SingleConnectionKvClient(List<URI> endpoints, Duration dialTimeout, Duration timeout) {
-    this.endpoints = endpoints;
-    this.context = null;
+    this.context = certificates == null ? null : ClientTls.context(certificates);
     this.dialTimeout = dialTimeout;
     this.timeout = timeout;
   }
@@ -52,7 +46,12 @@ public final class SingleConnectionKvClient implements AutoCloseable {
     token = newToken;
   }
 
-  /** Makes a call, connecting first if necessary. Calls are never retried. */
+  /**
+   * Makes a call, connecting first if necessary. Calls are never retried.
+   *
+   * @throws StatusRuntimeException with etcd's code and message if the store rejects the request,
+   *     or UNAVAILABLE or DEADLINE_EXCEEDED if the store cannot be reached in time
+   */
   public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
     KvUnaryGrpcConnection open = connection;
     if (open == null) {
