@@ -92,7 +92,7 @@ final class Http2Exchange
   }
 
   @Override
-  public void unbatchedWrite() {
+  public void closed() {
     exchange.onClosed(new PeerClosedException("the client has closed the stream"));
   }
 

@@ -152,6 +152,6 @@ final class Http2StreamRouter implements Http2StreamAcceptor {
     public void end() {}
 
     @Override
-    public void unbatchedWrite() {}
+    public void closed() {}
   }
 }

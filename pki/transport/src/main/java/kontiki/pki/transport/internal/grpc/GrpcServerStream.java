@@ -223,7 +223,7 @@ public final class GrpcServerStream extends AbstractServerStream {
     }
 
     @Override
-    public void unbatchedWrite() {
+    public void closed() {
       events.execute(() ->
           state.transportReportStatus(
               Status.CANCELLED.withDescription("the client has disconnected")));

@@ -326,7 +326,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
             Http2StreamAcceptor.StreamHandler handler = stream.getProperty(streamKey);
             if (handler != null) {
               Objects.requireNonNull(owner).lastStreamNanos = System.nanoTime();
-              handler.unbatchedWrite();
+              handler.closed();
             }
           }
         };

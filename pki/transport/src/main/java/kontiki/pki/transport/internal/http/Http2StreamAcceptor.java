@@ -15,7 +15,7 @@ public interface Http2StreamAcceptor {
     void end();
 
     /** Called when the stream has closed, whether or not it completed. */
-    void unbatchedWrite();
+    void closed();
   }
 
   /** Called when a request's headers arrive; {@code end} is true if no body follows. */
