@@ -7,6 +7,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectDescriber;
 import org.jspecify.annotations.Nullable;
@@ -41,16 +42,18 @@ final class DescribeCommand extends AbstractCtlCommand {
   @Override
   public Integer call() throws IOException {
     try (CtlApiConnection session = cluster.open()) {
-      boolean first = true;
-      for (CtlFetchedObject object : CtlFetchedObject.find(session, arguments, selector)) {
-        out().print(first ? "" : "\n\n");
-        out()
-            .print(
-                ObjectDescriber.describe(
-                    object.json(), events(session, object.json()), Instant.now()));
-        first = false;
+      String separator = "";
+      for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
+        for (CtlFetchedObject found : CtlFetchedObject.find(session, target, selector)) {
+          JsonObject object = found.json();
+          out()
+              .print(
+                  separator
+                      + ObjectDescriber.describe(object, events(session, object), Instant.now()));
+          out().flush();
+          separator = "\n\n";
+        }
       }
-      out().flush();
       return 0;
     }
   }

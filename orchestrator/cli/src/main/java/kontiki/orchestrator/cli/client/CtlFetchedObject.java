@@ -31,17 +31,20 @@ public record CtlFetchedObject(ResourceDiscovery.Resource resource, JsonObject j
   /** Gets the objects specified by {@code TYPE [NAME...]} or {@code TYPE/NAME...}. */
   public static List<CtlFetchedObject> find(
       CtlApiConnection session, List<String> arguments, @Nullable String selector) {
-    List<CtlFetchedObject> found = new ArrayList<>();
-    for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
-      if (target.name().isEmpty()) {
-        found.addAll(list(session, target.resource(), session.namespace(), selector));
-      } else if (selector == null) {
-        found.add(get(session, target.resource(), target.name().get()));
-      } else {
-        throw new IllegalArgumentException("name cannot be provided when a selector is specified");
-      }
+    return ResourceArgument.parse(session.discovery(), arguments).stream()
+        .flatMap(target -> find(session, target, selector).stream())
+        .toList();
+  }
+
+  public static List<CtlFetchedObject> find(
+      CtlApiConnection session, ResourceArgument target, @Nullable String selector) {
+    if (target.name().isEmpty()) {
+      return list(session, target.resource(), session.namespace(), selector);
     }
-    return found;
+    if (selector != null) {
+      throw new IllegalArgumentException("name cannot be provided when a selector is specified");
+    }
+    return List.of(get(session, target.resource(), target.name().get()));
   }
 
   public String kind() {
