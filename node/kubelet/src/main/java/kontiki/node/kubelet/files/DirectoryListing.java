@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,12 +20,10 @@ public final class DirectoryListing {
   /** Returns a sorted, mutable list of the matching entries; empty if the directory is missing. */
   public static List<Path> of(Path directory, String glob) throws IOException {
     List<Path> entries = new ArrayList<>();
-    if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory, glob)) {
-        stream.forEach(entries::add);
-      } catch (NoSuchFileException removedConcurrently) {
-        return entries;
-      }
+    try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory, glob)) {
+      stream.forEach(entries::add);
+    } catch (NoSuchFileException | NotDirectoryException missing) {
+      return entries;
     }
     entries.sort(null);
     return entries;
