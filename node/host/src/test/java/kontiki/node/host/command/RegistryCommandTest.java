@@ -49,6 +49,17 @@ class RegistryCommandTest {
     return ContainerdSetup.environment(cluster.layout(), "kn1");
   }
 
+  /** The first release did not create this directory, and an upgrade does not repeat the setup. */
+  @Test
+  void refreshProvidesCniPluginsThatConfigurationNames() throws IOException {
+    ContainerdSetup.refresh(cluster);
+    Path plugins = ContainerdSetup.cniBinDirectory(cluster.layout(), "kn1");
+    assertThat(cluster.layout().node("kn1").resolve("containerd.toml"))
+        .content()
+        .contains(plugins.toString());
+    assertThat(plugins.resolve("bridge")).isExecutable();
+  }
+
   @Test
   void onlyCredentialsRestartContainerdAndTheyStayHidden() throws IOException {
     Map<String, String> before = environment();

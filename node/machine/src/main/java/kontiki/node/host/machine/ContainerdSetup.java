@@ -90,7 +90,12 @@ public final class ContainerdSetup {
   /** Rewrites the configuration files of this host's containerds that are out of date. */
   public static void refresh(ClusterSpec spec) throws IOException {
     for (LocalNode node : spec.localNodes()) {
-      refresh(spec.layout(), spec.network(), node.name());
+      if (Files.isDirectory(cniBinDirectory(spec.layout(), node.name()))) {
+        refresh(spec.layout(), spec.network(), node.name());
+      } else {
+        // The node was set up by an earlier release, and upgraded while it was running.
+        configure(spec.layout(), node.name());
+      }
     }
   }
 
