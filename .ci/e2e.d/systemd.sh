@@ -44,9 +44,10 @@ systemd() {
 debian_13() {
   local rootfs=${ROOTFS:-$work/rootfs} name
   apt-get install -y -qq --no-install-recommends debootstrap systemd-container >/dev/null || return 1
+  # debootstrap resolves no virtual packages, and firewalld needs one that libpam-systemd provides.
   [ -d "$rootfs" ] || debootstrap --variant=minbase \
-    --include=systemd,systemd-sysv,dbus,containerd,runc,containernetworking-plugins,nftables,iptables,conntrack,busybox-static,iproute2,procps,ufw,firewalld \
-    trixie "$rootfs" >/dev/null || return 1
+    --include=systemd,systemd-sysv,libpam-systemd,dbus,containerd,runc,containernetworking-plugins,nftables,iptables,conntrack,busybox-static,iproute2,procps,ufw,firewalld \
+    trixie "$rootfs" || return 1
   for name in plane worker; do
     cp -a "$rootfs" "$work/$name" && cp "$PACKAGE" "$work/$name/root/kontiki.deb" || return 1
     echo $name >"$work/$name/etc/hostname"
