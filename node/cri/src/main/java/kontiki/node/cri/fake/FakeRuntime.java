@@ -56,6 +56,7 @@ public final class FakeRuntime implements CriRuntime {
   private final Map<String, FakeSandbox> sandboxes = new LinkedHashMap<>();
   private final Map<String, FakeContainer> containers = new LinkedHashMap<>();
   private boolean networkReady = true;
+  private boolean reachable = true;
   private @Nullable CriException nextSandboxFailure;
   private int exitCodeOfCommands;
   private long lastId;
@@ -97,6 +98,11 @@ public final class FakeRuntime implements CriRuntime {
     nextSandboxFailure = new CriException(Reason.FAILED, message);
   }
 
+  /** Makes status requests fail, as they do while the runtime restarts. */
+  public synchronized void setReachable(boolean reachable) {
+    this.reachable = reachable;
+  }
+
   /** Sets the exit code of subsequent exec commands. */
   public synchronized void exitCodeOfCommands(int code) {
     exitCodeOfCommands = code;
@@ -119,6 +125,9 @@ public final class FakeRuntime implements CriRuntime {
 
   @Override
   public synchronized StatusResponse status(boolean verbose) {
+    if (!reachable) {
+      throw new CriException(Reason.UNAVAILABLE, "connection refused");
+    }
     RuntimeCondition.Builder network =
         RuntimeCondition.newBuilder().setType("NetworkReady").setStatus(networkReady);
     if (!networkReady) {

@@ -12,6 +12,7 @@ import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.images.RuntimeRestartWaiter;
 import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.host.phase.CommandPhase;
 import kontiki.node.host.phase.PhaseFlags;
@@ -172,6 +173,9 @@ public final class UpgradeCommand extends GroupCommand {
                 selected.contains(CommandPhase.CONTROL_PLANE),
                 selected.contains(CommandPhase.KUBELET));
         new ComponentRollingRestart(cluster, pki, printer::step).run(selectedPlan);
+        if (selected.contains(CommandPhase.KUBELET)) {
+          RuntimeRestartWaiter.await(cluster);
+        }
         if (!selectedPlan.outdated().equals(plan.outdated())) {
           out.println(
               "'"

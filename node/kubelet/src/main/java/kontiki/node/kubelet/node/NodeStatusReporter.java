@@ -40,6 +40,10 @@ import org.slf4j.LoggerFactory;
 public final class NodeStatusReporter {
   static final Duration POLL_NOT_READY = Duration.ofMillis(100);
   static final Duration POLL_READY = Duration.ofSeconds(2);
+
+  /** How long the runtime may be unreachable, as during a restart, before the node is NotReady. */
+  static final Duration RUNTIME_GRACE_PERIOD = Duration.ofSeconds(30);
+
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
   private static final Logger LOG = LoggerFactory.getLogger(NodeStatusReporter.class);
 
@@ -56,6 +60,7 @@ public final class NodeStatusReporter {
   private Set<Image> reportedImages = Set.of();
   private List<NodeCondition> conditions = List.of();
   private Instant reportedAt = Instant.MIN;
+  private Instant runtimeRespondedAt;
   private String lastLoggedError = "";
   private volatile @Nullable Node node;
   private volatile NodeStatus observedStatus = new NodeStatus();
@@ -79,6 +84,7 @@ public final class NodeStatusReporter {
     this.events = events;
     this.pressureState = pressureState;
     this.clock = clock;
+    this.runtimeRespondedAt = clock.instant();
   }
 
   /** Handles an update from the API server. If Ready is Unknown, the next sync reports again. */
@@ -104,8 +110,8 @@ public final class NodeStatusReporter {
       reportedRuntimeHealth = null;
     }
     current = pressureState.get();
-    RuntimeHealth health = health();
     try {
+      RuntimeHealth health = health();
       boolean changed =
           !health.equals(reportedRuntimeHealth) || !current.equals(reportedPressureState);
       List<Image> images = health.isHealthy() ? runtime.listImages() : List.of();
@@ -119,6 +125,7 @@ public final class NodeStatusReporter {
       }
       syncExtendedResources();
       lastLoggedError = "";
+      return health.isHealthy() ? POLL_READY : POLL_NOT_READY;
     } catch (ApiException | CriException failure) {
       if (Thread.currentThread().isInterrupted()) {
         return RETRY_DELAY;
@@ -130,7 +137,6 @@ public final class NodeStatusReporter {
       }
       return RETRY_DELAY;
     }
-    return health.isHealthy() ? POLL_READY : POLL_NOT_READY;
   }
 
   private void syncExtendedResources() {
@@ -140,13 +146,23 @@ public final class NodeStatusReporter {
     }
   }
 
+  /**
+   * Returns the health to report.
+   *
+   * @throws CriException if the runtime is unreachable, but still within its grace period
+   */
   private RuntimeHealth health() {
     if (!current.shutdownReason().isEmpty()) {
       return new RuntimeHealth(current.shutdownReason());
     }
     try {
-      return RuntimeHealth.of(runtime.status(false));
+      RuntimeHealth health = RuntimeHealth.of(runtime.status(false));
+      runtimeRespondedAt = clock.instant();
+      return health;
     } catch (CriException down) {
+      if (clock.instant().isBefore(runtimeRespondedAt.plus(RUNTIME_GRACE_PERIOD))) {
+        throw down;
+      }
       return new RuntimeHealth("container runtime is down: " + down.getMessage());
     }
   }

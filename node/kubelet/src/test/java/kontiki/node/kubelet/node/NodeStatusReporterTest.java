@@ -41,6 +41,30 @@ class NodeStatusReporterTest {
 
   private NodePressureState pressureState = NodePressureState.HEALTHY;
 
+  private NodeStatusReporter reporter(ApiClient api, EventRecorder events, String... addresses)
+      throws IOException {
+    KubeletConfig config =
+        new KubeletConfig(
+            NODE,
+            List.of(addresses),
+            directory,
+            directory,
+            0,
+            List.of(),
+            "cluster.local",
+            "pause",
+            "/",
+            KubeletSettings.DEFAULT);
+    return new NodeStatusReporter(
+        config,
+        MachineInfo.read(config, runtime.version()),
+        runtime,
+        api,
+        events,
+        () -> pressureState,
+        clock);
+  }
+
   private String condition(String type) {
     return client.resource(Node.class).get(NODE).getStatus().getConditions().stream()
         .filter(one -> one.getType().equals(type))
@@ -78,41 +102,9 @@ class NodeStatusReporterTest {
             api.close();
           }
         };
-    KubeletConfig one =
-        new KubeletConfig(
-            NODE,
-            List.of("10.0.0.1"),
-            directory,
-            directory,
-            0,
-            List.of(),
-            "cluster.local",
-            "pause",
-            "/",
-            KubeletSettings.DEFAULT);
-    KubeletConfig both =
-        new KubeletConfig(
-            NODE,
-            List.of("10.0.0.1", "fd00::1"),
-            directory,
-            directory,
-            0,
-            List.of(),
-            "cluster.local",
-            "pause",
-            "/",
-            one.settings());
     ApiClient watched = new ApiClient(listening);
     try (EventRecorder events = new EventRecorder(watched, "kubelet", NODE, clock)) {
-      NodeStatusReporter reporter =
-          new NodeStatusReporter(
-              both,
-              MachineInfo.read(both, runtime.version()),
-              runtime,
-              watched,
-              events,
-              () -> pressureState,
-              clock);
+      NodeStatusReporter reporter = reporter(watched, events, "10.0.0.1", "fd00::1");
       reporter.sync();
       runtime.addImage("a");
       reporter.sync();
@@ -127,32 +119,34 @@ class NodeStatusReporterTest {
         .containsExactly("10.0.0.1", "fd00::1", NODE);
   }
 
+  /** A node that is NotReady even for a moment loses its pods from their Services. */
+  @Test
+  void staysReadyWhileRuntimeRestarts() throws IOException {
+    try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
+      NodeStatusReporter reporter = reporter(client, events, "10.0.0.1");
+      clock.advance(Duration.ofHours(1));
+      reporter.sync();
+      runtime.setReachable(false);
+      clock.advance(NodeStatusReporter.RUNTIME_GRACE_PERIOD.minusSeconds(1));
+      reporter.sync();
+      assertThat(condition("Ready")).startsWith("True");
+
+      clock.advance(Duration.ofSeconds(1));
+      reporter.sync();
+      assertThat(condition("Ready")).startsWith("False KubeletNotReady container runtime is down");
+
+      runtime.setReachable(true);
+      reporter.sync();
+      assertThat(condition("Ready")).startsWith("True");
+    }
+  }
+
   /** Each write notifies every watcher of nodes. */
   @Test
   void reportsStatusOnChangeAndPeriodically() throws IOException {
-    KubeletConfig config =
-        new KubeletConfig(
-            NODE,
-            List.of("10.0.0.1"),
-            directory,
-            directory,
-            0,
-            List.of(),
-            "cluster.local",
-            "pause",
-            "/",
-            KubeletSettings.DEFAULT);
     List.of("a", "b", "c").forEach(runtime::addImage);
     try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
-      NodeStatusReporter reporter =
-          new NodeStatusReporter(
-              config,
-              MachineInfo.read(config, runtime.version()),
-              runtime,
-              client,
-              events,
-              () -> pressureState,
-              clock);
+      NodeStatusReporter reporter = reporter(client, events, "10.0.0.1");
       reporter.sync();
       String registered = version();
       for (int i = 0; i < 10; i++) {

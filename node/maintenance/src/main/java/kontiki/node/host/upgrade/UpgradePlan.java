@@ -18,9 +18,6 @@ import kontiki.node.host.supervise.SupervisedComponent;
  * @param runningProcesses all Kontiki processes, in restart order
  */
 public record UpgradePlan(Release installed, List<RunningProcess> runningProcesses) {
-  /** The release shown for a process whose environment does not name one. */
-  static final String UNKNOWN_RELEASE = "an earlier release";
-
   /**
    * A running process.
    *
@@ -69,11 +66,7 @@ public record UpgradePlan(Release installed, List<RunningProcess> runningProcess
     ProcessIdentity process = running.get(name);
     if (process != null) {
       runningProcesses.add(
-          new RunningProcess(
-              name,
-              components,
-              process,
-              process.variable(Release.VARIABLE).orElse(UNKNOWN_RELEASE)));
+          new RunningProcess(name, components, process, ProcessSpec.releaseOf(process)));
     }
   }
 

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import kontiki.node.host.cluster.Release;
+import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.ProcessIdentity;
 
@@ -38,6 +40,34 @@ public record ProcessSpec(
     return process
         .variable(SETTINGS_VARIABLE)
         .equals(Optional.ofNullable(environment.get(SETTINGS_VARIABLE)));
+  }
+
+  /** Returns whether an adopted process must restart to get these settings. */
+  boolean hasNewerSettingsThan(ProcessIdentity process) {
+    // A containerd started by an older release lacks the variable, and has outdated settings.
+    return (process.variable(SETTINGS_VARIABLE).isPresent()
+            || environment.containsKey(ContainerdSetup.CONFIGURATION_HASH))
+        && !matchesSettingsOf(process);
+  }
+
+  /** Returns whether a process runs this release. True for containerd, which has none. */
+  boolean matchesReleaseOf(ProcessIdentity process) {
+    String release = environment.get(Release.VARIABLE);
+    return release == null || release.equals(releaseOf(process));
+  }
+
+  /** Returns the name of the release that a Kontiki process runs. */
+  public static String releaseOf(ProcessIdentity process) {
+    return process.variable(Release.VARIABLE).orElse("an earlier release");
+  }
+
+  /** Returns whether this process runs the kubelet whose container runtime is the other one. */
+  boolean runsKubeletOf(ProcessSpec runtime) {
+    return components.stream()
+        .map(SupervisedComponent::name)
+        .filter(component -> component.endsWith("/kubelet"))
+        .map(kubelet -> ContainerdSetup.componentName(kubelet.substring(0, kubelet.indexOf('/'))))
+        .anyMatch(runtime.name::equals);
   }
 
   /**

@@ -20,9 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.Release;
 import kontiki.node.host.machine.ClusterProcessFinder;
-import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.supervise.HealthProbe.Outcome;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +65,9 @@ public final class Supervisor {
 
     /** Why this supervisor stopped the process; empty if it did not. */
     String stopReason = "";
+
+    /** The process whose exit triggers a postponed restart of this one. */
+    Optional<ProcessIdentity> restartAfter = Optional.empty();
 
     ManagedProcess(ProcessSpec processSpec, Instant now) {
       this.processSpec = processSpec;
@@ -150,6 +151,9 @@ public final class Supervisor {
       Instant now = clock.instant();
       pendingSpecs.getAndSet(List.of()).forEach(this::applySpec);
       for (ManagedProcess entry : managed) {
+        if (entry.restartAfter.filter(other -> !other.isAlive()).isPresent()) {
+          restartForSettings(entry);
+        }
         reconcile(entry, now);
       }
       rotateLogs(now);
@@ -184,6 +188,7 @@ public final class Supervisor {
 
   private static void restartForSettings(ManagedProcess entry) {
     entry.stopReason = "its settings have changed";
+    entry.restartAfter = Optional.empty();
     entry.monitored.forEach(monitor -> monitor.tracker.resetBackoff());
     entry.process().ifPresent(ProcessIdentity::terminate);
   }
@@ -200,20 +205,33 @@ public final class Supervisor {
       ProcessIdentity process = running.get(entry.processSpec.name());
       if (process != null) {
         entry.onStarted(process, clock.instant());
-        String release = process.variable(Release.VARIABLE).orElse("an earlier release");
-        if (!release.equals(
-            entry.processSpec.environment().getOrDefault(Release.VARIABLE, release))) {
-          entry.stopReason = "it was running " + release + ", and exited";
-        } else if ((process.variable(ProcessSpec.SETTINGS_VARIABLE).isPresent()
-                // A containerd started by an older release lacks this variable, and has outdated
-                // settings.
-                || entry.processSpec.environment().containsKey(ContainerdSetup.CONFIGURATION_HASH))
-            && !entry.processSpec.matchesSettingsOf(process)) {
-          restartForSettings(entry);
+        if (!entry.processSpec.matchesReleaseOf(process)) {
+          entry.stopReason = "it was running " + ProcessSpec.releaseOf(process) + ", and exited";
+        } else if (entry.processSpec.hasNewerSettingsThan(process)) {
+          entry.restartAfter = outdatedKubeletOf(entry, running);
+          if (entry.restartAfter.isEmpty()) {
+            restartForSettings(entry);
+          }
         }
         LOG.info("adopted: process={} pid={}", entry.processSpec.name(), process.pid());
       }
     }
+  }
+
+  /**
+   * Returns the kubelet that uses this containerd, if it runs another release. An older kubelet
+   * reports NotReady when its runtime restarts, which takes the node's pods out of their Services.
+   */
+  private Optional<ProcessIdentity> outdatedKubeletOf(
+      ManagedProcess runtime, Map<String, ProcessIdentity> running) {
+    return managed.stream()
+        .map(entry -> entry.processSpec)
+        .filter(other -> other.runsKubeletOf(runtime.processSpec))
+        .flatMap(kubelet ->
+            Optional.ofNullable(running.get(kubelet.name()))
+                .filter(process -> !kubelet.matchesReleaseOf(process))
+                .stream())
+        .findFirst();
   }
 
   private void reconcile(ManagedProcess entry, Instant now) throws InterruptedException {
@@ -278,6 +296,7 @@ public final class Supervisor {
       children.put(identity.get(), child);
       entry.started = now;
       entry.stopReason = "";
+      entry.restartAfter = Optional.empty();
       entry.onStarted(identity.get(), now);
       LOG.info("started: process={} pid={}", processSpec.name(), child.pid());
     } catch (IOException failed) {

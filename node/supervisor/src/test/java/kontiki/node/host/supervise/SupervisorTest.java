@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.cluster.Release;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.machine.ProcessIdentity;
@@ -136,6 +137,29 @@ class SupervisorTest {
     supervise(changed, other);
     await(() -> report("apiserver").process().filter(changed::matchesSettingsOf).isPresent());
     assertThat(unchanged.isAlive()).isTrue();
+  }
+
+  @Test
+  void containerdKeepsOldSettingsUntilOlderKubeletExits() throws InterruptedException {
+    supervise(
+        withSettings("kn1/containerd", "old"), kubelet("1"), withSettings("kn2/containerd", "old"));
+    await(() -> runs("kn1/containerd") && runs("kn1/kubelet") && runs("kn2/containerd"));
+    ProcessIdentity runtime = report("kn1/containerd").process().orElseThrow();
+    stopSupervisor();
+
+    ProcessSpec changed = withSettings("kn1/containerd", "new");
+    supervise(changed, kubelet("2"), withSettings("kn2/containerd", "new"));
+    await(() -> runs("kn2/containerd") && report("kn2/containerd").restarts() == 1);
+    assertThat(runtime.isAlive()).isTrue();
+
+    report("kn1/kubelet").process().orElseThrow().terminate();
+    await(() -> report("kn1/containerd").process().filter(changed::matchesSettingsOf).isPresent());
+  }
+
+  private ProcessSpec kubelet(String release) {
+    ProcessSpec process = process("kn1/node", List.of("kn1/kubelet"), "exec sleep 1000");
+    process.environment().put(Release.VARIABLE, release);
+    return process;
   }
 
   private ProcessSpec withSettings(String name, String settings) {
