@@ -7,10 +7,14 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import kontiki.pki.transport.internal.netty.SocketAddresses;
 
 /**
  * Opens {@link FrameConnection}s, which all share one dedicated thread. A connection opened after
@@ -49,6 +53,21 @@ public final class FrameClient implements AutoCloseable {
    * @param host verified against the peer's certificate
    */
   public CompletableFuture<FrameConnection> connect(String host, int port, FrameHandler handler) {
+    return connect(host, port, () -> new InetSocketAddress(host, port), handler);
+  }
+
+  /**
+   * Connects to a peer on a Unix socket.
+   *
+   * @param host verified against the peer's certificate
+   */
+  public CompletableFuture<FrameConnection> connect(
+      UnixDomainSocketAddress socket, String host, FrameHandler handler) {
+    return connect(host, 0, () -> socket, handler);
+  }
+
+  private CompletableFuture<FrameConnection> connect(
+      String host, int port, Supplier<SocketAddress> resolver, FrameHandler handler) {
     CompletableFuture<FrameConnection> opened = new CompletableFuture<>();
     ChannelInitializer<Channel> initializer =
         new ChannelInitializer<>() {
@@ -71,20 +90,24 @@ public final class FrameClient implements AutoCloseable {
     Bootstrap bootstrap =
         new Bootstrap()
             .group(loop)
-            .channel(EventLoops.clientChannel())
-            .option(ChannelOption.TCP_NODELAY, true)
             .option(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()))
             .handler(initializer);
     // Resolve off the event loop, so that DNS does not block the other connections.
     var _ =
-        CompletableFuture.supplyAsync(
-                () -> new InetSocketAddress(host, port), Thread::startVirtualThread)
+        CompletableFuture.supplyAsync(resolver, Thread::startVirtualThread)
             .thenAcceptAsync(
                 address -> {
+                  if (SocketAddresses.isUnixSocket(address)) {
+                    bootstrap.channel(EventLoops.unixClientChannel());
+                  } else {
+                    bootstrap
+                        .channel(EventLoops.clientChannel())
+                        .option(ChannelOption.TCP_NODELAY, true);
+                  }
                   var _ =
                       bootstrap
-                          .connect(address)
+                          .connect(SocketAddresses.toNetty(address))
                           .addListener(done -> {
                             if (!done.isSuccess()) {
                               opened.completeExceptionally(done.cause());

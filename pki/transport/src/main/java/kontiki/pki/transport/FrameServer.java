@@ -11,11 +11,15 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import kontiki.pki.transport.internal.netty.SocketAddresses;
 
 /**
  * Accepts frame connections, only from peers with a certificate from a trusted CA. Up to {@link
@@ -41,13 +45,14 @@ public final class FrameServer implements AutoCloseable {
    * Starts the server.
    *
    * @param name the thread name prefix
-   * @param addresses port 0 selects a free port
+   * @param addresses IP addresses, where port 0 selects a free port, or Unix sockets, where an
+   *     existing socket file is replaced
    * @param maxFrameBytes a peer that sends a larger frame is disconnected
    * @throws BindException if an address cannot be bound; the message says why
    */
   public static FrameServer start(
       String name,
-      List<InetSocketAddress> addresses,
+      List<? extends SocketAddress> addresses,
       TlsIdentity identity,
       int maxFrameBytes,
       FrameHandler handler)
@@ -68,32 +73,45 @@ public final class FrameServer implements AutoCloseable {
             var _ = FrameConnection.attach(channel, sslHandler, maxFrameBytes, handler);
           }
         };
-    ServerBootstrap server =
-        new ServerBootstrap()
-            .group(loop)
-            .channel(EventLoops.serverChannel())
-            .option(ChannelOption.SO_BACKLOG, BACKLOG)
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childHandler(initializer);
     List<Channel> listeners = new ArrayList<>();
-    for (InetSocketAddress address : addresses) {
-      ChannelFuture bound = server.bind(address).awaitUninterruptibly();
-      if (!bound.isSuccess()) {
-        EventLoops.shutdown(loop);
-        Throwable cause = Objects.requireNonNull(bound.cause());
-        BindException failure = new BindException(cause.getMessage());
-        failure.initCause(cause);
-        throw failure;
+    try {
+      for (SocketAddress address : addresses) {
+        listeners.add(bind(address, new ServerBootstrap().group(loop).childHandler(initializer)));
       }
-      listeners.add(bound.channel());
+    } catch (IOException cause) {
+      EventLoops.shutdown(loop);
+      BindException failure = new BindException(cause.getMessage());
+      failure.initCause(cause);
+      throw failure;
     }
     return new FrameServer(loop, connections, listeners);
   }
 
-  /** Returns the first listen address, with its actual port. */
+  private static Channel bind(SocketAddress address, ServerBootstrap server) throws IOException {
+    if (address instanceof UnixDomainSocketAddress unix) {
+      SocketAddresses.removeStaleSocket(unix.getPath());
+      server.channel(EventLoops.unixServerChannel());
+    } else {
+      server
+          .channel(EventLoops.serverChannel())
+          .option(ChannelOption.SO_REUSEADDR, true)
+          .childOption(ChannelOption.TCP_NODELAY, true);
+    }
+    ChannelFuture bound =
+        server
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .bind(SocketAddresses.toNetty(address))
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      Throwable cause = Objects.requireNonNull(bound.cause());
+      throw new IOException(cause.getMessage(), cause);
+    }
+    return bound.channel();
+  }
+
+  /** Returns the first listen address, with its actual port; loopback for a Unix socket. */
   public InetSocketAddress address() {
-    return (InetSocketAddress) listeners.getFirst().localAddress();
+    return SocketAddresses.toInetAddress(listeners.getFirst().localAddress());
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Ordered HTTP headers. Names are case-insensitive and lowercased, as in HTTP/2. Immutable. */
 public final class Headers {
@@ -75,6 +76,12 @@ public final class Headers {
     Builder builder = new Builder();
     builder.fields.addAll(fields);
     return builder.add(name, value).build();
+  }
+
+  Headers withAll(Headers more) {
+    return more.fields.isEmpty()
+        ? this
+        : new Headers(Stream.concat(fields.stream(), more.fields.stream()).toList());
   }
 
   @Override

@@ -34,7 +34,10 @@ public final class HttpExchange {
 
   /** The connection's addresses and the client's certificates. */
   record Peer(
-      InetSocketAddress remote, InetSocketAddress local, List<X509Certificate> certificates) {}
+      InetSocketAddress remote,
+      InetSocketAddress local,
+      List<X509Certificate> certificates,
+      boolean isEncrypted) {}
 
   private final Request request;
   private final Peer peer;
@@ -45,6 +48,7 @@ public final class HttpExchange {
   private final long arrivedNanos = System.nanoTime();
   private final List<Runnable> closeActions = new ArrayList<>();
   private @Nullable RequestTarget target;
+  private Headers commonHeaders = Headers.empty();
   private boolean responseStarted;
   private boolean closed;
   private @Nullable HttpRequestBodyStream upgradedInput;
@@ -128,6 +132,16 @@ public final class HttpExchange {
     return peer.certificates;
   }
 
+  /** Returns whether the connection uses TLS. */
+  public boolean isEncrypted() {
+    return peer.isEncrypted;
+  }
+
+  /** Adds a header to the response that {@link #respond} or {@link #stream} sends later. */
+  public void addResponseHeader(String name, String value) {
+    commonHeaders = commonHeaders.with(name, value);
+  }
+
   public InetSocketAddress remoteAddress() {
     return peer.remote;
   }
@@ -166,7 +180,7 @@ public final class HttpExchange {
             ? headers
             : headers.with("content-length", Integer.toString(content.length));
     boolean end = content.length == 0 || bodiless || request.method.equals("HEAD");
-    transport.writeResponseHead(status, sized, end);
+    transport.writeResponseHead(status, sized.withAll(commonHeaders), end);
     if (!end) {
       transport.writeBody(Unpooled.wrappedBuffer(content), true, () -> {});
     }
@@ -191,7 +205,7 @@ public final class HttpExchange {
     begin();
     ResponseBody stream = new ResponseBody(transport, allocator, ioTimeout);
     response = stream;
-    transport.writeResponseHead(status, headers, false);
+    transport.writeResponseHead(status, headers.withAll(commonHeaders), false);
     if (isClosed()) {
       stream.fail(new IOException("the peer has closed the connection"));
     }

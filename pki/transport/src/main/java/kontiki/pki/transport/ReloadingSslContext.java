@@ -1,7 +1,6 @@
 package kontiki.pki.transport;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.ClientAuth;
@@ -58,6 +57,7 @@ final class ReloadingSslContext extends SslContext {
           return configure(
                   SslContextBuilder.forServer(material.key(), material.chain()),
                   material,
+                  identity.parameters(),
                   protocols)
               .clientAuth(auth)
               .build();
@@ -72,12 +72,15 @@ final class ReloadingSslContext extends SslContext {
           if (material.key() != null) {
             builder.keyManager(material.key(), material.chain());
           }
-          return configure(builder, material, protocols).build();
+          return configure(builder, material, identity.parameters(), protocols).build();
         });
   }
 
   private static SslContextBuilder configure(
-      SslContextBuilder builder, TlsMaterial material, List<String> protocols) {
+      SslContextBuilder builder,
+      TlsMaterial material,
+      TlsParameters parameters,
+      List<String> protocols) {
     boolean useBoringSsl = OpenSsl.isAvailable();
     if (useBoringSsl) {
       builder.option(OpenSslContextOption.GROUPS, GROUPS);
@@ -87,8 +90,8 @@ final class ReloadingSslContext extends SslContext {
         .trustManager(useBoringSsl ? new TlsAlertTrustManager(material.trust()) : material.trust())
         // The key store stays in memory; PKCS #12 would hash its empty password 10,000 times.
         .keyStoreType("JKS")
-        .protocols("TLSv1.3", "TLSv1.2")
-        .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+        .protocols(parameters.protocols())
+        .ciphers(parameters.enabledSuites(), SupportedCipherSuiteFilter.INSTANCE)
         .applicationProtocolConfig(
             new ApplicationProtocolConfig(
                 ApplicationProtocolConfig.Protocol.ALPN,

@@ -111,7 +111,8 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
         new HttpExchange.Peer(
             SocketAddresses.toInetAddress(ctx.channel().remoteAddress()),
             SocketAddresses.toInetAddress(ctx.channel().localAddress()),
-            session == null ? List.of() : certificates(session));
+            session == null ? List.of() : certificates(session),
+            session != null);
     if (http2) {
       ctx.pipeline()
           .addLast(

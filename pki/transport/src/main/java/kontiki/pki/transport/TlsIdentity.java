@@ -57,6 +57,7 @@ public final class TlsIdentity {
   private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
 
   private final Source source;
+  private final TlsParameters parameters;
   private final ReentrantLock reloadLock = new ReentrantLock();
   private final X509ExtendedKeyManager keyManager = new IdentityKeyManager(this::material);
   private final X509ExtendedTrustManager trustManager = new IdentityTrustManager(this::material);
@@ -99,7 +100,12 @@ public final class TlsIdentity {
   }
 
   private TlsIdentity(Source source) {
+    this(source, TlsParameters.DEFAULT);
+  }
+
+  private TlsIdentity(Source source, TlsParameters parameters) {
     this.source = source;
+    this.parameters = parameters;
     try {
       this.stamps = stamps();
       this.current = read(1);
@@ -153,6 +159,19 @@ public final class TlsIdentity {
   public static TlsIdentity ofPem(
       @Nullable String chain, @Nullable String key, @Nullable String trust) {
     return new TlsIdentity(new Source.FromText(chain, key, trust));
+  }
+
+  /**
+   * Returns an identity with the same files that is limited to these versions and cipher suites in
+   * {@link TlsServer}, {@link GrpcChannels}, {@link FrameServer} and {@link FrameClient}. The
+   * limits do not apply to {@link #sslContext}.
+   */
+  public TlsIdentity restrictedTo(TlsParameters allowed) {
+    return allowed.equals(parameters) ? this : new TlsIdentity(source, allowed);
+  }
+
+  TlsParameters parameters() {
+    return parameters;
   }
 
   /** Returns the certificate chain, leaf first; empty if there is none. */

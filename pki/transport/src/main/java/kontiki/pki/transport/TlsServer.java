@@ -12,9 +12,6 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -291,13 +288,8 @@ public final class TlsServer implements AutoCloseable {
 
     private static Channel bind(SocketAddress address, ServerBootstrap bootstrap)
         throws IOException {
-      Path socket = address instanceof UnixDomainSocketAddress unix ? unix.getPath() : null;
-      if (socket != null && Files.exists(socket)) {
-        if (!Files.readAttributes(socket, BasicFileAttributes.class).isOther()) {
-          throw new IOException(
-              "cannot listen on " + socket + ": the file exists and is not a socket");
-        }
-        Files.delete(socket); // stale socket
+      if (address instanceof UnixDomainSocketAddress unix) {
+        SocketAddresses.removeStaleSocket(unix.getPath());
       }
       ChannelFuture bound = bootstrap.bind(SocketAddresses.toNetty(address)).awaitUninterruptibly();
       if (!bound.isSuccess()) {

@@ -1,10 +1,14 @@
 package kontiki.pki.transport.internal.netty;
 
 import io.netty.channel.unix.DomainSocketAddress;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 
 /** Converts and resolves Unix domain and IP socket addresses. Stateless. */
 public final class SocketAddresses {
@@ -36,5 +40,16 @@ public final class SocketAddresses {
     return address instanceof InetSocketAddress inet
         ? inet
         : new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  }
+
+  /** Deletes the socket file of an earlier listener. Fails if the path is another kind of file. */
+  public static void removeStaleSocket(Path socket) throws IOException {
+    if (Files.exists(socket)) {
+      if (!Files.readAttributes(socket, BasicFileAttributes.class).isOther()) {
+        throw new IOException(
+            "cannot listen on " + socket + ": the file exists and is not a socket");
+      }
+      Files.delete(socket);
+    }
   }
 }
