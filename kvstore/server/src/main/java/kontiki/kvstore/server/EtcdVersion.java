@@ -7,8 +7,10 @@ import picocli.CommandLine.IVersionProvider;
  * trusts RequestProgress from 3.5.13 on.
  */
 public final class EtcdVersion {
-  public static final String SERVER = "3.6.14";
-  public static final String CLUSTER = "3.6.0";
+  public static final String SERVER = "3.7.1";
+  public static final String CLUSTER = "3.7.0";
+
+  /** The schema version of snapshots. 3.7 has the same schema, but 3.6 would reject that label. */
   public static final String STORAGE = "3.6.0";
 
   private EtcdVersion() {}

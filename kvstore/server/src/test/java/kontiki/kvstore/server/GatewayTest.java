@@ -192,7 +192,7 @@ class GatewayTest {
       URI url = cluster.endpoint(1);
       assertThat(get(client, url.resolve("/version")))
           .isEqualTo(
-              "200 {\"etcdserver\":\"3.6.14\",\"etcdcluster\":\"3.6.0\",\"storage\":\"3.6.0\"}");
+              "200 {\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.6.0\"}");
       for (String query : List.of("", "?serializable=true", "?exclude=NOSPACE")) {
         assertThat(get(client, url.resolve("/health" + query)))
             .isEqualTo("200 {\"health\":\"true\",\"reason\":\"\"}");
@@ -218,7 +218,7 @@ class GatewayTest {
           .isEqualTo("503 {\"health\":\"false\",\"reason\":\"ALARM CORRUPT\"}");
       assertThat(get(client, url.resolve("/livez"))).isEqualTo("200 ok\n");
       assertThat(get(client, url.resolve("/metrics")))
-          .contains("\netcd_server_has_leader 1\n", "etcd_server_version{server_version=\"3.6.14\"")
+          .contains("\netcd_server_has_leader 1\n", "etcd_server_version{server_version=\"3.7.1\"")
           .contains(
               "grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Alarm\","
                   + "grpc_service=\"etcdserverpb.Maintenance\",grpc_type=\"unary\"} 1\n");

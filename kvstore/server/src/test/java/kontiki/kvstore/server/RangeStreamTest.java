@@ -155,9 +155,9 @@ class RangeStreamTest {
         .isEqualTo("INVALID_ARGUMENT: etcdserver: wrong downgrade target version format");
     assertThat(downgrade(client, DowngradeAction.ENABLE, "3.4.0"))
         .isEqualTo("INVALID_ARGUMENT: etcdserver: invalid downgrade target version");
-    assertThat(downgrade(client, DowngradeAction.ENABLE, "3.5"))
+    assertThat(downgrade(client, DowngradeAction.ENABLE, "3.6"))
         .startsWith("FAILED_PRECONDITION: this server has one storage format");
-    assertThat(downgrade(client, DowngradeAction.CANCEL, "")).isEqualTo("3.6");
+    assertThat(downgrade(client, DowngradeAction.CANCEL, "")).isEqualTo("3.7");
   }
 
   private static String downgrade(KvClient client, DowngradeAction action, String version) {

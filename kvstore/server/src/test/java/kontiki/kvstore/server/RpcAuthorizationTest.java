@@ -130,7 +130,7 @@ class RpcAuthorizationTest {
       etcdserverpb.Maintenance/HashKV     ROOT            maintenance/hashkv
       etcdserverpb.Maintenance/Snapshot   ROOT            maintenance/snapshot
       etcdserverpb.Maintenance/MoveLeader ROOT            maintenance/transfer-leadership
-      etcdserverpb.Maintenance/Downgrade  ROOT            maintenance/downgrade version:'3.5'
+      etcdserverpb.Maintenance/Downgrade  ROOT            maintenance/downgrade version:'3.6'
       etcdserverpb.Auth/AuthDisable       ROOT            auth/disable
       """;
 

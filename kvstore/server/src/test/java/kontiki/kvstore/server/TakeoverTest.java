@@ -94,6 +94,24 @@ class TakeoverTest {
     assertMigrated(theirs);
   }
 
+  @Test
+  void dropsLastWriteWithUnwrittenMiddleSector() throws IOException, InterruptedException {
+    List<KeyValue> theirs;
+    try (RealEtcd etcd =
+        RealEtcd.start(directory, "--backend-batch-interval=1h", "--backend-batch-limit=1000000")) {
+      put(etcd.channel(), "kept");
+      theirs = all(etcd.channel());
+      put(etcd.channel(), "torn".repeat(1000));
+      etcd.kill();
+    }
+    Path file = WalDirectory.files(directory.resolve("etcd/member/wal")).getLast();
+    byte[] bytes = Files.readAllBytes(file);
+    int sector = (new String(bytes, StandardCharsets.ISO_8859_1).indexOf("torn") / 512 + 2) * 512;
+    Arrays.fill(bytes, sector, sector + 512, (byte) 0);
+    Files.write(file, bytes);
+    assertMigrated(theirs);
+  }
+
   /**
    * Since 3.5, etcd responds once the entry is on disk and records the commit later. 3.4 writes
    * both together, so this test removes the commit record.

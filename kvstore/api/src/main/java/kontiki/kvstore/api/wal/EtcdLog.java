@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The write-ahead log (WAL) of a stopped etcd member, read and verified once in full. The files are
- * never modified. Holds 8 bytes per entry and one record in memory. A torn final record is ignored;
+ * never modified. Holds 8 bytes per entry and one record in memory. A torn final write is ignored;
  * any other corruption causes a {@link DamagedLogException}. Not thread-safe.
  */
 public final class EtcdLog {
@@ -21,6 +21,7 @@ public final class EtcdLog {
   private @Nullable VarintFields metadata;
   private long committed;
   private long end;
+  private boolean torn;
 
   private EtcdLog(List<Path> files) {
     this.files = files;
@@ -65,6 +66,7 @@ public final class EtcdLog {
       if (!isLast(number) || !file.isTorn(at)) {
         throw damage;
       }
+      torn = true;
     }
     if (at == 0) {
       throw file.damaged(0, "it does not start with an etcd WAL record");
@@ -138,7 +140,7 @@ public final class EtcdLog {
         }
       }
       default ->
-          throw file.damaged(at, "a record has type " + type + ", which no etcd up to 3.6 writes");
+          throw file.damaged(at, "a record has type " + type + ", which no etcd up to 3.7 writes");
     }
   }
 
@@ -181,6 +183,11 @@ public final class EtcdLog {
   /** Returns the offset in the last file at which the next record would be written. */
   public long end() {
     return end;
+  }
+
+  /** Returns whether an incomplete write follows {@link #end}. */
+  public boolean isTorn() {
+    return torn;
   }
 
   /** Visits the entries from {@code from} to {@code to} inclusive, in order. */

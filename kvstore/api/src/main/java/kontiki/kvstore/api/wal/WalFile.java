@@ -8,6 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,10 +70,18 @@ final class WalFile implements AutoCloseable {
   }
 
   /**
-   * Returns whether the record at {@code at} is a torn write: it is incomplete, stops at a sector
-   * boundary or the end of the file, and no data follows. May read the rest of the file.
+   * Returns whether the invalid record at {@code at} belongs to a last write that was never synced.
+   * May read the rest of the file.
    */
   boolean isTorn(long at) throws IOException {
+    return isCutShort(at) || (hasUnwrittenSector(at) && !wasSynced(at));
+  }
+
+  /**
+   * Returns whether the record stops at a sector boundary or the end of the file, and no data
+   * follows.
+   */
+  private boolean isCutShort(long at) throws IOException {
     long length = length(bytes(at, FRAME).getLong());
     long reached = Math.min(size, (endOfData(at) + SECTOR - 1) / SECTOR * SECTOR);
     long present = reached - at - FRAME;
@@ -80,9 +89,60 @@ final class WalFile implements AutoCloseable {
       return false;
     }
     // If the length field is corrupt, the data after it must not be discarded.
-    return present < WalRecord.MAX_HEADER
-        || WalRecord.isValidPrefix(
-            UnsafeByteOperations.unsafeWrap(bytes(at + FRAME, WalRecord.MAX_HEADER)), length);
+    return present < WalRecord.MAX_HEADER || startsRecord(at);
+  }
+
+  /** A disk may write the sectors of one write in any order, and those it missed are still zero. */
+  private boolean hasUnwrittenSector(long at) throws IOException {
+    // The length can be trusted only if the record's header confirms it.
+    long length = startsRecord(at) ? length(bytes(at, FRAME).getLong()) : WalRecord.MAX_HEADER;
+    long end = Math.min(size, at + FRAME + length);
+    for (long from = at; from < end; from = nextSector(from)) {
+      byte[] part = bytes(from, (int) (Math.min(size, nextSector(from)) - from)).array();
+      if (Arrays.equals(part, new byte[part.length])) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static long nextSector(long at) {
+    return (at / SECTOR + 1) * SECTOR;
+  }
+
+  /**
+   * Returns whether later records prove that the one at {@code damaged} had been synced, so that
+   * the disk lost it afterwards. etcd writes entries, then at most one hard state, and then syncs.
+   * So no record can follow that hard state in an unsynced write.
+   */
+  private boolean wasSynced(long damaged) throws IOException {
+    long end = endOfData(damaged);
+    boolean sawEntry = false;
+    boolean endedWrite = false;
+    long at = damaged;
+    while (at < end) {
+      if (startsRecord(at)) {
+        if (endedWrite) {
+          return true;
+        }
+        // The type is the byte after the first tag.
+        int type = bytes(at + FRAME + 1, 1).get();
+        endedWrite = sawEntry && type == WalRecord.STATE;
+        sawEntry |= type == WalRecord.ENTRY;
+        at += Math.ceilDiv(length(bytes(at, FRAME).getLong()), FRAME) * FRAME;
+      }
+      // Frames are aligned, so this also finds the next record after one whose frame was lost.
+      at += FRAME;
+    }
+    return false;
+  }
+
+  /** Returns whether a frame and a record header that agree on the length start at {@code at}. */
+  private boolean startsRecord(long at) throws IOException {
+    return size - at >= FRAME + WalRecord.MAX_HEADER
+        && WalRecord.isValidPrefix(
+            UnsafeByteOperations.unsafeWrap(bytes(at + FRAME, WalRecord.MAX_HEADER)),
+            length(bytes(at, FRAME).getLong()));
   }
 
   /**

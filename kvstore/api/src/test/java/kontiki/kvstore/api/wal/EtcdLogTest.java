@@ -89,6 +89,49 @@ class EtcdLogTest {
   }
 
   @Test
+  void ignoresLastWriteWithAnyUnwrittenSector() throws IOException {
+    TestWalWriter log = new TestWalWriter();
+    log.entry(1, 1, filled(100));
+    log.state(1, 1, 1);
+    int synced = log.size();
+    log.entry(1, 2, filled(3 * SECTOR));
+    int second = log.size();
+    log.entry(1, 3, filled(2 * SECTOR));
+    log.state(1, 1, 1);
+    byte[] whole = log.cut();
+    for (int sector = 0; sector < whole.length - SECTOR; sector += SECTOR) {
+      byte[] torn = Arrays.copyOf(whole, RESERVED);
+      Arrays.fill(torn, Math.max(synced, sector), sector + SECTOR, (byte) 0);
+      write(0, torn);
+      EtcdLog read = read();
+      assertThat(read.isTorn()).isTrue();
+      assertThat(read.last()).as("sector at " + sector).isEqualTo(sector < second ? 1 : 2);
+    }
+    write(0, Arrays.copyOf(whole, RESERVED));
+    assertThat(read().isTorn()).isFalse();
+  }
+
+  @Test
+  void reportsZeroedSectorInWriteThatWasSynced() throws IOException {
+    TestWalWriter log = new TestWalWriter();
+    for (int index = 1; index <= 4; index++) {
+      log.entry(1, index, filled(3 * SECTOR));
+      log.state(1, 1, index);
+    }
+    byte[] whole = log.cut();
+    for (int sector = SECTOR; sector < whole.length / 2; sector += SECTOR) {
+      byte[] damaged = Arrays.copyOf(whole, RESERVED);
+      Arrays.fill(damaged, sector, sector + SECTOR, (byte) 0);
+      write(0, damaged);
+      assertThatThrownBy(this::read, "sector at " + sector).isInstanceOf(DamagedLogException.class);
+    }
+  }
+
+  private static ByteString filled(int size) {
+    return ByteString.copyFromUtf8("x".repeat(size));
+  }
+
+  @Test
   void reportsMissingFile() throws IOException {
     TestWalWriter log = new TestWalWriter();
     for (int file = 0; file < 3; file++) {

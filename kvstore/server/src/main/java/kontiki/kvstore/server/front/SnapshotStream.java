@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.SnapshotResponse;
+import kontiki.kvstore.server.EtcdVersion;
 import kontiki.kvstore.server.snapshot.ClientSnapshotFileCreator.Snapshot;
 
 /**
@@ -81,6 +82,7 @@ final class SnapshotStream {
         .setHeader(header)
         .setRemainingBytes(snapshot.size() - sent)
         .setBlob(blob)
+        .setVersion(EtcdVersion.STORAGE)
         .build();
   }
 }

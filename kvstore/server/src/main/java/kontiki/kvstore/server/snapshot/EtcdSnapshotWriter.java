@@ -20,11 +20,12 @@ import kontiki.kvstore.mvcc.HistoryRecord;
 import kontiki.kvstore.mvcc.LeaseTable;
 import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.mvcc.StoreView;
+import kontiki.kvstore.server.EtcdVersion;
 
 /**
- * Writes a view of the store as an etcd database that etcd 3.4 and later can restore and open. The
- * storage version is omitted, so that each etcd version treats it as a format it can migrate from.
- * Buckets and key formats follow etcd's server/storage/schema.
+ * Writes a view of the store as an etcd database that etcd 3.4 and later can restore and open. etcd
+ * 3.4 and 3.5 ignore the storage version. Buckets and key formats follow etcd's
+ * server/storage/schema.
  */
 final class EtcdSnapshotWriter {
   private static final byte[] EMPTY = new byte[0];
@@ -170,6 +171,7 @@ final class EtcdSnapshotWriter {
       out.add(ascii("finishedCompactRev"), compacted);
       out.add(ascii("scheduledCompactRev"), compacted);
     }
+    out.add(ascii("storageVersion"), ascii(EtcdVersion.STORAGE));
     out.add(ascii("term"), number(Math.max(1, state.appliedTerm())));
   }
 

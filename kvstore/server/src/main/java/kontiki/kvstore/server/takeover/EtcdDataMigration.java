@@ -76,6 +76,13 @@ public final class EtcdDataMigration {
     long startNanos = System.nanoTime();
     StoppedEtcdMember etcdMember = read();
     LOG.info("migrating etcd data directory={} entries={}", root, etcdMember.last());
+    if (etcdMember.log().isTorn()) {
+      LOG.warn(
+          "skipping an incomplete write at the end of etcd's log, as etcd does after a power"
+              + " failure file={} offset={}",
+          etcdMember.logFiles().getLast(),
+          etcdMember.log().end());
+    }
     Path staging = member.resolve(STAGING_DIRECTORY);
     DurableFiles.deleteTree(staging);
     SnapshotRestorer.Summary restored = restore(etcdMember, staging);

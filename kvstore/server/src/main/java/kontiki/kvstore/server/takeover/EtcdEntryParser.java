@@ -32,7 +32,7 @@ import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Identity;
 
 /**
- * Parses the Raft entries of etcd 3.4 to 3.6: an InternalRaftRequest (with one field set besides
+ * Parses the Raft entries of etcd 3.4 to 3.7: an InternalRaftRequest (with one field set besides
  * the ID and header), a ConfChange, or a v2 API Request. Has no side effects.
  */
 final class EtcdEntryParser {
@@ -144,7 +144,7 @@ final class EtcdEntryParser {
           new AuthCommand.RoleGrantPermission(AuthRoleGrantPermissionRequest.parseFrom(value));
       case 1204 ->
           new AuthCommand.RoleRevokePermission(AuthRoleRevokePermissionRequest.parseFrom(value));
-      default -> throw new IOException("the request type is unknown to etcd 3.6 and earlier");
+      default -> throw new IOException("the request type is unknown to etcd 3.7 and earlier");
     };
   }
 

@@ -47,8 +47,8 @@ final class MigrationErrors {
         database.file()
             + " has the schema of etcd "
             + database.version()
-            + ", but the newest supported is 3.6",
-        "Convert it first: etcdutl migrate --data-dir " + root + " --target-version 3.6");
+            + ", but the newest supported is 3.7",
+        "Convert it first: etcdutl migrate --data-dir " + root + " --target-version 3.7");
   }
 
   static EtcdMemberStartException hasV2Keys(Path root, String key) {

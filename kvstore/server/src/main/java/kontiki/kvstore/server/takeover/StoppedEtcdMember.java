@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.wal.DamagedLogException;
 import kontiki.kvstore.api.wal.EtcdLog;
@@ -25,8 +26,8 @@ import kontiki.kvstore.server.EtcdMemberStartException;
 record StoppedEtcdMember(
     EtcdLog log, List<Path> logFiles, EtcdBackendInfo database, List<Member> members, long last) {
 
-  /** Major and minor version of the newest supported schema. */
-  private static final String NEWEST_SCHEMA = "3.6";
+  /** The supported storage versions. Before 3.6, etcd stores none. */
+  private static final Pattern KNOWN_SCHEMAS = Pattern.compile("|3\\.[67]\\..*");
 
   /** A snapshot that holds only the membership is a few kilobytes. */
   private static final long MAX_SNAPSHOT_BYTES = 64 << 20;
@@ -74,8 +75,7 @@ record StoppedEtcdMember(
   }
 
   private static void requireKnownSchema(Path root, EtcdBackendInfo database) {
-    String version = database.version();
-    if (!version.isEmpty() && !version.startsWith(NEWEST_SCHEMA + ".")) {
+    if (!KNOWN_SCHEMAS.matcher(database.version()).matches()) {
       throw MigrationErrors.schemaTooNew(root, database);
     }
   }

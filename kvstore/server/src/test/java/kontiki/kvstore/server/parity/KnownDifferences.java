@@ -56,7 +56,7 @@ final class KnownDifferences {
               "compact_revision",
               "later etcd versions can hash the compacted revision"),
           new KnownDifference(67, "Range", "invalid auth token", "header", NEWER),
-          new KnownDifference(72, "GET /version", "3.4", "3.6", "Kontiki implements the 3.6 API"),
+          new KnownDifference(72, "GET /version", "3.4", "3.7", "Kontiki implements the 3.7 API"),
           new KnownDifference(
               73, "GET /health", "health", "reason", "later etcd versions return a reason"));
 

@@ -100,7 +100,7 @@ class EtcdEntryParserTest {
   void rejectsUnknownEntries() {
     assertThatThrownBy(() -> read(message(new Field(1500, utf8("")))))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("unknown to etcd 3.6 and earlier");
+        .hasMessageContaining("unknown to etcd 3.7 and earlier");
     assertThatThrownBy(() -> EtcdEntryParser.read(new RaftEntry(2, 1, 1, utf8("x"))))
         .isInstanceOf(IOException.class);
   }
