@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import kontiki.kvstore.mvcc.Applied;
+import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.auth.SimpleTokenProvider;
@@ -64,9 +65,9 @@ final class ApplyEventDispatcher implements ApplyListener {
   }
 
   @Override
-  public void applied(Applied applied, long nanos) {
+  public void applied(Entry entry, Applied applied, long nanos) {
     Components targets = requireConnected();
-    meters.recordApply(applied, nanos);
+    meters.recordApply(entry.commands(), applied, nanos);
     targets.hub.applied(applied);
     targets.lessor.applied(applied.leases());
     if (targets.tokens instanceof SimpleTokenProvider simple && !applied.tokens().isEmpty()) {

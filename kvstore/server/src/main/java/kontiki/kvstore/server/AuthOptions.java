@@ -2,10 +2,14 @@ package kontiki.kvstore.server;
 
 import java.time.Duration;
 import kontiki.kvstore.server.auth.AuthSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /** Flags for auth tokens and password hashing. */
 final class AuthOptions {
+  private static final Logger LOG = LoggerFactory.getLogger(AuthOptions.class);
+
   @Option(
       names = "--auth-token",
       paramLabel = "KIND",
@@ -29,14 +33,19 @@ final class AuthOptions {
   int bcryptCost = AuthSettings.DEFAULT.bcryptCost();
 
   AuthSettings settings() {
-    if (bcryptCost < 4 || bcryptCost > 31) {
-      throw new EtcdMemberStartException(
-          "--bcrypt-cost must be between 4 and 31, not " + bcryptCost);
+    int cost = bcryptCost;
+    if (cost < 4 || cost > 31) {
+      cost = AuthSettings.DEFAULT.bcryptCost();
+      LOG.warn("--bcrypt-cost must be between 4 and 31, so {} is used, as in etcd", cost);
     }
-    if (tokenTtlSeconds <= 0) {
-      throw new EtcdMemberStartException(
-          "--auth-token-ttl must be positive, not " + tokenTtlSeconds);
+    if (tokenTtlSeconds < 0) {
+      throw new EtcdMemberStartException("--auth-token-ttl must not be negative");
     }
-    return new AuthSettings(token, Duration.ofSeconds(tokenTtlSeconds), bcryptCost);
+    return new AuthSettings(
+        token,
+        tokenTtlSeconds == 0
+            ? AuthSettings.DEFAULT.tokenTtl()
+            : Duration.ofSeconds(tokenTtlSeconds),
+        cost);
   }
 }

@@ -44,8 +44,8 @@ final class ClientListeners implements AutoCloseable {
         certificates == null || certificates.trust() == null
             ? TlsServer.ClientAuth.NONE
             : TlsServer.ClientAuth.REQUIRED;
-    List<String> http = config.extraUrls().http();
-    List<String> metrics = config.extraUrls().metrics();
+    List<String> http = config.http().urls();
+    List<String> metrics = config.http().metricsUrls();
     try {
       TlsServer.Builder main = builder("--listen-client-urls", config.listenClient(), identity);
       main.grpc(services).neverBlocks(neverBlocks);

@@ -1,6 +1,7 @@
 package kontiki.kvstore.server;
 
 import java.time.Duration;
+import org.slf4j.LoggerFactory;
 
 /** How much history auto-compaction keeps. */
 public sealed interface CompactionRetention {
@@ -32,11 +33,16 @@ public sealed interface CompactionRetention {
         yield period.isZero() ? new Everything() : new Period(period);
       }
       case "revision" -> {
-        if (!number) {
-          throw new EtcdMemberStartException(
-              flag + ": \"" + retention + "\" is not a number of revisions such as 1000");
+        if (!number && !DurationFlags.parse(flag, retention).isZero()) {
+          // etcd takes the nanoseconds for a number of revisions, which is never reached.
+          LoggerFactory.getLogger(CompactionRetention.class)
+              .warn(
+                  "{}={} is not a number of revisions, so all history is kept: use"
+                      + " --auto-compaction-mode=periodic",
+                  flag,
+                  retention);
         }
-        yield count == 0 ? new Everything() : new Revisions(count);
+        yield count <= 0 ? new Everything() : new Revisions(count);
       }
       default ->
           throw new EtcdMemberStartException(

@@ -1,18 +1,13 @@
 package kontiki.kvstore.server;
 
 import java.util.Map;
-import java.util.Stack;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.IParameterPreprocessor;
-import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Translates the etcd 3.5 flag names that 3.6 still accepts: {@code --experimental-NAME} becomes
  * {@code --NAME}, or an entry of {@code --feature-gates}.
  */
-final class DeprecatedFlags implements IParameterPreprocessor {
+final class DeprecatedFlags {
   private static final String PREFIX = "--experimental-";
 
   /** Feature gates by the deprecated flag that they replace. */
@@ -26,6 +21,8 @@ final class DeprecatedFlags implements IParameterPreprocessor {
               "--experimental-set-member-localaddr", "SetMemberLocalAddr",
               "--experimental-stop-grpc-service-on-defrag", "StopGRPCServiceOnDefrag",
               "--experimental-txn-mode-write-with-shared-buffer", "TxnModeWriteWithSharedBuffer"));
+
+  private DeprecatedFlags() {}
 
   /** Returns the argument with its current flag name; unchanged if the name is not deprecated. */
   static String translate(String argument) {
@@ -62,17 +59,5 @@ final class DeprecatedFlags implements IParameterPreprocessor {
       }
     });
     return all;
-  }
-
-  @Override
-  public boolean preprocess(
-      Stack<String> arguments,
-      CommandSpec command,
-      @Nullable ArgSpec argument,
-      Map<String, Object> info) {
-    // As in etcd, the last occurrence of a repeated flag wins.
-    command.commandLine().setOverwrittenOptionsAllowed(true);
-    arguments.replaceAll(DeprecatedFlags::translate);
-    return false;
   }
 }

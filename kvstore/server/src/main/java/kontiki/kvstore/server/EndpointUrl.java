@@ -7,65 +7,68 @@ import java.net.URISyntaxException;
 import java.net.UnixDomainSocketAddress;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A URL given in a flag: {@code https://host:port}, {@code http://host:port} without TLS, or {@code
+ * A client or peer URL: {@code https://host:port}, {@code http://host:port} without TLS, or {@code
  * unixs://file} or {@code unix://file} for a Unix socket.
  *
  * @param host the host, or the file name of a Unix socket
  * @param port for a listener, 0 picks a free port
  */
-record EndpointUrl(String scheme, String host, int port) {
+public record EndpointUrl(String scheme, String host, int port) {
   private static final Set<String> UNIX_SCHEMES = Set.of("unix", "unixs");
 
-  /** Parses a URL; throws StartException naming the flag if it is invalid. */
-  static EndpointUrl parse(String flag, String url) {
+  /** {@link URI} finds no host in a name with an underscore, which etcd accepts. */
+  private static final Pattern HOST_AND_PORT =
+      Pattern.compile("(?:.*@)?([\\w.-]+|\\[.+]):(\\d{1,5})");
+
+  private static final int MAX_PORT = 65_535;
+
+  /** Parses a URL; throws EtcdMemberStartException naming the flag if it is invalid. */
+  public static EndpointUrl parse(String flag, String url) {
+    try {
+      return parse(url);
+    } catch (IllegalArgumentException e) {
+      throw new EtcdMemberStartException(flag + ": \"" + url + "\" " + e.getMessage(), e);
+    }
+  }
+
+  /** Parses a URL; throws IllegalArgumentException if it is invalid. */
+  public static EndpointUrl parse(String url) {
     URI uri;
     try {
       uri = new URI(url.strip());
     } catch (URISyntaxException e) {
-      throw new EtcdMemberStartException(
-          flag + ": \"" + url + "\" is not a URL: " + e.getReason(), e);
+      throw new IllegalArgumentException("is not a URL: " + e.getReason(), e);
     }
     String scheme = String.valueOf(uri.getScheme());
     if (UNIX_SCHEMES.contains(scheme)) {
-      String authority = uri.getRawAuthority() == null ? "" : uri.getRawAuthority();
-      return new EndpointUrl(scheme, authority + uri.getPath(), 0);
+      return new EndpointUrl(scheme, uri.getSchemeSpecificPart().replaceFirst("^//", ""), 0);
     }
     if (!scheme.equals("https") && !scheme.equals("http")) {
-      throw new EtcdMemberStartException(
-          flag + ": \"" + url + "\" must begin with https://, http://, unixs:// or unix://");
+      throw new IllegalArgumentException("must begin with https://, http://, unixs:// or unix://");
     }
-    if (uri.getHost() == null || uri.getPort() < 0) {
-      throw new EtcdMemberStartException(flag + ": \"" + url + "\" needs a host and a port");
+    Matcher authority = HOST_AND_PORT.matcher(String.valueOf(uri.getAuthority()));
+    if (!authority.matches() || Integer.parseInt(authority.group(2)) > MAX_PORT) {
+      throw new IllegalArgumentException("needs a host and a port");
     }
-    return new EndpointUrl(scheme, uri.getHost(), uri.getPort());
+    return new EndpointUrl(scheme, authority.group(1), Integer.parseInt(authority.group(2)));
   }
 
-  /** Parses comma-separated peer URLs, which other members must be able to reach. */
-  static List<EndpointUrl> parsePeers(String flag, String urls) {
-    List<EndpointUrl> all =
-        Stream.of(urls.split(",")).map(url -> EndpointUrl.parsePeer(flag, url.strip())).toList();
-    if (all.stream().map(EndpointUrl::isEncrypted).distinct().count() > 1) {
-      throw new EtcdMemberStartException(
-          flag + ": \"" + urls + "\": all must be https://, or all http://");
-    }
-    return all;
-  }
-
-  /** Parses a single peer URL. */
-  static EndpointUrl parsePeer(String flag, String url) {
-    EndpointUrl endpoint = parse(flag, url);
-    if (UNIX_SCHEMES.contains(endpoint.scheme)) {
-      throw new EtcdMemberStartException(
-          flag + ": \"" + url + "\": a peer URL needs a host and a port");
-    }
-    return endpoint;
+  /** Parses comma-separated URLs. */
+  static List<EndpointUrl> parseAll(String flag, String urls) {
+    return Stream.of(urls.split(",")).map(url -> parse(flag, url)).toList();
   }
 
   boolean isEncrypted() {
     return scheme.equals("https") || scheme.equals("unixs");
+  }
+
+  public boolean isUnixSocket() {
+    return UNIX_SCHEMES.contains(scheme);
   }
 
   /** Returns whether the address is reachable only from this host. */
@@ -75,9 +78,15 @@ record EndpointUrl(String scheme, String host, int port) {
         : true;
   }
 
+  /** Returns whether both URLs have the same scheme and address. May resolve host names. */
+  public boolean hasSameAddressAs(EndpointUrl other) {
+    if (!scheme.equals(other.scheme) || port != other.port) {
+      return false;
+    }
+    return host.equalsIgnoreCase(other.host) || socketAddress().equals(other.socketAddress());
+  }
+
   SocketAddress socketAddress() {
-    return UNIX_SCHEMES.contains(scheme)
-        ? UnixDomainSocketAddress.of(host)
-        : new InetSocketAddress(host, port);
+    return isUnixSocket() ? UnixDomainSocketAddress.of(host) : new InetSocketAddress(host, port);
   }
 }

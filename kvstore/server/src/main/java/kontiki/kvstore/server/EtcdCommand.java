@@ -1,16 +1,18 @@
 package kontiki.kvstore.server;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
+import kontiki.kvstore.server.membership.MemberBootstrap;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.pki.transport.SystemdNotifier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,7 @@ import picocli.CommandLine.Unmatched;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     defaultValueProvider = EtcdCommand.EnvironmentDefaults.class,
-    preprocessor = DeprecatedFlags.class,
+    preprocessor = GoFlagSyntax.class,
     versionProvider = EtcdVersion.VersionProvider.class,
     footer = {
       "",
@@ -136,6 +138,9 @@ public final class EtcdCommand implements Callable<Integer> {
   boolean promoteLearners;
 
   @Mixin EtcdTlsOptions certificates = new EtcdTlsOptions();
+  @Mixin HttpAccessOptions http = new HttpAccessOptions();
+  @Mixin DiscoveryOptions discovery = new DiscoveryOptions();
+  @Mixin LogOptions log = new LogOptions();
   @Mixin RaftOptions raft = new RaftOptions();
   @Mixin EtcdLimitOptions limits = new EtcdLimitOptions();
   @Mixin AuthOptions auth = new AuthOptions();
@@ -147,11 +152,11 @@ public final class EtcdCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  private Map<String, String> environment = DeprecatedFlags.translate(System.getenv());
+  private Map<String, String> environment = GoFlagSyntax.normalize(System.getenv());
 
   /** Supplies flag defaults from the {@code ETCD_*} environment variables. */
   static final class EnvironmentDefaults implements IDefaultValueProvider {
-    private final Map<String, String> variables = DeprecatedFlags.translate(System.getenv());
+    private final Map<String, String> variables = GoFlagSyntax.normalize(System.getenv());
 
     @Override
     public @Nullable String defaultValue(ArgSpec argument) {
@@ -163,7 +168,10 @@ public final class EtcdCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    EtcdConfig config = config();
+    EtcdConfig config =
+        config(settings ->
+            ServiceLoader.load(EtcdLogSettings.Configurer.class)
+                .forEach(logging -> logging.configure(settings)));
     failpoints.arm();
     AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
     CountDownLatch failed = new CountDownLatch(1);
@@ -200,9 +208,15 @@ public final class EtcdCommand implements Callable<Integer> {
 
   /** Validates the flags, and throws a StartException that names the invalid one. */
   EtcdConfig config() {
+    return config(_ -> {});
+  }
+
+  /** Configures the log first, so that the warnings about other flags have the requested format. */
+  private EtcdConfig config(EtcdLogSettings.Configurer logging) {
     if (configFile != null) {
-      return fromFile(configFile);
+      return fromFile(configFile, logging);
     }
+    logging.configure(log.settings());
     UnsupportedEtcdFlagChecker.check(unmatched == null ? List.of() : unmatched, environment)
         .forEach(warning -> LOG.warn("{}", warning));
     warnOfShadowedVariables();
@@ -216,24 +230,20 @@ public final class EtcdCommand implements Callable<Integer> {
         listenClient == null
             ? List.of(localhostUrl(certificates.encryptsClients(), 2379))
             : listenClient.values();
-    if (member.advertisePeer == null) {
-      member.advertisePeer = peerUrl;
-    }
     Path directory = dataDirectory == null ? Path.of(member.name + ".etcd") : dataDirectory;
-    boolean fresh = !Files.exists(directory.resolve("member"));
-    InitialCluster cluster = member.cluster(peerUrl, fresh);
-    if (fresh && initialClusterState.equals("new") && cluster.members().containsKey("")) {
-      throw new EtcdMemberStartException(
-          "--initial-cluster has a URL without a name: use m1=https://host:2380,..., or"
-              + " --initial-cluster-state existing to join a running cluster");
-    }
     List<String> advertised = advertiseClient == null ? clientUrls : advertiseClient.values();
     advertised.forEach(url -> EndpointUrl.parse("--advertise-client-urls", url));
+    List<EndpointUrl> apiUrls = new ArrayList<>(parse("--listen-client-urls", clientUrls));
+    apiUrls.addAll(parse("--listen-client-http-urls", listenHttp.values()));
+    List<EndpointUrl> metricsUrls = parse("--listen-metrics-urls", listenMetrics.values());
     boolean encrypted =
-        anyEncrypted("--listen-client-urls", clientUrls)
-            || anyEncrypted("--listen-client-http-urls", listenHttp.values())
-            || anyEncrypted("--listen-metrics-urls", listenMetrics.values());
-    EndpointUrl peer = EndpointUrl.parsePeers("--listen-peer-urls", peerUrl).getFirst();
+        Stream.concat(apiUrls.stream(), metricsUrls.stream()).anyMatch(EndpointUrl::isEncrypted);
+    EtcdConfig.Certificates clientTls = certificates.client(directory, apiUrls, encrypted);
+    EtcdConfig.Certificates peerTls =
+        certificates.peer(directory, EndpointUrl.parseAll("--listen-peer-urls", peerUrl));
+    InitialCluster cluster = initialCluster(directory, peerUrl);
+    // After discovery, the flags do not say how many members there are.
+    int members = discovery.isEnabled() ? Integer.MAX_VALUE : cluster.members().size();
     return new EtcdConfig(
         member.name,
         directory,
@@ -243,20 +253,31 @@ public final class EtcdCommand implements Callable<Integer> {
         clientUrls,
         peerUrl,
         advertised,
-        certificates.client(directory, encrypted),
-        certificates.peer(directory, peer),
+        clientTls,
+        peerTls,
         limits.limits(),
-        raft.settings(cluster.members().size(), limits.maxRequestBytes()),
+        raft.settings(members, limits.maxRequestBytes()),
         RocksSettings.DEFAULT,
         ProposerLimits.DEFAULT,
         limits.watch(),
         auth.settings(),
         corruption.settings(),
-        new EtcdConfig.ExtraListenUrls(listenHttp.values(), listenMetrics.values()));
+        new EtcdConfig.HttpSettings(listenHttp.values(), listenMetrics.values(), http.policy()));
   }
 
-  private static boolean anyEncrypted(String flag, List<String> urls) {
-    return urls.stream().anyMatch(url -> EndpointUrl.parse(flag, url).isEncrypted());
+  private InitialCluster initialCluster(Path directory, String peerUrl) {
+    boolean fresh = !MemberBootstrap.hasIdentity(directory.resolve("member"));
+    InitialCluster cluster = discovery.cluster(member, peerUrl, fresh);
+    if (fresh && initialClusterState.equals("new") && cluster.members().containsKey("")) {
+      throw new EtcdMemberStartException(
+          "--initial-cluster has a URL without a name: use m1=https://host:2380,..., or"
+              + " --initial-cluster-state existing to join a running cluster");
+    }
+    return cluster;
+  }
+
+  private static List<EndpointUrl> parse(String flag, List<String> urls) {
+    return urls.stream().map(url -> EndpointUrl.parse(flag, url)).toList();
   }
 
   private static String localhostUrl(boolean encrypted, int port) {
@@ -264,12 +285,15 @@ public final class EtcdCommand implements Callable<Integer> {
   }
 
   /** Reads the configuration from the file only, as etcd does. */
-  private EtcdConfig fromFile(Path file) {
+  private EtcdConfig fromFile(Path file, EtcdLogSettings.Configurer logging) {
     List<String> ignored = new ArrayList<>();
     for (OptionSpec option : spec.options()) {
       String name = option.longestName();
       boolean onCommandLine = spec.commandLine().getParseResult().hasMatchedOption(option);
-      if (onCommandLine && !name.equals("--config-file")) {
+      if (name.equals("--config-file")) {
+        continue;
+      }
+      if (onCommandLine) {
         ignored.add(name);
       }
       if (environment.containsKey(UnsupportedEtcdFlagChecker.environmentVariable(name))) {
@@ -277,20 +301,27 @@ public final class EtcdCommand implements Callable<Integer> {
       }
     }
     if (unmatched != null) {
-      unmatched.stream().filter(text -> text.startsWith("--")).forEach(ignored::add);
+      unmatched.stream()
+          .filter(text -> text.startsWith("--"))
+          .map(text -> text.replaceFirst("=.*", ""))
+          .forEach(ignored::add);
     }
+    List<String> warnings = new ArrayList<>();
     if (!ignored.isEmpty()) {
-      LOG.warn("--config-file is given, so these are ignored: {}", String.join(", ", ignored));
+      warnings.add("--config-file is given, so these are ignored: " + String.join(", ", ignored));
     }
     EtcdCommand command = new EtcdCommand();
     command.environment = Map.of();
     CommandLine line = new CommandLine(command).setDefaultValueProvider(_ -> null);
     try {
-      line.parseArgs(EtcdConfigFile.arguments(file).toArray(String[]::new));
+      line.parseArgs(EtcdConfigFile.arguments(file, warnings::add).toArray(String[]::new));
     } catch (CommandLine.ParameterException e) {
       throw new EtcdMemberStartException("--config-file " + file + ": " + e.getMessage(), e);
     }
-    return command.config();
+    return command.config(settings -> {
+      logging.configure(settings);
+      warnings.forEach(warning -> LOG.warn("{}", warning));
+    });
   }
 
   private void warnOfShadowedVariables() {

@@ -6,11 +6,13 @@ import java.util.List;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
+import kontiki.kvstore.server.front.HttpAccessPolicy;
 import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.kvstore.server.raft.RaftSettings;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.pki.transport.Admission;
+import kontiki.pki.transport.TlsParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param listenPeer one or more comma-separated URLs
  * @param advertiseClient the client URLs published in the member list
  * @param client null if no client URL uses TLS
- * @param extraUrls additional URLs that serve a subset of the client API
+ * @param http the additional URLs and the access rules for HTTP requests
  */
 public record EtcdConfig(
     String name,
@@ -42,7 +44,7 @@ public record EtcdConfig(
     WatchLimits watch,
     AuthSettings auth,
     CorruptionCheck.Settings corruption,
-    ExtraListenUrls extraUrls) {
+    HttpSettings http) {
   /** Creates a configuration that serves all client traffic on {@code listenClient}. */
   public EtcdConfig(
       String name,
@@ -80,17 +82,18 @@ public record EtcdConfig(
         watch,
         auth,
         corruption,
-        new ExtraListenUrls(List.of(), List.of()));
+        new HttpSettings(List.of(), List.of(), HttpAccessPolicy.DEFAULT));
   }
 
   /**
-   * Listen URLs in addition to the client URLs.
+   * The settings for HTTP requests other than gRPC.
    *
-   * @param http for the JSON gateway and the HTTP endpoints; if set, the client URLs serve only
+   * @param urls for the JSON gateway and the HTTP endpoints; if set, the client URLs serve only
    *     gRPC
-   * @param metrics for metrics and health, which the other URLs also serve
+   * @param metricsUrls for metrics and health, which the other URLs also serve
    */
-  public record ExtraListenUrls(List<String> http, List<String> metrics) {}
+  public record HttpSettings(
+      List<String> urls, List<String> metricsUrls, HttpAccessPolicy access) {}
 
   /**
    * The PEM files for one listener.
@@ -99,12 +102,20 @@ public record EtcdConfig(
    * @param trust the trusted CAs; if null, clients need no certificate and peers are not verified
    * @param admission which certificates signed by those CAs may connect
    * @param isSelfSigned whether missing files are generated at startup
+   * @param parameters the allowed TLS versions and cipher suites
+   * @param outgoing the files for connections to peers, if they differ from the listener's
    */
   public record Certificates(
-      Path chain, Path key, @Nullable Path trust, Admission admission, boolean isSelfSigned) {
+      Path chain,
+      Path key,
+      @Nullable Path trust,
+      Admission admission,
+      boolean isSelfSigned,
+      TlsParameters parameters,
+      @Nullable Certificates outgoing) {
     /** Uses existing files. */
     public Certificates(Path chain, Path key, @Nullable Path trust, Admission admission) {
-      this(chain, key, trust, admission, false);
+      this(chain, key, trust, admission, false, TlsParameters.DEFAULT, null);
     }
 
     /** Accepts every certificate signed by a trusted CA. */
@@ -112,13 +123,37 @@ public record EtcdConfig(
       this(chain, key, trust, Admission.EVERYBODY);
     }
 
-    static Certificates selfSigned(Path directory) {
+    static Certificates selfSigned(Path directory, @Nullable Path trust, Admission admission) {
       return new Certificates(
           directory.resolve("cert.pem"),
           directory.resolve("key.pem"),
-          null,
-          Admission.EVERYBODY,
-          true);
+          trust,
+          admission,
+          true,
+          TlsParameters.DEFAULT,
+          null);
+    }
+
+    Certificates restrictedTo(TlsParameters allowed) {
+      return new Certificates(
+          chain,
+          key,
+          trust,
+          admission,
+          isSelfSigned,
+          allowed,
+          outgoing == null ? null : outgoing.restrictedTo(allowed));
+    }
+
+    Certificates withOutgoing(Certificates other) {
+      return new Certificates(
+          chain,
+          key,
+          trust,
+          admission,
+          isSelfSigned,
+          parameters,
+          other.equals(this) ? null : other);
     }
   }
 

@@ -1,6 +1,7 @@
 package kontiki.kvstore.server;
 
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,12 +9,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.YamlFiles;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Converts etcd's configuration file to the equivalent flags. Keys are flag names; TLS settings are
@@ -21,12 +21,21 @@ import org.slf4j.LoggerFactory;
  */
 final class EtcdConfigFile {
   private static final Map<String, String> CLIENT =
-      Map.of("allowed-hostname", "client-cert-allowed-hostname");
+      Map.of(
+          "allowed-cn",
+          "client-cert-allowed-cn",
+          "allowed-hostname",
+          "client-cert-allowed-hostname");
   private static final Map<String, String> PEER =
       Map.of(
           "allowed-cn", "peer-cert-allowed-cn", "allowed-hostname", "peer-cert-allowed-hostname");
   private static final Map<String, String> SOCKET =
       Map.of("reuse-port", "socket-reuse-port", "reuse-address", "socket-reuse-address");
+
+  private static final Map<String, String> DISCOVERY_AUTH = Map.of("username", "discovery-user");
+
+  /** Settings that etcd has only in the file. */
+  private static final Set<String> FILE_ONLY = Set.of("--client-cert-allowed-cn");
 
   /** Flags whose numeric value in a file is in nanoseconds, as in etcd. */
   private static final Set<String> DURATIONS =
@@ -34,21 +43,9 @@ final class EtcdConfigFile {
           "--compact-hash-check-time",
           "--compaction-sleep-interval",
           "--corrupt-check-time",
+          "--discovery-request-timeout",
           "--warning-unary-request-duration",
           "--watch-progress-notify-interval");
-
-  /** Keys from older etcd releases that are still in etcd's sample file; etcd ignores them too. */
-  private static final Set<String> REMOVED =
-      Set.of(
-          "enable-v2",
-          "max-snapshots",
-          "proxy",
-          "proxy-dial-timeout",
-          "proxy-failure-wait",
-          "proxy-read-timeout",
-          "proxy-refresh-interval",
-          "proxy-write-timeout",
-          "v2-deprecation");
 
   /** YAML 1.1 booleans, which etcd accepts. */
   private static final Map<String, String> BOOLEANS =
@@ -56,22 +53,23 @@ final class EtcdConfigFile {
           "y", "true", "yes", "true", "on", "true", "true", "true", "n", "false", "no", "false",
           "off", "false", "false", "false");
 
-  private static final Logger LOG = LoggerFactory.getLogger(EtcdConfigFile.class);
-
   private final Path file;
   private final TreeMap<String, EtcdFlags.Flag> known = EtcdFlags.all();
   private final List<String> arguments = new ArrayList<>();
 
-  private EtcdConfigFile(Path file) {
+  private final Consumer<String> warnings;
+
+  private EtcdConfigFile(Path file, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.file = file;
   }
 
   /**
    * Returns the file's settings as {@code --name=value} arguments.
    *
-   * @throws EtcdMemberStartException if the file cannot be read or has an unknown key
+   * @throws EtcdMemberStartException if the file cannot be read, or has an unknown TLS setting
    */
-  static List<String> arguments(Path file) {
+  static List<String> arguments(Path file, Consumer<String> warnings) {
     Object content;
     try {
       content = YamlFiles.parse(TextFiles.read(file));
@@ -80,9 +78,9 @@ final class EtcdConfigFile {
     } catch (IllegalArgumentException e) {
       throw new EtcdMemberStartException("--config-file " + file + " " + e.getMessage(), e);
     }
-    EtcdConfigFile config = new EtcdConfigFile(file);
+    EtcdConfigFile config = new EtcdConfigFile(file, warnings);
     if (content instanceof Map<?, ?> keys) {
-      keys.forEach((key, value) -> config.add(String.valueOf(key), value));
+      keys.forEach((key, value) -> config.add(name(key), value));
     } else if (content != null) {
       throw new EtcdMemberStartException(
           "--config-file " + file + " must be a mapping of keys to values");
@@ -95,6 +93,9 @@ final class EtcdConfigFile {
       case "client-transport-security" -> addSection(key, value, "", CLIENT);
       case "peer-transport-security" -> addSection(key, value, "peer-", PEER);
       case "socket-options" -> addSection(key, value, "socket-", SOCKET);
+      case "discovery-config" -> addSection(key, value, "discovery-", Map.of());
+      case "experimental-snapshot-catch-up-entries" ->
+          addFlag("snapshot-catchup-entries", key, value);
       default -> addFlag(key, key, value);
     }
   }
@@ -103,8 +104,13 @@ final class EtcdConfigFile {
       String name, @Nullable Object content, String prefix, Map<String, String> names) {
     if (content instanceof Map<?, ?> keys) {
       keys.forEach((key, value) -> {
-        String keyName = String.valueOf(key);
-        addFlag(names.getOrDefault(keyName, prefix + keyName), name + "." + keyName, value);
+        String keyName = name(key);
+        if (name.equals("discovery-config")
+            && (keyName.equals("secure") || keyName.equals("auth"))) {
+          addSection(name + "." + keyName, value, prefix, DISCOVERY_AUTH);
+        } else {
+          addFlag(names.getOrDefault(keyName, prefix + keyName), name + "." + keyName, value);
+        }
       });
     } else if (content != null) {
       throw new EtcdMemberStartException(
@@ -113,17 +119,14 @@ final class EtcdConfigFile {
   }
 
   private void addFlag(String name, String key, @Nullable Object value) {
-    if (REMOVED.contains(key)) {
-      LOG.warn("--config-file {}: {} is ignored, because etcd no longer has it", file, key);
-      return;
-    }
+
     String currentName = DeprecatedFlags.translate("--" + name);
     boolean deprecated = !currentName.equals("--" + name);
-    if (!(deprecated || known.containsKey("--" + name))
+    if (!(deprecated || known.containsKey(currentName) || FILE_ONLY.contains(currentName))
         || name.equals("config-file")
         || name.equals("version")) {
-      throw new EtcdMemberStartException(
-          "--config-file " + file + ": unknown key " + key + "; keys are etcd's flags, without --");
+      skipUnknown(key, value);
+      return;
     }
     if (value instanceof Map) {
       throw new EtcdMemberStartException(
@@ -133,7 +136,7 @@ final class EtcdConfigFile {
       boolean nanos = value instanceof Number && DURATIONS.contains(currentName);
       EtcdFlags.Flag flag = known.get(currentName);
       // A deprecated flag with no current equivalent flag is a feature gate.
-      boolean isBoolean = flag == null || flag.isBoolean();
+      boolean isBoolean = flag == null ? deprecated : flag.isBoolean();
       String text =
           isBoolean
               ? BOOLEANS.getOrDefault(text(value).toLowerCase(Locale.ROOT), text(value))
@@ -142,7 +145,32 @@ final class EtcdConfigFile {
     }
   }
 
+  /** etcd ignores unknown keys. A misspelled TLS setting must not leave a port open, though. */
+  private void skipUnknown(String key, @Nullable Object value) {
+    boolean isSet = value != null && !Set.of("", "false").contains(text(value));
+    if (isSet
+        && key.contains("-transport-security.")
+        && !key.endsWith(".skip-client-san-verification")) {
+      throw new EtcdMemberStartException(
+          "--config-file "
+              + file
+              + ": unknown key "
+              + key
+              + "; correct or remove it, because a TLS setting is never ignored");
+    }
+    warnings.accept("--config-file " + file + ": unknown key " + key + " is ignored, as in etcd");
+  }
+
+  /** etcd matches keys regardless of case. */
+  private static String name(Object key) {
+    return String.valueOf(key).toLowerCase(Locale.ROOT);
+  }
+
   private static String text(Object value) {
+    if (value instanceof Double number && Double.isFinite(number)) {
+      // Templates write large integers as 8e+09.
+      return BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
+    }
     return value instanceof List<?> list
         ? list.stream().map(String::valueOf).collect(Collectors.joining(","))
         : String.valueOf(value);

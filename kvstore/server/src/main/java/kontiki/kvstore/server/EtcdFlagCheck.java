@@ -18,6 +18,8 @@ public final class EtcdFlagCheck {
     var _ = command.limits.watch();
     var _ = command.raft.settings(1, command.limits.maxRequestBytes());
     var _ = command.auth.settings();
+    var _ = command.log.settings();
+    var _ = command.certificates.parameters.parameters();
     var _ = command.corruption.settings();
     return UnsupportedEtcdFlagChecker.check(
         command.unmatched == null ? List.of() : command.unmatched, Map.of());

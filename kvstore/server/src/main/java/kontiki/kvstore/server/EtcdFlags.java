@@ -2,6 +2,7 @@ package kontiki.kvstore.server;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Lists every etcd flag and how this server handles it. No flag is silently ignored. */
 final class EtcdFlags {
@@ -28,6 +29,27 @@ final class EtcdFlags {
 
   private static final TreeMap<String, Flag> FLAGS = new TreeMap<>();
 
+  /** Flags of etcd 0.x and of Go's tests, which etcd still accepts. */
+  static final List<String> OBSOLETE =
+      Stream.of(
+              "cluster-active-size",
+              "cluster-remove-delay",
+              "cluster-sync-interval",
+              "config",
+              "force",
+              "max-result-buffer",
+              "max-retry-attempts",
+              "peer-election-timeout",
+              "peer-heartbeat-interval",
+              "retry-interval",
+              "snapshot",
+              "test.coverprofile",
+              "test.outputdir",
+              "v",
+              "vv")
+          .map(name -> "--" + name)
+          .toList();
+
   static {
     supported("--advertise-client-urls", false);
     supported("--auth-token", false);
@@ -41,43 +63,43 @@ final class EtcdFlags {
     supported("--bcrypt-cost", false);
     ignored("--bootstrap-defrag-threshold-megabytes", false, "the storage engine is not bbolt");
     supported("--cert-file", false);
-    ignored(
-        "--cipher-suites",
-        false,
-        "all supported suites have forward secrecy and authenticated encryption",
-        "");
+    supported("--cipher-suites", false);
     supported("--client-cert-allowed-hostname", false);
     supported("--client-cert-auth", true);
-    ignored(
-        "--client-cert-file", false, "peer connections use the certificate in --peer-cert-file");
+    ignored("--client-cert-file", false, "the JSON gateway opens no connection to the member");
     supported("--client-crl-file", false);
-    ignored("--client-key-file", false, "peer connections use the certificate in --peer-cert-file");
+    ignored("--client-key-file", false, "the JSON gateway opens no connection to the member");
     supported("--compact-hash-check-time", false);
     supported("--compaction-batch-limit", false);
     supported("--compaction-sleep-interval", false);
     supported("--config-file", false);
     supported("--corrupt-check-time", false);
-    fixed("--cors", false, "the JSON gateway rejects all requests from web pages", "*");
+    supported("--cors", false);
     supported("--data-dir", false);
-    fixed("--discovery", false, "members are listed in --initial-cluster", "");
-    fixed("--discovery-cacert", false, "members are listed in --initial-cluster", "");
-    fixed("--discovery-cert", false, "members are listed in --initial-cluster", "");
-    ignored("--discovery-dial-timeout", false, "members are listed in --initial-cluster");
-    fixed("--discovery-endpoints", false, "members are listed in --initial-cluster", "");
-    ignored("--discovery-fallback", false, "members are listed in --initial-cluster", "exit");
-    ignored(
-        "--discovery-insecure-skip-tls-verify", true, "members are listed in --initial-cluster");
-    ignored("--discovery-insecure-transport", true, "members are listed in --initial-cluster");
-    ignored("--discovery-keepalive-time", false, "members are listed in --initial-cluster");
-    ignored("--discovery-keepalive-timeout", false, "members are listed in --initial-cluster");
-    fixed("--discovery-key", false, "members are listed in --initial-cluster", "");
-    fixed("--discovery-password", false, "members are listed in --initial-cluster", "");
-    fixed("--discovery-proxy", false, "members are listed in --initial-cluster", "");
-    ignored("--discovery-request-timeout", false, "members are listed in --initial-cluster");
-    fixed("--discovery-srv", false, "members are listed in --initial-cluster", "");
-    fixed("--discovery-srv-name", false, "members are listed in --initial-cluster", "");
-    fixed("--discovery-token", false, "members are listed in --initial-cluster", "");
-    fixed("--discovery-user", false, "members are listed in --initial-cluster", "");
+    add(
+        new Flag(
+            "--discovery",
+            false,
+            Treatment.SUPPORTED,
+            List.of(),
+            "only for a member that already has data"));
+    supported("--discovery-cacert", false);
+    supported("--discovery-cert", false);
+    ignored("--discovery-dial-timeout", false, "use --discovery-request-timeout");
+    supported("--discovery-endpoints", false);
+    ignored("--discovery-fallback", false, "there is no v2 discovery or proxy", "exit");
+    supported("--discovery-insecure-skip-tls-verify", true);
+    supported("--discovery-insecure-transport", true);
+    ignored("--discovery-keepalive-time", false, "use --discovery-request-timeout");
+    ignored("--discovery-keepalive-timeout", false, "use --discovery-request-timeout");
+    supported("--discovery-key", false);
+    supported("--discovery-password", false);
+    ignored("--discovery-proxy", false, "there is no v2 discovery or proxy");
+    supported("--discovery-request-timeout", false);
+    supported("--discovery-srv", false);
+    supported("--discovery-srv-name", false);
+    supported("--discovery-token", false);
+    supported("--discovery-user", false);
     ignored("--distributed-tracing-address", false, "requests are traced by their ID in the logs");
     ignored(
         "--distributed-tracing-instance-id", false, "requests are traced by their ID in the logs");
@@ -89,17 +111,13 @@ final class EtcdFlags {
         "--distributed-tracing-service-name", false, "requests are traced by their ID in the logs");
     ignored("--downgrade-check-time", false, "cluster downgrades are not supported");
     supported("--election-timeout", false);
-    fixed(
+    ignored(
         "--enable-distributed-tracing",
         true,
         "requests are traced by their ID in the logs",
         "false");
-    fixed("--enable-grpc-gateway", true, "the JSON gateway cannot be disabled", "true");
-    fixed(
-        "--enable-log-rotation",
-        true,
-        "logs go to standard error; rotate them in the service manager",
-        "false");
+    supported("--enable-grpc-gateway", true);
+    supported("--enable-log-rotation", true);
     ignored("--enable-pprof", true, "use jcmd and Java Flight Recorder", "false");
     supported("--feature-gates", false);
     fixed("--force-new-cluster", true, "restore a snapshot: kontiki kv snapshot restore", "false");
@@ -107,7 +125,7 @@ final class EtcdFlags {
     ignored("--grpc-keepalive-min-time", false, "idle connections are pinged after 30 s");
     ignored("--grpc-keepalive-timeout", false, "idle connections are pinged after 30 s");
     supported("--heartbeat-interval", false);
-    fixed("--host-whitelist", false, "the JSON gateway rejects all requests from web pages", "*");
+    supported("--host-whitelist", false);
     supported("--initial-advertise-peer-urls", false);
     supported("--initial-cluster", false);
     supported("--initial-cluster-state", false);
@@ -118,42 +136,38 @@ final class EtcdFlags {
     supported("--listen-client-urls", false);
     supported("--listen-metrics-urls", false);
     supported("--listen-peer-urls", false);
-    ignored("--log-format", false, "use KONTIKI_LOG_FORMAT=json");
-    ignored("--log-level", false, "use KONTIKI_LOG=debug");
-    ignored(
-        "--log-outputs", false, "logs are structured lines on standard error", "default", "stderr");
-    ignored(
-        "--log-rotation-config-json",
-        false,
-        "logs go to standard error; rotate them in the service manager");
-    ignored("--logger", false, "logs are structured lines on standard error", "zap");
+    supported("--log-format", false);
+    supported("--log-level", false);
+    supported("--log-outputs", false);
+    supported("--log-rotation-config-json", false);
+    ignored("--logger", false, "use --log-format", "zap");
     supported("--max-concurrent-streams", false);
     fixed("--max-learners", false, "only one learner is allowed at a time", "1");
     supported("--max-request-bytes", false);
+    ignored("--max-snapshots", false, "Raft snapshots are not separate files");
     supported("--max-txn-ops", false);
     ignored(
         "--max-wals",
         false,
         "the log is truncated according to --snapshot-count and --snapshot-catchup-entries");
     ignored("--memory-mlock", true, "memory is not locked", "false");
-    fixed("--metrics", false, "there is one set of metrics", "basic", "extensive");
+    ignored("--metrics", false, "all metrics are always exported", "basic", "extensive");
     supported("--name", false);
     supported("--peer-auto-tls", true);
     supported("--peer-cert-allowed-cn", false);
     supported("--peer-cert-allowed-hostname", false);
     supported("--peer-cert-file", false);
     supported("--peer-client-cert-auth", true);
-    ignored(
-        "--peer-client-cert-file",
-        false,
-        "peer connections use the certificate in --peer-cert-file");
-    ignored(
-        "--peer-client-key-file",
-        false,
-        "peer connections use the certificate in --peer-cert-file");
+    supported("--peer-client-cert-file", false);
+    supported("--peer-client-key-file", false);
     supported("--peer-crl-file", false);
     supported("--peer-key-file", false);
-    fixed("--peer-skip-client-san-verification", true, "SANs are always verified", "false");
+    ignored(
+        "--peer-skip-client-san-verification",
+        true,
+        "the source address of a peer is never compared with its SANs; use --peer-cert-allowed-cn"
+            + " or --peer-cert-allowed-hostname",
+        "true");
     supported("--peer-trusted-ca-file", false);
     ignored("--pre-vote", true, "elections are always preceded by a pre-vote", "true");
     supported("--quota-backend-bytes", false);
@@ -169,22 +183,24 @@ final class EtcdFlags {
     ignored("--socket-reuse-address", true, "ports are not shared between processes", "false");
     ignored("--socket-reuse-port", true, "ports are not shared between processes", "false");
     supported("--strict-reconfig-check", true);
-    fixed("--tls-max-version", false, "TLS 1.2 and 1.3 are always enabled", "", "TLS1.3");
-    fixed("--tls-min-version", false, "TLS 1.2 and 1.3 are always enabled", "", "TLS1.2");
+    supported("--tls-max-version", false);
+    supported("--tls-min-version", false);
     supported("--trusted-ca-file", false);
     ignored(
         "--unsafe-no-fsync",
         true,
         "writes are always synced to disk before they are acknowledged",
         "false");
+    ignored("--v2-deprecation", false, "there is no v2 store");
     supported("--version", true);
-    fixed("--wal-dir", false, "the log is stored in --data-dir", "");
+    ignored("--wal-dir", false, "the Raft log is stored in --data-dir");
     ignored(
         "--warning-apply-duration",
         false,
         "slow requests are logged end to end: use --warning-unary-request-duration");
     supported("--warning-unary-request-duration", false);
     supported("--watch-progress-notify-interval", false);
+    OBSOLETE.forEach(name -> ignored(name, true, "etcd ignores it too"));
   }
 
   private EtcdFlags() {}

@@ -1,5 +1,6 @@
 package kontiki.kvstore.server;
 
+import java.time.Duration;
 import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.kvstore.server.watch.WatchLimits;
 import picocli.CommandLine.Option;
@@ -10,7 +11,7 @@ final class EtcdLimitOptions {
       names = "--max-txn-ops",
       paramLabel = "N",
       description = "Maximum operations in a transaction. Default: 128")
-  int maxTxnOps = EtcdConfig.Limits.DEFAULT.maxTxnOps();
+  long maxTxnOps = EtcdConfig.Limits.DEFAULT.maxTxnOps();
 
   /** A peer frame holds four requests, and its size is an int. */
   private static final int MAX_REQUEST_BYTES = Integer.MAX_VALUE / 4;
@@ -20,7 +21,7 @@ final class EtcdLimitOptions {
       paramLabel = "BYTES",
       description =
           "Maximum request size, capped at 512 MiB and a quarter of the heap. Default: 1572864")
-  int maxRequestBytes = EtcdConfig.Limits.DEFAULT.maxRequestBytes();
+  long maxRequestBytes = EtcdConfig.Limits.DEFAULT.maxRequestBytes();
 
   @Option(
       names = "--quota-backend-bytes",
@@ -89,11 +90,16 @@ final class EtcdLimitOptions {
   EtcdConfig.Limits limits() {
     return new EtcdConfig.Limits(
         maxRequestBytes(),
-        requirePositive("--max-txn-ops", maxTxnOps),
+        (int) Math.min(Integer.MAX_VALUE, requirePositive("--max-txn-ops", maxTxnOps)),
         quotaBytes == 0 ? SpaceQuota.DEFAULT_BYTES : quotaBytes,
-        requirePositive("--compaction-batch-limit", compactionRecords),
+        compactionRecords == 0
+            ? EtcdConfig.Limits.DEFAULT.compactionRecords()
+            : (int) requirePositive("--compaction-batch-limit", compactionRecords),
         DurationFlags.parse("--compaction-sleep-interval", compactionPause),
-        DurationFlags.parse("--warning-unary-request-duration", slowRequest),
+        durationOrDefault(
+            "--warning-unary-request-duration",
+            slowRequest,
+            EtcdConfig.Limits.DEFAULT.slowRequest()),
         CompactionRetention.parse(compactionMode, retention),
         maxRangeBytes <= 0 ? EtcdConfig.Limits.defaultRangeBytes() : maxRangeBytes,
         maxStreams <= 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, maxStreams));
@@ -107,10 +113,17 @@ final class EtcdLimitOptions {
         defaults.totalBufferBytes(),
         defaults.catchUpBytes(),
         limits().messageBytes(),
-        DurationFlags.parse("--watch-progress-notify-interval", progressInterval));
+        durationOrDefault(
+            "--watch-progress-notify-interval", progressInterval, defaults.progressInterval()));
   }
 
-  private static int requirePositive(String flag, int value) {
+  /** As in etcd, zero selects the default. */
+  private static Duration durationOrDefault(String flag, String text, Duration defaultValue) {
+    Duration duration = DurationFlags.parse(flag, text);
+    return duration.isZero() ? defaultValue : duration;
+  }
+
+  private static long requirePositive(String flag, long value) {
     if (value <= 0) {
       throw new EtcdMemberStartException(flag + " must be positive, not " + value);
     }

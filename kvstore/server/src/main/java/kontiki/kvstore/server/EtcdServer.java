@@ -4,6 +4,7 @@ import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,12 +100,14 @@ public final class EtcdServer implements AutoCloseable {
     this.config = config;
     TlsIdentity clientIdentity = MemberCertificates.forClients(config, clock);
     TlsIdentity peerIdentity = MemberCertificates.forPeers(config.peer(), clock);
+    TlsIdentity outgoingIdentity =
+        MemberCertificates.forOutgoing(config.peer(), peerIdentity, clock);
     DataDirectoryPreflight.checkAndMigrate(config);
     Path memberDirectory = config.dataDirectory().resolve("member");
     boolean isRestart = Files.exists(memberDirectory);
     MemberBootstrap bootstrap =
         new MemberBootstrap(
-            new BootstrapPeerClient(peerIdentity, config.raft()),
+            new BootstrapPeerClient(outgoingIdentity, config.raft()),
             memberDirectory,
             config.cluster().identity(config.name()));
     this.identity = bootstrap.identify(config.existing());
@@ -123,9 +126,9 @@ public final class EtcdServer implements AutoCloseable {
             config.raft().election().multipliedBy(NO_LEADER_ELECTION_TIMEOUTS),
             config.limits().maxRangeBytes());
     ApplyEventDispatcher dispatcher = new ApplyEventDispatcher(meters, onFault);
-    List<InetSocketAddress> peerPorts =
-        EndpointUrl.parsePeers("--listen-peer-urls", config.listenPeer()).stream()
-            .map(endpoint -> new InetSocketAddress(endpoint.host(), endpoint.port()))
+    List<SocketAddress> peerPorts =
+        EndpointUrl.parseAll("--listen-peer-urls", config.listenPeer()).stream()
+            .map(EndpointUrl::socketAddress)
             .toList();
     this.node =
         new RaftNode(
@@ -139,6 +142,7 @@ public final class EtcdServer implements AutoCloseable {
                 config.rocks(),
                 config.proposer(),
                 peerIdentity,
+                outgoingIdentity,
                 background,
                 clock),
             dispatcher,
@@ -223,7 +227,8 @@ public final class EtcdServer implements AutoCloseable {
             config,
             clientIdentity,
             transportLimits(config),
-            new ClientHttpHandler(node, membership::isLearner, metrics(rpcs), gateway),
+            new ClientHttpHandler(
+                node, membership::isLearner, metrics(rpcs), gateway, config.http().access()),
             services,
             kv::neverBlocks);
   }
@@ -272,7 +277,7 @@ public final class EtcdServer implements AutoCloseable {
   private List<String> advertisedClientUrls() {
     return config.advertiseClient().stream()
         .map(url ->
-            url.endsWith(":0")
+            url.startsWith("http") && url.endsWith(":0")
                 ? url.replaceFirst("0$", "" + clientAddresses().getFirst().getPort())
                 : url)
         .toList();

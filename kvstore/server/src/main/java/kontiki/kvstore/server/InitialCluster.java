@@ -28,7 +28,7 @@ public record InitialCluster(long clusterId, TreeMap<String, Member> members) {
             "--initial-cluster: \"" + part + "\" is not name=url; use m1=https://host:2380,...");
       }
       String url = part.substring(equals + 1);
-      EndpointUrl.parsePeer("--initial-cluster", url);
+      EndpointUrl.parse("--initial-cluster", url);
       urls.computeIfAbsent(part.substring(0, equals), _ -> new ArrayList<>()).add(url);
     }
     TreeMap<String, Member> members = new TreeMap<>();

@@ -13,9 +13,13 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Loads a member's certificates and rejects those that no peer or client would accept. */
 final class MemberCertificates {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberCertificates.class);
+
   private MemberCertificates() {}
 
   /** Returns the identity for client connections, or null if none uses TLS. */
@@ -28,13 +32,25 @@ final class MemberCertificates {
     if (files.isSelfSigned()) {
       List<String> hosts =
           Stream.concat(config.listenClient().stream(), config.advertiseClient().stream())
-              .map(url -> EndpointUrl.parse("--listen-client-urls", url).host())
+              .map(url -> EndpointUrl.parse("--listen-client-urls", url))
+              .map(url -> url.isUnixSocket() ? "localhost" : url.host())
               .distinct()
               .toList();
       SelfSignedCertificates.ensure(
           CertificateSet.STORE_CLIENT, files.chain(), files.key(), hosts, clock.instant());
     }
     return load("client", files, clock);
+  }
+
+  /**
+   * Returns the identity for connections to peers.
+   *
+   * @param listener the result of {@link #forPeers}
+   */
+  static TlsIdentity forOutgoing(
+      EtcdConfig.Certificates files, TlsIdentity listener, InstantSource clock) {
+    EtcdConfig.Certificates outgoing = files.outgoing();
+    return outgoing == null ? listener : load("peer client", outgoing, clock);
   }
 
   static TlsIdentity forPeers(EtcdConfig.Certificates files, InstantSource clock)
@@ -47,7 +63,7 @@ final class MemberCertificates {
   }
 
   /**
-   * @param kind "client" or "peer", for error messages
+   * @param kind such as "client" or "peer", for messages
    * @throws EtcdMemberStartException if the certificate has expired or is not yet valid
    */
   static TlsIdentity load(String kind, EtcdConfig.Certificates files, InstantSource clock) {
@@ -71,20 +87,23 @@ final class MemberCertificates {
               + "; check the system clock",
           e);
     }
-    if (trust == null) {
-      return identity;
+    // Peers present certificates like this one, whereas clients may have a CA of their own.
+    if (trust != null && !kind.equals("client") && !isIssuedByTrustedCa(identity)) {
+      LOG.warn(
+          "{} was issued by {}, which is not in {}: peers with the same CA file will reject it",
+          description,
+          leaf.getIssuerX500Principal(),
+          trust);
     }
-    boolean trusted =
-        identity.trustAnchors().stream()
-            .anyMatch(ca -> ca.getSubjectX500Principal().equals(leaf.getIssuerX500Principal()));
-    if (!trusted && identity.certificateChain().size() == 1) {
-      throw new EtcdMemberStartException(
-          description
-              + " was issued by "
-              + leaf.getIssuerX500Principal()
-              + ", which is not in "
-              + trust);
-    }
-    return identity;
+    return identity.restrictedTo(files.parameters());
+  }
+
+  /** Assumes that a chain with intermediate CAs leads to a trusted one. */
+  private static boolean isIssuedByTrustedCa(TlsIdentity identity) {
+    List<X509Certificate> chain = identity.certificateChain();
+    return chain.size() > 1
+        || identity.trustAnchors().stream()
+            .anyMatch(ca ->
+                ca.getSubjectX500Principal().equals(chain.getFirst().getIssuerX500Principal()));
   }
 }

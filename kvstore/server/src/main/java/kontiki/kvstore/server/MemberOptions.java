@@ -1,7 +1,6 @@
 package kontiki.kvstore.server;
 
 import java.util.List;
-import kontiki.kvstore.api.pb.Member;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -32,30 +31,44 @@ final class MemberOptions {
    * Returns the initial cluster, which includes this member.
    *
    * @param listenPeer the member's peer URL if none is advertised
-   * @param fresh whether this is the first start; afterwards the data directory holds the member's
-   *     identity and original URL
+   * @param fresh whether the data directory has no identity yet; otherwise that overrides the flags
    * @throws EtcdMemberStartException if the options conflict
    */
   InitialCluster cluster(String listenPeer, boolean fresh) {
-    String advertised = advertisePeer == null ? listenPeer : advertisePeer;
-    InitialCluster cluster =
-        InitialCluster.parse(
-            initialCluster == null
-                ? name + "=" + advertised.replace(",", "," + name + "=")
-                : initialCluster,
-            token);
-    Member self = cluster.member(name);
-    if (fresh
-        && advertisePeer != null
-        && !self.getPeerURLsList().containsAll(List.of(advertisePeer.split(",")))) {
+    InitialCluster alone = InitialCluster.parse(ownEntries(listenPeer), token);
+    if (initialCluster == null) {
+      return alone;
+    }
+    InitialCluster cluster = InitialCluster.parse(initialCluster, token);
+    if (!fresh) {
+      return cluster.members().containsKey(name) ? cluster : alone;
+    }
+    List<String> listed = cluster.member(name).getPeerURLsList();
+    if (advertisePeer != null && !isListed(advertisePeer, listed)) {
       throw new EtcdMemberStartException(
           "--initial-cluster has "
-              + String.join(", ", self.getPeerURLsList())
+              + String.join(", ", listed)
               + " for "
               + name
               + ", but --initial-advertise-peer-urls is "
               + advertisePeer);
     }
     return cluster;
+  }
+
+  /** Returns the advertised peer URLs, separated by commas. */
+  String peerUrls(String listenPeer) {
+    return advertisePeer == null ? listenPeer : advertisePeer;
+  }
+
+  /** Returns this member's part of --initial-cluster. */
+  String ownEntries(String listenPeer) {
+    return name + "=" + peerUrls(listenPeer).replace(",", "," + name + "=");
+  }
+
+  /** As in etcd, a host name matches the address that it resolves to. */
+  private static boolean isListed(String advertised, List<String> listed) {
+    return EndpointUrl.parseAll("--initial-advertise-peer-urls", advertised).stream()
+        .allMatch(url -> listed.stream().map(EndpointUrl::parse).anyMatch(url::hasSameAddressAs));
   }
 }

@@ -47,8 +47,8 @@ final class RaftOptions {
     // A single member has no peers to wait for.
     Duration firstElection =
         members == 1 ? Duration.ofMillis(20) : RaftSettings.DEFAULT.firstElection();
-    if (snapshotCount <= 0) {
-      throw new EtcdMemberStartException("--snapshot-count must be positive, not " + snapshotCount);
+    if (snapshotCount < 0) {
+      throw new EtcdMemberStartException("--snapshot-count must not be negative");
     }
     if (catchUpEntries < 0) {
       throw new EtcdMemberStartException("--snapshot-catchup-entries must not be negative");
@@ -59,7 +59,7 @@ final class RaftOptions {
           Duration.ofMillis(electionMillis),
           firstElection,
           Math.max(RaftSettings.DEFAULT.maxEntryBytes(), 2 * maxRequestBytes),
-          snapshotCount,
+          snapshotCount == 0 ? RaftSettings.DEFAULT.flushEntries() : snapshotCount,
           catchUpEntries,
           strictCheck ? HEALTH_INTERVAL : Duration.ZERO);
     } catch (IllegalArgumentException e) {

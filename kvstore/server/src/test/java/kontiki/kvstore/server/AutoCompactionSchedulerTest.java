@@ -74,8 +74,8 @@ class AutoCompactionSchedulerTest {
         .isEqualTo(new CompactionRetention.Period(Duration.ofMinutes(90)));
     assertThat(CompactionRetention.parse("revision", "1000"))
         .isEqualTo(new CompactionRetention.Revisions(1000));
-    assertThatThrownBy(() -> CompactionRetention.parse("revision", "1h"))
-        .hasMessageContaining("--auto-compaction-retention: \"1h\" is not a number of revisions");
+    assertThat(CompactionRetention.parse("revision", "1h"))
+        .isEqualTo(new CompactionRetention.Everything());
     assertThatThrownBy(() -> CompactionRetention.parse("periodic", "-1"))
         .hasMessageContaining("is not a duration");
     assertThatThrownBy(() -> CompactionRetention.parse("sometimes", "1"))

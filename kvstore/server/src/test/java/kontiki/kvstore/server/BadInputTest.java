@@ -56,8 +56,15 @@ class BadInputTest {
       EtcdConfig.Certificates mixed =
           new EtcdConfig.Certificates(
               good.chain(), good.key(), cluster.pki().authority(CertificateSet.STORE_PEER));
-      assertThatThrownBy(() -> MemberCertificates.load("peer", mixed, InstantSource.system()))
-          .hasMessageContaining("which is not in");
+      try (FlagCluster log = new FlagCluster(directory)) {
+        // Clients may have a CA of their own.
+        MemberCertificates.load("client", mixed, InstantSource.system());
+        MemberCertificates.load("peer", mixed, InstantSource.system());
+        assertThat(log.warnings())
+            .singleElement()
+            .asString()
+            .contains("the peer certificate", "which is not in");
+      }
     }
   }
 
@@ -93,7 +100,7 @@ class BadInputTest {
   @Test
   void rejectsInvalidFlagsByName() {
     assertThat(startError("--discovery", "x"))
-        .contains("etcd's flag --discovery is not supported with \"x\"");
+        .contains("the v2 discovery protocol is not supported");
     assertThat(startError("--no-such-flag")).contains("unknown flag --no-such-flag");
     assertThat(startError("--listen-client-urls", "ftp://127.0.0.1:1"))
         .contains("must begin with https://");
@@ -111,7 +118,7 @@ class BadInputTest {
                 "--listen-client-http-urls",
                 "http://127.0.0.1"))
         .contains("--listen-client-http-urls: ");
-    assertThat(startError("--listen-peer-urls", "unix://m1")).contains("a peer URL needs a host");
+
     assertThat(startError("--initial-cluster", "other=https://127.0.0.1:1"))
         .contains("is not in --initial-cluster");
     assertThat(startError("--heartbeat-interval", "900")).contains("--election-timeout");

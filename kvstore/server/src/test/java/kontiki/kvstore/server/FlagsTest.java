@@ -31,6 +31,7 @@ class FlagsTest {
   private static final List<String> NON_ETCD_FLAGS =
       List.of(
           "--auto-promote-learners",
+          "--client-cert-allowed-cn",
           "--failpoints",
           "--failpoints-file",
           "--help",
@@ -49,7 +50,8 @@ class FlagsTest {
         Files.readAllLines(facts).stream()
             .map(line -> line.replaceFirst(" .*", ""))
             .collect(Collectors.toCollection(TreeSet::new));
-    etcd.addAll(List.of("--config-file", "--version"));
+    etcd.addAll(List.of("--config-file", "--max-snapshots", "--v2-deprecation", "--version"));
+    etcd.addAll(EtcdFlags.OBSOLETE);
     assertThat(EtcdFlags.all().keySet()).containsExactlyElementsOf(etcd);
   }
 
@@ -74,6 +76,7 @@ class FlagsTest {
     String intro = Files.readString(document).replaceFirst("(?s)\\| Flag.*", "");
     String table =
         EtcdFlags.all().values().stream()
+            .filter(flag -> !EtcdFlags.OBSOLETE.contains(flag.name()))
             .map(FlagsTest::row)
             .collect(
                 Collectors.joining("\n", "| Flag | Support | Reason |\n|---|---|---|\n", "\n"));
@@ -105,8 +108,8 @@ class FlagsTest {
         .containsExactly(
             "--grpc-keepalive-timeout has no effect: idle connections are pinged" + " after 30 s");
     assertThat(warnings("--pre-vote=false", "--unsafe-no-fsync")).hasSize(2);
-    assertRejected("etcd's flag --discovery is not supported with \"x\"", "--discovery=x");
-    assertRejected("etcd's flag --wal-dir is not supported with \"/x\"", "--wal-dir", "/x");
+    assertThat(warnings("--wal-dir", "/x", "--max-snapshots=5", "--v2-deprecation=gone", "--vv"))
+        .hasSize(4);
     assertRejected("unknown flag --nonsense", "--logger", "zap", "--nonsense", "1");
     assertRejected("flag --logger needs a value", "--logger");
   }
@@ -120,10 +123,10 @@ class FlagsTest {
         .anyMatch(warning -> warning.startsWith("ETCD_MAX_WALS has no effect"))
         .anyMatch(
             warning -> warning.startsWith("ETCD_NO_SUCH in the environment is not an etcd flag"));
-    assertThatThrownBy(
-            () -> UnsupportedEtcdFlagChecker.check(List.of(), Map.of("ETCD_WAL_DIR", "/x")))
-        .isInstanceOf(EtcdMemberStartException.class)
-        .hasMessageContaining("ETCD_WAL_DIR is not supported with \"/x\"");
+    assertThat(
+            GoFlagSyntax.normalize(
+                Map.of("ETCD_CERT_FILE", "", "ETCD_AUTO_TLS", "1", "ETCD_NAME", "1")))
+        .isEqualTo(Map.of("ETCD_AUTO_TLS", "true", "ETCD_NAME", "1"));
   }
 
   @Test
@@ -153,8 +156,8 @@ class FlagsTest {
                 "ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL", "5s",
                 "ETCD_FEATURE_GATES", "InitialCorruptCheck=true,CompactHashCheck=true",
                 "ETCD_EXPERIMENTAL_NONSENSE", "1"));
-    assertThatThrownBy(() -> config("experimental-nonsense: 1\n"))
-        .hasMessageContaining("unknown key experimental-nonsense");
+    assertThat(features("AllAlpha=1, CompactHashCheck=F,PriorityRequest=true,AllBeta=false"))
+        .isEqualTo(new CorruptionCheck.Settings(true, Duration.ZERO, Duration.ZERO));
     assertThatThrownBy(() -> features("Nonsense=true")).hasMessageContaining("no feature Nonsense");
     assertThatThrownBy(() -> features("CompactHashCheck"))
         .hasMessageContaining("expected NAME=true");
@@ -214,7 +217,7 @@ class FlagsTest {
 
   @Test
   void rejectsInvalidConfigFileByKey() {
-    assertThatThrownBy(() -> config("nam: m1\n")).hasMessageContaining("unknown key nam;");
+
     assertThatThrownBy(() -> config("client-transport-security: {nonsense: 1}\n"))
         .hasMessageContaining("unknown key client-transport-security.nonsense");
     assertThatThrownBy(() -> config("a: [\n")).hasMessageContaining("is not valid YAML");
@@ -242,13 +245,86 @@ class FlagsTest {
     Path file =
         Files.writeString(
             directory.resolve("saved.yaml"), yaml.replace("\n", "\r\n"), StandardCharsets.UTF_16);
-    assertThat(EtcdConfigFile.arguments(file))
+    List<String> warnings = new ArrayList<>();
+    assertThat(EtcdConfigFile.arguments(file, warnings::add))
         .containsExactly(
             "--name=m7",
+            "--max-snapshots=5",
             "--discovery-fallback=proxy",
             "--force-new-cluster=false",
             "--strict-reconfig-check=false");
+    assertThat(warnings).hasSize(2).first().asString().contains("unknown key proxy is ignored");
     assertThat(config(yaml).name()).isEqualTo("m7");
+  }
+
+  @Test
+  void acceptsEmptyAndNestedValuesInConfigFile() throws IOException {
+    EtcdConfig config =
+        config(
+            """
+            data-dir: ''
+            initial-cluster: ''
+            wal-dir: /fast/disk
+            cors: ''
+            quota-backend-bytes: 8.589934592e+09
+            experimental-snapshot-catch-up-entries: 77
+            discovery-config: {request-timeout: 1000000000, auth: {username: u}, secure: {cert: ''}}
+            cipher-suites: [TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305]
+            client-transport-security:
+              {cert-file: c, key-file: k, trusted-ca-file: ca, allowed-cn: [ann], ca-file: ''}
+            peer-transport-security: {cert-file: '', key-file: '', allowed-cn: null}
+            """);
+    assertThat(config.dataDirectory()).isEqualTo(Path.of("default.etcd"));
+    assertThat(config.limits().quotaBytes()).isEqualTo(8L << 30);
+    assertThat(config.raft().retainedEntries()).isEqualTo(77);
+    assertThat(config.client().admission().commonNames()).containsExactly("ann");
+    assertThat(config.client().parameters().cipherSuites())
+        .containsExactly("TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
+    assertThat(config.peer().isSelfSigned()).isTrue();
+  }
+
+  @Test
+  void acceptsGoFlagSyntaxAndZeroForDefaults() throws IOException {
+    try (FlagCluster cluster = new FlagCluster(directory)) {
+      EtcdConfig config =
+          cluster.config(
+              "-name m1 -auto-tls=1 --cert-file=x --cert-file= -v --quota-backend-bytes -1"
+                  + " --snapshot-count=0 --compaction-batch-limit=0 --auth-token-ttl=0"
+                  + " --bcrypt-cost=0 --watch-progress-notify-interval=0"
+                  + " --max-request-bytes=8589934592 --enable-distributed-tracing"
+                  + " --listen-peer-urls=http://127.0.0.1:1"
+                  + " --initial-cluster=m1=http://etcd_1:2380");
+      EtcdConfig defaults = cluster.config("--auto-tls");
+      assertThat(config.name()).isEqualTo("m1");
+      assertThat(config.client().isSelfSigned()).isTrue();
+      assertThat(config.limits().quotaBytes()).isEqualTo(-1);
+      assertThat(config.raft().flushEntries()).isEqualTo(defaults.raft().flushEntries());
+      assertThat(config.auth()).isEqualTo(defaults.auth());
+      assertThat(config.watch().progressInterval()).isEqualTo(defaults.watch().progressInterval());
+      assertThat(config.cluster().identity("m1").raftGroup().getFirst().address())
+          .isEqualTo("etcd_1:2380");
+    }
+  }
+
+  @Test
+  void parsesLogFlags() {
+    EtcdCommand command = new EtcdCommand();
+    new CommandLine(command)
+        .parseArgs(
+            "--log-level=fatal",
+            "--log-format=json",
+            "--log-outputs=default,systemd/journal,etcd.log",
+            "--enable-log-rotation",
+            "--log-rotation-config-json={\"MaxSize\": 2, \"compress\": true}");
+    assertThat(command.log.settings())
+        .isEqualTo(
+            new EtcdLogSettings(
+                "error",
+                "json",
+                List.of("stderr", "etcd.log"),
+                new EtcdLogSettings.Rotation(2 << 20, 0, 0, true)));
+    command.log.format = "xml";
+    assertThatThrownBy(command.log::settings).hasMessageContaining("must be json or console");
   }
 
   private EtcdConfig config(String yaml, String... arguments) throws IOException {

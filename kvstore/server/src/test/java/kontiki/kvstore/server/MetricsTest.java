@@ -45,12 +45,7 @@ class MetricsTest {
           Map.entry("etcd_debugging_disk_backend_commit_", "steps of bbolt"),
           Map.entry("etcd_debugging_mvcc_index_compaction_", "there is no index in memory"),
           Map.entry("etcd_mvcc_db_open_read_transactions", "reads hold nothing up"),
-          Map.entry("etcd_debugging_snap_save_", "the engine's files are the snapshot"),
-          Map.entry("etcd_snap_", "the same"),
-          Map.entry("etcd_server_snapshot_apply_in_progress_total", "the same"),
-          Map.entry("etcd_server_client_requests_total", "grpc_server_started_total says more"),
-          Map.entry("etcd_server_health_", "answers of /health are not counted"),
-          Map.entry("etcd_server_learner_promote_successes", "grpc_server_handled_total has it"));
+          Map.entry("etcd_debugging_snap_save_marshalling_", "snapshots are not encoded"));
 
   /** Counters that must match on both servers after the same requests. */
   private static final List<String> COUNTED =
@@ -88,6 +83,11 @@ class MetricsTest {
       String trips = "etcd_network_peer_round_trip_time_seconds";
       awaitLabel(theirs, trips);
       awaitLabel(ours, trips);
+      // Series with labels appear with the first request.
+      KVGrpc.newBlockingStub(first.channel()).put(put("k"));
+      try (KvClient client = cluster.client(1)) {
+        client.put(put("k"));
+      }
       second.kill();
       cluster.stop(2);
       awaitLabel(theirs, "etcd_network_peer_sent_failures_total");

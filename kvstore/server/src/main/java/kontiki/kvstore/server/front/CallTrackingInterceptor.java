@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * completion is recorded on the responding thread.
  */
 public final class CallTrackingInterceptor implements ServerInterceptor {
+  private static final Metadata.Key<String> API_VERSION =
+      Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
+
   private final GrpcServerMetrics meters;
   private final EtcdRequestLogger log;
   private final LongSupplier nanoTime;
@@ -45,6 +48,7 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     boolean unary = call.getMethodDescriptor().getType() == MethodType.UNARY;
+    meters.countRequest(unary, headers.get(API_VERSION));
     TrackedCall<Q, A> tracked =
         new TrackedCall<>(call, unary ? headers.get(RequestId.KEY) : null, unary);
     if (openCalls.get() > maxOpenCalls) {
@@ -97,7 +101,7 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
         /** The client stopped waiting; the service may or may not still respond. */
         @Override
         public void onCancel() {
-          finish(Status.Code.CANCELLED);
+          finish(Status.CANCELLED);
           super.onCancel();
         }
       };
@@ -115,20 +119,21 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
 
     @Override
     public void close(Status status, Metadata trailers) {
-      finish(status.getCode());
+      finish(status);
       super.close(status, trailers);
     }
 
-    private void finish(Status.Code code) {
+    private void finish(Status status) {
       if (!finished.compareAndSet(false, true)) {
         return;
       }
       openCalls.decrementAndGet();
       long now = nanoTime.getAsLong();
-      meter.handled(code, now - started);
+      meter.handled(status, now - started);
       if (trace != null && log.shouldLog(now - started)) {
         log.logCompleted(
-            new EtcdRequestLogger.Call(getMethodDescriptor(), id, request, response, code, trace),
+            new EtcdRequestLogger.Call(
+                getMethodDescriptor(), id, request, response, status.getCode(), trace),
             started,
             now);
       }

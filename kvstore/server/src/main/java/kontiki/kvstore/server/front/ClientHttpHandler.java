@@ -24,18 +24,34 @@ public final class ClientHttpHandler implements HttpHandler {
   private final EtcdHealthChecks checks;
   private final MemberMetricsExporter metrics;
   private final JsonGateway gateway;
+  private final HttpAccessPolicy access;
+  private final RaftNode node;
 
   public ClientHttpHandler(
-      RaftNode node, BooleanSupplier learner, MemberMetricsExporter metrics, JsonGateway gateway) {
-    this.checks = new EtcdHealthChecks(node, learner);
+      RaftNode node,
+      BooleanSupplier learner,
+      MemberMetricsExporter metrics,
+      JsonGateway gateway,
+      HttpAccessPolicy access) {
+    this.checks = new EtcdHealthChecks(node, learner, metrics.health());
     this.metrics = metrics;
     this.gateway = gateway;
+    this.access = access;
+    this.node = node;
   }
 
   @Override
   public void handle(HttpExchange exchange) throws IOException, InterruptedException {
-    if (exchange.path().startsWith("/v3/")) {
-      gateway.handle(exchange);
+    if (!access.admit(exchange)) {
+      return;
+    }
+    String path = exchange.path();
+    if (access.gateway() && (path.startsWith("/v3/") || path.startsWith("/v3beta/"))) {
+      gateway.handle(exchange, access::allowsOrigin);
+    } else if (path.equals("/debug/vars")) {
+      if (requireGet(exchange)) {
+        sendJson(exchange, 200, DebugVariables.of(node));
+      }
     } else {
       serveMonitoring(exchange);
     }
@@ -59,14 +75,23 @@ public final class ClientHttpHandler implements HttpHandler {
         };
     if (!known) {
       exchange.respond(404, "404 page not found\n");
-    } else if (!exchange.method().equals("GET") && !exchange.method().equals("HEAD")) {
-      byte[] text = "Method Not Allowed\n".getBytes(StandardCharsets.UTF_8);
-      exchange.respond(405, Headers.of("allow", "GET", "content-type", "text/plain"), text);
-    } else if (results != null) {
-      sendCheckResults(exchange, results);
-    } else {
-      serveFixedPath(exchange, path);
+    } else if (requireGet(exchange)) {
+      if (results != null) {
+        sendCheckResults(exchange, results);
+      } else {
+        serveFixedPath(exchange, path);
+      }
     }
+  }
+
+  /** Responds with an error and returns false if the method is not GET or HEAD. */
+  private static boolean requireGet(HttpExchange exchange) {
+    if (exchange.method().equals("GET") || exchange.method().equals("HEAD")) {
+      return true;
+    }
+    byte[] text = "Method Not Allowed\n".getBytes(StandardCharsets.UTF_8);
+    exchange.respond(405, Headers.of("allow", "GET", "content-type", "text/plain"), text);
+    return false;
   }
 
   private void serveFixedPath(HttpExchange exchange, String path) {
@@ -91,6 +116,7 @@ public final class ClientHttpHandler implements HttpHandler {
         checks.health(
             exchange.query("serializable").orElse("").equals("true"),
             exchange.query().getOrDefault("exclude", List.of()));
+    metrics.health().recordHealth(reason.isEmpty());
     JsonObject body = new JsonObject();
     body.addProperty("health", Boolean.toString(reason.isEmpty()));
     body.addProperty("reason", reason);

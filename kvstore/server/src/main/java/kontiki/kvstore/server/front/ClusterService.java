@@ -2,11 +2,8 @@ package kontiki.kvstore.server.front;
 
 import com.google.protobuf.MessageLite;
 import io.grpc.stub.StreamObserver;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.ClusterGrpc;
@@ -24,14 +21,13 @@ import kontiki.kvstore.api.pb.MemberUpdateResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.mvcc.Command.ChangeMembers;
 import kontiki.kvstore.mvcc.Outcome;
+import kontiki.kvstore.server.EndpointUrl;
 import kontiki.kvstore.server.membership.MemberIds;
 import kontiki.kvstore.server.membership.MembershipReconciler;
 import kontiki.kvstore.server.raft.RaftNode;
 
 /** The Cluster API, which lists and changes members. As in etcd, headers have no revision. */
 public final class ClusterService extends ClusterGrpc.ClusterImplBase {
-  /** Peers that listen on {@code http://} URLs are not authenticated. */
-  private static final Set<String> SCHEMES = Set.of("https", "http");
 
   private final RaftNode node;
   private final MembershipReconciler membership;
@@ -156,13 +152,8 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
   private static boolean areValidPeerUrls(List<String> urls) {
     for (String url : urls) {
       try {
-        URI uri = new URI(url);
-        if (!SCHEMES.contains(String.valueOf(uri.getScheme()))
-            || uri.getHost() == null
-            || uri.getPort() < 0) {
-          return false;
-        }
-      } catch (URISyntaxException e) {
+        EndpointUrl.parse(url);
+      } catch (IllegalArgumentException invalid) {
         return false;
       }
     }

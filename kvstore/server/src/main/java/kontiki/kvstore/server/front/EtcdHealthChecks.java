@@ -11,6 +11,7 @@ import kontiki.kvstore.api.pb.AlarmMember;
 import kontiki.kvstore.api.pb.AlarmType;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.StoreView;
+import kontiki.kvstore.server.metrics.HealthMetrics;
 import kontiki.kvstore.server.raft.RaftNode;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +29,11 @@ final class EtcdHealthChecks {
   }
 
   private final RaftNode node;
+  private final HealthMetrics metrics;
   private final Map<String, Map<String, Supplier<String>>> checks = new LinkedHashMap<>();
 
-  EtcdHealthChecks(RaftNode node, BooleanSupplier learner) {
+  EtcdHealthChecks(RaftNode node, BooleanSupplier learner, HealthMetrics metrics) {
+    this.metrics = metrics;
     this.node = node;
     Map<String, Supplier<String>> live = new LinkedHashMap<>();
     live.put("serializable_read", () -> checkRead(true));
@@ -55,7 +58,7 @@ final class EtcdHealthChecks {
       List<Result> results = new ArrayList<>();
       all.forEach((name, check) -> {
         if (!excluded.contains(name)) {
-          results.add(new Result(name, check.get()));
+          results.add(run(path, name, check));
         }
       });
       return results;
@@ -64,7 +67,13 @@ final class EtcdHealthChecks {
     Map<String, Supplier<String>> group = checks.get(path.substring(0, Math.max(0, slash)));
     String name = path.substring(slash + 1);
     Supplier<String> check = group == null ? null : group.get(name);
-    return check == null ? null : List.of(new Result(name, check.get()));
+    return check == null ? null : List.of(run(path.substring(0, slash), name, check));
+  }
+
+  private Result run(String group, String name, Supplier<String> check) {
+    Result result = new Result(name, check.get());
+    metrics.recordCheck(group.substring(1), name, result.ok());
+    return result;
   }
 
   /** Returns the failure reason for /health, or an empty string if the member is healthy. */

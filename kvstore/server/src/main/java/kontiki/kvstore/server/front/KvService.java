@@ -119,7 +119,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         view -> {
           authInterceptor.access(view).check(request);
           meters.recordRead(1);
-          return reader.read(view, request, limits.maxRangeBytes());
+          return meters.timeRange(() -> reader.read(view, request, limits.maxRangeBytes()));
         },
         client);
   }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import kontiki.kvstore.server.gateway.GatewayJson.BadJsonException;
 import kontiki.kvstore.server.gateway.GatewayJson.RequestReader;
 import kontiki.kvstore.server.gateway.GrpcGatewayPathTable.Route;
@@ -75,17 +76,22 @@ public final class JsonGateway implements AutoCloseable {
             .build();
   }
 
-  /** Handles a request. Blocks until the call completes. */
-  public void handle(HttpExchange exchange) throws IOException, InterruptedException {
-    Route route = routes.find(exchange.path());
+  /**
+   * Handles a request. Blocks until the call completes.
+   *
+   * @param allowedOrigins matches the web origins that may send requests
+   */
+  public void handle(HttpExchange exchange, Predicate<String> allowedOrigins)
+      throws IOException, InterruptedException {
+    Route route = routes.find(exchange.path().replaceFirst("^/v3beta/", "/v3/"));
     if (route == null) {
       exchange.respond(404, "Not Found\n");
     } else if (!exchange.method().equals("POST")) {
       exchange.respond(405, "Method Not Allowed\n");
-    } else if (exchange.header("origin").isPresent()) {
+    } else if (!exchange.header("origin").map(allowedOrigins::test).orElse(true)) {
       // Browsers send Origin with every POST. The member serves no pages, so the request is
       // cross-origin.
-      String reason = "web pages may not use the JSON gateway; send the request without Origin";
+      String reason = "web pages from this origin may not use the JSON gateway; see --cors";
       fail(exchange, Status.PERMISSION_DENIED.withDescription(reason));
     } else {
       Context.CancellableContext caller = Context.ROOT.withCancellation();

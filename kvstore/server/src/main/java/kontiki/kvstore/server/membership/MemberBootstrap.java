@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
@@ -108,6 +109,12 @@ public final class MemberBootstrap {
     if (!identity.joined() && !Files.exists(founded)) {
       write(founded, encode(identity.clusterId(), identity.self().getID(), identity.members()));
     }
+  }
+
+  /** Returns whether the member directory has an identity, from this store or from etcd. */
+  public static boolean hasIdentity(Path directory) {
+    return Stream.of(FOUNDED, JOINED, TAKEN_OVER, "wal")
+        .anyMatch(name -> Files.exists(directory.resolve(name)));
   }
 
   /** Stores the identity of a member migrated from etcd. As in etcd, it overrides the flags. */

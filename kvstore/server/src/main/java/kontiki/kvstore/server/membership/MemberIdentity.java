@@ -1,8 +1,8 @@
 package kontiki.kvstore.server.membership;
 
-import java.net.URI;
 import java.util.List;
 import kontiki.kvstore.api.pb.Member;
+import kontiki.kvstore.server.peer.PeerAddress;
 import kontiki.kvstore.server.raft.RaftMember;
 
 /**
@@ -23,10 +23,8 @@ public record MemberIdentity(long clusterId, Member self, List<Member> members, 
   static List<RaftMember> raftMembers(List<Member> members) {
     return members.stream()
         .filter(member -> member.getPeerURLsCount() > 0)
-        .map(member -> {
-          URI peer = URI.create(member.getPeerURLs(0));
-          return new RaftMember(member.getID(), peer.getHost() + ":" + peer.getPort());
-        })
+        .map(member ->
+            new RaftMember(member.getID(), PeerAddress.ofUrl(member.getPeerURLs(0)).text()))
         .toList();
   }
 }

@@ -4,7 +4,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
+import kontiki.kvstore.api.pb.ClusterGrpc;
 import kontiki.pki.transport.internal.metrics.Histogram;
 import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
@@ -19,6 +21,8 @@ public final class GrpcMethodMetrics {
   private final LongAdder sent = new LongAdder();
   private final LongAdder[] handled = new LongAdder[CODES.length];
   private final Histogram handling = Histogram.defaultSeconds();
+  private final OutcomeHistograms requestDurations = OutcomeHistograms.exponential(0.001, 14);
+  private final LabeledCounter failureReasons = new LabeledCounter();
   private final MethodDescriptor<?, ?> method;
   private final @Nullable Histogram operationDuration;
 
@@ -45,12 +49,23 @@ public final class GrpcMethodMetrics {
     sent.increment();
   }
 
-  public void handled(Status.Code code, long nanos) {
-    handled[code.ordinal()].increment();
+  public void handled(Status status, long nanos) {
+    handled[status.getCode().ordinal()].increment();
+    requestDurations.record(status.isOk(), nanos);
+    if (!status.isOk() && isPromotion()) {
+      failureReasons.increment(
+          Objects.requireNonNullElse(status.getDescription(), goName(status.getCode())));
+    }
     handling.record(nanos);
     if (operationDuration != null) {
       operationDuration.record(nanos);
     }
+  }
+
+  private boolean isPromotion() {
+    return method
+        .getFullMethodName()
+        .equals(ClusterGrpc.getMemberPromoteMethod().getFullMethodName());
   }
 
   boolean isInProgress() {
@@ -82,6 +97,32 @@ public final class GrpcMethodMetrics {
       completed.sample(
           handled[code.ordinal()].sum(), MetricsWriter.concat(labels, "grpc_code", goName(code)));
     }
+    if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+      requestDurations.write(
+          out,
+          "etcd_server_request_duration_seconds",
+          "Time from the start of a request to its response.",
+          "type",
+          requestType());
+    }
+    if (isPromotion()) {
+      out.counter(
+          "etcd_server_learner_promote_successes",
+          "Number of promotion requests to this member that succeeded.",
+          handled[Status.Code.OK.ordinal()].sum());
+      failureReasons.write(
+          out.counter(
+              "etcd_server_learner_promote_failures",
+              "Number of promotion requests to this member that failed."),
+          "Reason");
+    }
+  }
+
+  /** Returns etcd's name for the request, which differs from the method's in a few cases. */
+  private String requestType() {
+    return String.valueOf(method.getBareMethodName())
+        .replaceFirst("^(User|Role)", "Auth$1")
+        .replaceFirst("^Compact$", "Compaction");
   }
 
   private static String type(MethodDescriptor.MethodType type) {

@@ -9,12 +9,18 @@ import java.util.concurrent.atomic.LongAdder;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.pki.transport.internal.metrics.Histogram;
 import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts and times the gRPC requests of clients. Each method is exported with zero values before
  * its first call; otherwise a rate query would miss the first failure. Thread-safe.
  */
 public final class GrpcServerMetrics {
+  /** Clients choose the version string, so its length is limited. */
+  private static final int MAX_VERSION_LENGTH = 16;
+
+  private final LabeledCounter unaryRequests = new LabeledCounter();
+  private final LabeledCounter streamRequests = new LabeledCounter();
   private final ConcurrentHashMap<String, GrpcMethodMetrics> meters = new ConcurrentHashMap<>();
   private final LongAdder receivedBytes = new LongAdder();
   private final LongAdder sentBytes = new LongAdder();
@@ -48,6 +54,15 @@ public final class GrpcServerMetrics {
             name, _ -> new GrpcMethodMetrics(method, operationDurations.get(name)));
   }
 
+  /** Counts a call by the API version that its client states, if any. */
+  public void countRequest(boolean unary, @Nullable String apiVersion) {
+    (unary ? unaryRequests : streamRequests)
+        .increment(
+            apiVersion == null || apiVersion.length() > MAX_VERSION_LENGTH
+                ? LabeledCounter.UNKNOWN
+                : apiVersion);
+  }
+
   /** Records received message bytes, excluding transport overhead. */
   public void received(int bytes) {
     receivedBytes.add(bytes);
@@ -68,6 +83,12 @@ public final class GrpcServerMetrics {
         "etcd_network_client_grpc_sent_bytes_total",
         "Message bytes sent to gRPC clients.",
         sentBytes.sum());
+    MetricsWriter.Family requests =
+        out.counter(
+            "etcd_server_client_requests_total",
+            "Number of requests, by the client's API version.");
+    unaryRequests.write(requests, "client_api_version", "type", "unary");
+    streamRequests.write(requests, "client_api_version", "type", "stream");
     maintenance(out);
   }
 

@@ -3,6 +3,7 @@ package kontiki.kvstore.server.metrics;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.server.EtcdVersion;
@@ -19,9 +20,16 @@ import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /** Renders all Prometheus metrics of a member. Thread-safe. */
 public final class MemberMetricsExporter {
+  /**
+   * The Prometheus client appends {@code _total} to every counter, but etcd's names lack it here.
+   */
+  private static final Pattern COUNTER_WITHOUT_SUFFIX =
+      Pattern.compile("(etcd_server_(?:health|learner_promote)_[a-z]+)_total");
+
   private final Sources sources;
   private final BooleanSupplier learner;
   private final long quotaBytes;
+  private final HealthMetrics health = new HealthMetrics();
 
   /** The components that supply the metric values. */
   public record Sources(
@@ -40,6 +48,10 @@ public final class MemberMetricsExporter {
     this.quotaBytes = quotaBytes;
   }
 
+  public HealthMetrics health() {
+    return health;
+  }
+
   /** Returns the metrics in the Prometheus text format. */
   public String text() {
     MetricsWriter out = new MetricsWriter();
@@ -56,8 +68,11 @@ public final class MemberMetricsExporter {
     sources.peers.write(out);
     traffic(out);
     sources.rpcs.write(out);
+    sources.node.snapshotMetrics().write(out);
+    health.write(out);
     JvmProcessMetrics.write(out);
-    return MetricNumbers.withPlainValues(MetricNumbers.withGoBounds(out.text()));
+    String text = COUNTER_WITHOUT_SUFFIX.matcher(out.text()).replaceAll("$1");
+    return MetricNumbers.withPlainValues(MetricNumbers.withGoBounds(text));
   }
 
   private void server(MetricsWriter out) {
@@ -119,6 +134,10 @@ public final class MemberMetricsExporter {
         "etcd_disk_wal_fsync_duration_seconds",
         "Latency of syncing the Raft log to disk.",
         sources.node.logSyncs());
+    out.histogram(
+        "etcd_disk_wal_write_duration_seconds",
+        "Latency of writing an entry to the Raft log, without the sync.",
+        sources.node.logWrites());
     out.histogram(
         "etcd_disk_backend_commit_duration_seconds",
         "Latency of writing applied entries to the storage engine.",

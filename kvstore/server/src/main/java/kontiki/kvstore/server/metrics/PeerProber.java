@@ -111,6 +111,10 @@ public final class PeerProber {
   }
 
   void write(MetricsWriter out) {
+    Family known = out.gauge("etcd_network_known_peers", "1 for each member of the cluster.");
+    members
+        .get()
+        .forEach(member -> known.sample(1, "Local", self, "Remote", Long.toHexString(member)));
     Family failures =
         out.counter(
             "etcd_network_peer_sent_failures_total",

@@ -1,9 +1,16 @@
 package kontiki.kvstore.server.metrics;
 
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import kontiki.kvstore.mvcc.Applied;
+import kontiki.kvstore.mvcc.AuthCommand;
+import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Operations;
+import kontiki.kvstore.mvcc.Outcome;
 import kontiki.pki.transport.internal.metrics.Histogram;
 import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
@@ -23,8 +30,17 @@ public final class StoreMetrics {
   private final LongAdder leasesExpired = new LongAdder();
   private final Histogram leaseTtls = Histogram.numbers(Histogram.exponentialBuckets(1, 24));
 
-  /** Called on the apply thread, once per entry. */
-  public void recordApply(Applied applied, long nanos) {
+  private final Map<String, OutcomeHistograms> applyDurations = new ConcurrentHashMap<>();
+  private final OutcomeHistograms rangeDurations = OutcomeHistograms.exponential(0.0001, 20);
+
+  /** Called on the apply thread, once per entry. Its commands get equal shares of the time. */
+  public void recordApply(List<Command> commands, Applied applied, long nanos) {
+    for (int i = 0; i < applied.outcomes().size(); i++) {
+      applyDurations
+          .computeIfAbsent(
+              operation(commands.get(i)), _ -> OutcomeHistograms.exponential(0.0001, 20))
+          .record(!(applied.outcomes().get(i) instanceof Outcome.Refused), nanos / commands.size());
+    }
     if (nanos > SLOW_APPLY_NANOS) {
       slowApplies.increment();
     }
@@ -42,6 +58,39 @@ public final class StoreMetrics {
         }
         case Applied.LeaseChange.Revoked _ -> leasesRevoked.increment();
       }
+    }
+  }
+
+  /** Returns etcd's name for the operation. */
+  private static String operation(Command command) {
+    return switch (command) {
+      case Command.Put _ -> "Put";
+      case Command.DeleteRange _ -> "DeleteRange";
+      case Command.Txn _ -> "Txn";
+      case Command.Compact _ -> "Compaction";
+      case Command.LeaseGrant _ -> "LeaseGrant";
+      case Command.LeaseRevoke _, Command.LeaseExpire _ -> "LeaseRevoke";
+      case Command.SetAlarm _ -> "Alarm";
+      case Command.PublishMember _ -> "ClusterMemberAttrSet";
+      case Command.ChangeMembers _ -> "ConfChange";
+      case Command.As as -> operation(as.command());
+      case Command.Auth auth ->
+          auth.command() instanceof AuthCommand.Authenticate
+              ? "Authenticate"
+              : "Auth" + auth.command().getClass().getSimpleName();
+    };
+  }
+
+  /** Runs a range request against the local data, and records its duration. */
+  public <T> T timeRange(Supplier<T> range) {
+    long startNanos = System.nanoTime();
+    boolean success = false;
+    try {
+      T response = range.get();
+      success = true;
+      return response;
+    } finally {
+      rangeDurations.record(success, System.nanoTime() - startNanos);
     }
   }
 
@@ -63,6 +112,19 @@ public final class StoreMetrics {
   }
 
   void write(MetricsWriter out) {
+    applyDurations.forEach((operation, durations) ->
+        durations.write(
+            out,
+            "etcd_server_apply_duration_seconds",
+            "Duration of applying a command.",
+            "version",
+            "v3",
+            "op",
+            operation));
+    rangeDurations.write(
+        out,
+        "etcd_server_range_duration_seconds",
+        "Duration of reading a range from the local data.");
     counterWithLegacyName(
         out, "put_total", "Number of puts, including those in transactions.", puts.sum());
     counterWithLegacyName(

@@ -116,11 +116,9 @@ final class PeerConnection implements FrameHandler {
     connecting = true;
     int attempt = ++attempts;
     String to = address;
-    int colon = to.lastIndexOf(':');
-    String host = to.substring(0, colon).replaceAll("[\\[\\]]", "");
     var _ =
-        client
-            .connect(host, Integer.parseInt(to.substring(colon + 1)), this)
+        new PeerAddress(to)
+            .connect(client, this)
             .whenComplete((connection, failure) ->
                 client.execute(() -> connected(attempt, to, connection, failure)));
   }

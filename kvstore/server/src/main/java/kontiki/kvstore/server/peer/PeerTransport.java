@@ -17,6 +17,7 @@ import kontiki.kvstore.server.failpoint.Failpoints;
 import kontiki.pki.transport.FrameConnection;
 import kontiki.pki.transport.FrameHandler;
 import kontiki.pki.transport.FrameServer;
+import kontiki.pki.transport.internal.netty.SocketAddresses;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -79,7 +80,9 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
 
   @Override
   public synchronized InetSocketAddress getInetSocketAddress() {
-    return listener == null ? network.listen().getFirst() : listener.address();
+    return listener == null
+        ? SocketAddresses.toInetAddress(network.listen().getFirst())
+        : listener.address();
   }
 
   @Override

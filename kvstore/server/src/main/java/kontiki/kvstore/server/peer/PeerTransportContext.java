@@ -1,6 +1,6 @@
 package kontiki.kvstore.server.peer;
 
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +25,7 @@ import kontiki.pki.transport.TlsIdentity;
  * @param background runs blocking work
  */
 public record PeerTransportContext(
-    List<InetSocketAddress> listen,
+    List<SocketAddress> listen,
     TlsIdentity identity,
     PeerLimits limits,
     long cluster,

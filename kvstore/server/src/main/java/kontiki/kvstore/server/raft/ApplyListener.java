@@ -1,6 +1,7 @@
 package kontiki.kvstore.server.raft;
 
 import kontiki.kvstore.mvcc.Applied;
+import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.MvccStore;
 
 /** Receives state machine events. All methods are called on the apply thread and must not block. */
@@ -8,7 +9,7 @@ public interface ApplyListener {
   /**
    * @param nanos how long the entry took to apply
    */
-  void applied(Applied applied, long nanos);
+  void applied(Entry entry, Applied applied, long nanos);
 
   /** Called when the store has been replaced by a snapshot from another member. */
   void onStoreReplaced(MvccStore store);

@@ -1,8 +1,6 @@
 package kontiki.kvstore.server.raft;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -14,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import kontiki.kvstore.server.peer.PeerAddress;
 import kontiki.kvstore.server.peer.PeerConnectionPool;
 import kontiki.pki.transport.TlsIdentity;
 import org.slf4j.Logger;
@@ -68,7 +67,7 @@ public final class BootstrapPeerClient {
       for (int i = 0; i < members.size(); i++) {
         long position = i;
         URI member = members.get(i);
-        connections.setAddress(position, member.getHost() + ":" + member.getPort());
+        connections.setAddress(position, PeerAddress.ofUrl(member.toString()).text());
         attempts.add(
             CompletableFuture.runAsync(
                 () -> requestWithRetry(member, () -> request.apply(connections, position), found),
@@ -112,8 +111,8 @@ public final class BootstrapPeerClient {
 
   /** Returns whether the address accepts connections, in which case a retry is worthwhile. */
   private static boolean acceptsConnections(URI member) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(member.getHost(), member.getPort()), CONNECT_MILLIS);
+    try {
+      PeerAddress.ofUrl(member.toString()).probe(CONNECT_MILLIS).close();
       return true;
     } catch (IOException unreachable) {
       return false;

@@ -2,6 +2,7 @@ package kontiki.kvstore.server.raft;
 
 import java.util.Collection;
 import java.util.List;
+import kontiki.kvstore.server.peer.PeerAddress;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -10,7 +11,7 @@ import org.apache.ratis.protocol.RaftPeerId;
  * A member of the Raft group.
  *
  * @param id the etcd member ID; its hexadecimal form is the Raft peer ID
- * @param address the host:port of its peer listener
+ * @param address the text form of its {@link PeerAddress}
  */
 public record RaftMember(long id, String address) {
   public static String peerName(long id) {

@@ -20,6 +20,7 @@ import kontiki.kvstore.server.peer.PeerTransportContext;
 import kontiki.kvstore.server.raft.checkpoint.CheckpointFetcher;
 import kontiki.kvstore.server.raft.checkpoint.CheckpointProvider;
 import kontiki.kvstore.server.raft.checkpoint.SnapshotCatchUpTracker;
+import kontiki.kvstore.server.raft.checkpoint.SnapshotMetrics;
 import kontiki.kvstore.server.raft.proposal.EntrySubmitter;
 import kontiki.kvstore.server.raft.proposal.ProposalForwarder;
 import kontiki.kvstore.server.raft.proposal.ProposalResult;
@@ -83,6 +84,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
       new SnapshotCatchUpTracker(System::nanoTime);
   private final PeerRequestHandler requestHandler;
   private final Histogram engineWrites = Histogram.seconds(Histogram.exponentialBuckets(0.001, 14));
+  private final SnapshotMetrics snapshotMetrics = new SnapshotMetrics();
   private final LogWatermark watermark;
   private final long watermarkAtStart;
   private final LogBytesCounter writeCounter = new LogBytesCounter();
@@ -113,7 +115,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
             new ReadIndex.Limits(
                 setup.raft().election(), setup.limits().retryDelay(), setup.limits().timeout()));
     this.connections =
-        new PeerConnectionPool(setup.ids().memberId(), setup.identity(), setup.raft().peerLimits());
+        new PeerConnectionPool(
+            setup.ids().memberId(), setup.outgoingIdentity(), setup.raft().peerLimits());
     this.peerClient = new PeerClient(connections, setup.ids().clusterId());
     PeerTransportContext network =
         new PeerTransportContext(
@@ -205,6 +208,15 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   /** Returns the latency histogram of log syncs. */
   public Histogram logSyncs() {
     return RatisMeters.logSyncs(RaftGroupMemberId.valueOf(self(), group.getGroupId()).toString());
+  }
+
+  /** Returns the latency histogram of writes to the log's buffer. */
+  public Histogram logWrites() {
+    return RatisMeters.logWrites(division().getMemberId().toString());
+  }
+
+  public SnapshotMetrics snapshotMetrics() {
+    return snapshotMetrics;
   }
 
   public MvccStore store() {
@@ -312,7 +324,9 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     if (needsLog()) {
       return CompletableFuture.completedFuture(false);
     }
+    long startNanos = System.nanoTime();
     TermIndex flushed = stateMachine.flush();
+    snapshotMetrics.recordFlush(System.nanoTime() - startNanos);
     LOG.debug("storage engine flushed index={}", flushed.getIndex());
     SnapshotManagementRequest request =
         SnapshotManagementRequest.newCreate(
@@ -419,7 +433,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
           members.view().all().stream()
               .filter(member -> member != leader && member != setup.ids().memberId())
               .toList();
-      new CheckpointFetcher(peerClient::request, leader, others).fetchInto(files.newIncoming());
+      snapshotMetrics.download(
+          new CheckpointFetcher(peerClient::request, leader, others), files.newIncoming());
       return files.incomingPosition();
     });
   }

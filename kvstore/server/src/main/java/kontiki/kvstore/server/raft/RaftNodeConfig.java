@@ -1,6 +1,6 @@
 package kontiki.kvstore.server.raft;
 
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -20,7 +20,8 @@ import org.apache.ratis.protocol.RaftGroupId;
  * @param joining whether this member is joining and has no vote yet
  * @param directory holds the Raft log and the storage engine's files
  * @param listen the addresses of the peer listener
- * @param identity the TLS identity presented to other members
+ * @param identity the TLS identity of the peer listener
+ * @param outgoingIdentity the TLS identity for connections to other members
  * @param background runs blocking work
  */
 public record RaftNodeConfig(
@@ -28,11 +29,12 @@ public record RaftNodeConfig(
     List<RaftMember> members,
     boolean joining,
     Path directory,
-    List<InetSocketAddress> listen,
+    List<SocketAddress> listen,
     RaftSettings raft,
     RocksSettings rocks,
     ProposerLimits limits,
     TlsIdentity identity,
+    TlsIdentity outgoingIdentity,
     Executor background,
     InstantSource clock) {
 

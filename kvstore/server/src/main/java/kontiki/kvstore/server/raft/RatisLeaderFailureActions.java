@@ -1,16 +1,15 @@
 package kontiki.kvstore.server.raft;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
-import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import kontiki.kvstore.server.peer.PeerAddress;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -75,11 +74,13 @@ final class RatisLeaderFailureActions implements LeaderFailureDetector.Cluster {
 
   /** A live listener waits for the client to send first, so an immediate close is a refusal. */
   private static boolean refused(String address) {
-    URI uri = URI.create("tcp://" + address);
-    try (Socket socket = new Socket()) {
-      socket.setSoTimeout(PROBE_TIMEOUT_MILLIS);
-      socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), PROBE_TIMEOUT_MILLIS);
-      return socket.getInputStream().read() < 0;
+    PeerAddress peer = new PeerAddress(address);
+    try (SocketChannel channel = peer.probe(PROBE_TIMEOUT_MILLIS)) {
+      if (peer.isUnixSocket()) {
+        return false;
+      }
+      channel.socket().setSoTimeout(PROBE_TIMEOUT_MILLIS);
+      return channel.socket().getInputStream().read() < 0;
     } catch (SocketTimeoutException timeout) {
       return false;
     } catch (IOException refused) {

@@ -20,11 +20,14 @@ import org.apache.ratis.util.TimeDuration;
 
 /**
  * A minimal metrics registry for Ratis. Ratis takes about ten timings per request; this class
- * records only the log sync latency and makes the rest no-ops. Ratis loads it through {@link
- * java.util.ServiceLoader}, once for all members in a process. Thread-safe.
+ * records only the log write and sync latencies and makes the rest no-ops. Ratis loads it through
+ * {@link java.util.ServiceLoader}, once for all members in a process. Thread-safe.
  */
 public final class RatisMeters extends MetricRegistries {
   private static final Map<String, Histogram> LOG_SYNCS = new ConcurrentHashMap<>();
+  private static final Map<String, Histogram> LOG_WRITES = new ConcurrentHashMap<>();
+  private static final String LOG_WRITE_TIME =
+      String.format(SegmentedRaftLogMetrics.RAFT_LOG_TASK_EXECUTION_TIME, "writelog");
   private static final Timekeeper.Context NOT_TIMED = () -> 0;
 
   private final Map<MetricRegistryInfo, RatisMetricRegistry> registries = new ConcurrentHashMap<>();
@@ -35,6 +38,12 @@ public final class RatisMeters extends MetricRegistries {
   /** Returns the log sync latency of a member, given its Ratis name including the group. */
   static Histogram logSyncs(String member) {
     return LOG_SYNCS.computeIfAbsent(
+        member, _ -> Histogram.seconds(Histogram.exponentialBuckets(0.001, 14)));
+  }
+
+  /** Returns the latency of writing one entry, without the sync. */
+  static Histogram logWrites(String member) {
+    return LOG_WRITES.computeIfAbsent(
         member, _ -> Histogram.seconds(Histogram.exponentialBuckets(0.001, 14)));
   }
 
@@ -88,15 +97,16 @@ public final class RatisMeters extends MetricRegistries {
   private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
     @Override
     public Timekeeper timer(String name) {
-      if (!name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME)) {
+      boolean isSync = name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME);
+      if (!isSync && !name.equals(LOG_WRITE_TIME)) {
         return () -> NOT_TIMED;
       }
-      Histogram syncs = logSyncs(info.getPrefix());
+      Histogram durations = isSync ? logSyncs(info.getPrefix()) : logWrites(info.getPrefix());
       return () -> {
         long startNanos = System.nanoTime();
         return () -> {
           long elapsed = System.nanoTime() - startNanos;
-          syncs.record(elapsed);
+          durations.record(elapsed);
           return elapsed;
         };
       };

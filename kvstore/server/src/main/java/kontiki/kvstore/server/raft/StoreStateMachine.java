@@ -182,7 +182,7 @@ final class StoreStateMachine extends BaseStateMachine {
     Failpoints.hit(Failpoint.BEFORE_COMMIT);
     Applied done = open.apply(index, term, entry, ours != null);
     Failpoints.hit(Failpoint.AFTER_COMMIT);
-    listener.applied(done, System.nanoTime() - startNanos);
+    listener.applied(entry, done, System.nanoTime() - startNanos);
     proposer.applied(origin, term, done.outcomes());
     Failpoints.hit(Failpoint.AFTER_ACKNOWLEDGE);
   }

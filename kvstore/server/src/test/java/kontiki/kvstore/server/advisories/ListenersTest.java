@@ -21,6 +21,7 @@ import javax.net.ssl.SSLSocket;
 import kontiki.kvstore.server.EtcdConfig;
 import kontiki.kvstore.server.EtcdServer;
 import kontiki.kvstore.server.TestCluster;
+import kontiki.kvstore.server.front.HttpAccessPolicy;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiCommand;
 import kontiki.pki.ca.PkiDirectory;
@@ -101,7 +102,8 @@ class ListenersTest {
         usual.watch(),
         usual.auth(),
         usual.corruption(),
-        new EtcdConfig.ExtraListenUrls(List.of(tls, "http://127.0.0.1:0"), List.of(tls)));
+        new EtcdConfig.HttpSettings(
+            List.of(tls, "http://127.0.0.1:0"), List.of(tls), HttpAccessPolicy.DEFAULT));
   }
 
   @AfterAll

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import kontiki.kvstore.mvcc.Applied;
+import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreView;
@@ -204,7 +205,7 @@ class StoreStateMachineTest implements ApplyListener {
   }
 
   @Override
-  public void applied(Applied applied, long nanos) {}
+  public void applied(Entry entry, Applied applied, long nanos) {}
 
   @Override
   public void onStoreReplaced(MvccStore store) {}

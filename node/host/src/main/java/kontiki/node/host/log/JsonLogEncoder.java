@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * encoder from one thread at a time.
  */
 final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
-  private static final Pattern FIELD =
+  static final Pattern FIELD =
       Pattern.compile(
           "(?<!\\S)([a-z][a-z0-9_]*)=(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|(\\[[^\\]]*+\\]|\\S*+))");
 
@@ -63,7 +63,7 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
   }
 
   /** Returns the message's fields in order. If a key repeats, the first value wins. */
-  private static Map<String, String> fields(String message) {
+  static Map<String, String> fields(String message) {
     Map<String, String> fields = new LinkedHashMap<>();
     Matcher field = FIELD.matcher(message);
     while (field.find()) {
@@ -73,7 +73,7 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
     return fields;
   }
 
-  private static StringBuilder appendMember(StringBuilder line, String name, String value) {
+  static StringBuilder appendMember(StringBuilder line, String name, String value) {
     return line.append('"')
         .append(name)
         .append("\":\"")

@@ -70,13 +70,17 @@ public final class LogConfiguration extends ContextAwareBase implements Configur
     }
   }
 
-  private static Encoder<ILoggingEvent> encoder(LoggerContext context) {
+  static Encoder<ILoggingEvent> encoder(LoggerContext context) {
     if ("json".equals(System.getenv("KONTIKI_LOG_FORMAT"))) {
       JsonLogEncoder encoder = new JsonLogEncoder();
       encoder.setContext(context);
       encoder.start();
       return encoder;
     }
+    return textEncoder(context);
+  }
+
+  static Encoder<ILoggingEvent> textEncoder(LoggerContext context) {
     TextLogLayout layout = new TextLogLayout();
     layout.setContext(context);
     layout.start();

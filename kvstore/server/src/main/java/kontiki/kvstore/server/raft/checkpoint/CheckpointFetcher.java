@@ -40,6 +40,7 @@ public final class CheckpointFetcher {
   private final long leader;
   private final List<Long> others;
   private long lastNotifiedNanos;
+  private long syncNanos;
 
   /**
    * @param leader the member to fetch from
@@ -62,6 +63,11 @@ public final class CheckpointFetcher {
     DurableFiles.sync(directory);
     request(new PeerMessage.CheckpointClose(manifest.id()));
     notifyOthers(true);
+  }
+
+  /** Returns the time spent syncing the downloaded files. */
+  long syncNanos() {
+    return syncNanos;
   }
 
   private void copy(CheckpointManifest manifest, int number, Path target)
@@ -87,7 +93,9 @@ public final class CheckpointFetcher {
           out.write(chunk);
         }
       }
+      long startNanos = System.nanoTime();
       out.force(true);
+      syncNanos += System.nanoTime() - startNanos;
     }
   }
 

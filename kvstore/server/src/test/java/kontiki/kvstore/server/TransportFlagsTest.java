@@ -1,0 +1,218 @@
+package kontiki.kvstore.server;
+
+import static kontiki.kvstore.server.FlagCluster.member;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.List;
+import javax.net.ssl.SSLSocket;
+import kontiki.kvstore.api.KvClient;
+import kontiki.kvstore.api.pb.MemberAddRequest;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.ClusterPlan;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.transport.TlsIdentity;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that each TLS flag takes effect or prevents the start, and peers on Unix sockets. */
+class TransportFlagsTest {
+  private static final String PEER_CERT =
+      "--peer-cert-file $DIR/pki/store-peer/m1.crt --peer-key-file $DIR/pki/store-peer/m1.key ";
+  private static final String TWO =
+      "--initial-cluster m1=https://127.0.0.1:$4,m2=https://127.0.0.1:$5 ";
+  private static final String FIRST = member(1, "https://127.0.0.1:$4");
+  private static final String SECOND = member(2, "https://127.0.0.1:$5");
+  private static final String TLS_CLIENTS =
+      member(1, "http://127.0.0.1:$4") + "--listen-client-urls https://127.0.0.1:$1 ";
+  private static final String UNAUTHENTICATED = "peers are not authenticated";
+
+  private PkiDirectory pki;
+  @TempDir Path directory;
+  private FlagCluster cluster;
+
+  @BeforeEach
+  void createCluster() throws IOException {
+    cluster = new FlagCluster(directory);
+    pki =
+        PkiDirectory.create(
+            directory.resolve("pki"),
+            ClusterPlan.of(
+                List.of(new ClusterPlan.Member("m1", List.of("127.0.0.1", "localhost"))),
+                List.of(),
+                List.of()),
+            EnumSet.of(CertificateSet.STORE_CLIENT, CertificateSet.STORE_PEER),
+            InstantSource.system());
+    Files.copy(pki.authority(CertificateSet.STORE_PEER), directory.resolve("system-ca.crt"));
+  }
+
+  @AfterEach
+  void closeCluster() {
+    cluster.close();
+  }
+
+  @Test
+  @Tag("long")
+  void membersJoinAndReplicateOverUnixSockets() throws InterruptedException {
+    String first = "--initial-cluster m1=unix://$DIR/1.sock";
+    cluster.startAll(member(1, "unix://$DIR/1.sock") + first);
+    try (KvClient client = cluster.client(1)) {
+      client
+          .cluster()
+          .memberAdd(
+              MemberAddRequest.newBuilder()
+                  .addPeerURLs(cluster.expand("unix://$DIR/2.sock"))
+                  .build());
+    }
+    String second =
+        member(2, "unix://$DIR/2.sock")
+            + first
+            + ",m2=unix://$DIR/2.sock --initial-cluster-state existing";
+    cluster.startAll(second);
+    cluster.assertReplicates(2, 1);
+    cluster.stopAll();
+    cluster.startAll(member(1, "unix://$DIR/1.sock") + first, second);
+    cluster.assertReplicates(1, 2);
+    assertThat(cluster.warnings()).anyMatch(warning -> warning.startsWith(UNAUTHENTICATED));
+  }
+
+  @Test
+  @Tag("long")
+  void peerCertificateWithoutCaFileWorksWithWarning() throws InterruptedException {
+    cluster.startAll(FIRST + TWO + PEER_CERT, SECOND + TWO + PEER_CERT);
+    cluster.assertReplicates(1, 2);
+    assertThat(cluster.warnings())
+        .filteredOn(warning -> warning.startsWith(UNAUTHENTICATED))
+        .hasSize(2);
+  }
+
+  @Test
+  void withoutCaFilePeersAreVerifiedAgainstSystemCas() {
+    Path system = directory.resolve("system-ca.crt");
+    EtcdConfig.Certificates open = cluster.config(FIRST + PEER_CERT).peer();
+    assertThat(open.trust()).isNull();
+    assertThat(open.outgoing().trust()).isEqualTo(system);
+    assertThat(cluster.config(FIRST + PEER_CERT + "--peer-client-cert-auth").peer().trust())
+        .isEqualTo(system);
+    assertThat(cluster.warnings())
+        .last()
+        .asString()
+        .contains("peers are admitted with a certificate from any CA in " + system);
+  }
+
+  @Test
+  @Tag("long")
+  void presentsPeerClientCertificateToOtherMembers() throws InterruptedException {
+
+    String ca = "--peer-trusted-ca-file $DIR/system-ca.crt ";
+    cluster.startAll(FIRST + ca + PEER_CERT + "--initial-cluster m1=https://127.0.0.1:$4");
+    try (KvClient client = cluster.client(1)) {
+      client
+          .cluster()
+          .memberAdd(
+              MemberAddRequest.newBuilder()
+                  .addPeerURLs(cluster.expand("https://127.0.0.1:$5"))
+                  .setIsLearner(true)
+                  .build());
+    }
+    String second =
+        SECOND
+            + TWO
+            + ca
+            + "--initial-cluster-state existing --peer-cert-file $DIR/pki/store-client/m1.crt"
+            + " --peer-key-file $DIR/pki/store-client/m1.key ";
+    // Joining fetches the member list from the first member, which trusts only the peer CA.
+    cluster.start(second + PEER_CERT.replace("--peer-", "--peer-client-"));
+    assertThat(directory.resolve("m2/member/joined")).exists();
+  }
+
+  @Test
+  void refusesRestrictionsThatCannotBeEnforced() {
+    assertRefused(FIRST + PEER_CERT + "--peer-cert-allowed-cn m1", "cannot be enforced");
+    assertRefused(FIRST + "--peer-auto-tls --peer-client-cert-auth", "cannot verify peers");
+    assertRefused(FIRST + "--peer-auto-tls --peer-trusted-ca-file ca", "cannot verify peers");
+    assertRefused(TLS_CLIENTS + "--auto-tls --client-crl-file crl", "cannot be enforced");
+    assertRefused(
+        TLS_CLIENTS + "--auto-tls --tls-min-version TLS1.3 --tls-max-version TLS1.2",
+        "is greater than");
+    assertRefused(
+        TLS_CLIENTS
+            + "--auto-tls --tls-max-version TLS1.2 --cipher-suites TLS_RSA_WITH_RC4_128_SHA",
+        "has no supported TLS 1.2 suite");
+  }
+
+  @Test
+  void warnsThatPlainUrlsNeedNoCertificate() {
+    cluster.config(member(1, "http://127.0.0.1:$4"));
+    assertThat(cluster.warnings()).isEmpty();
+    cluster.config(member(1, "http://127.0.0.1:$4") + "--client-cert-auth --peer-client-cert-auth");
+    assertThat(cluster.warnings())
+        .hasSize(2)
+        .anyMatch(warning -> warning.contains("admitted without a certificate"))
+        .anyMatch(warning -> warning.startsWith(UNAUTHENTICATED));
+  }
+
+  @Test
+  void autoTlsStillVerifiesClients() throws IOException {
+    cluster.start(
+        TLS_CLIENTS
+            + "--auto-tls --trusted-ca-file $DIR/pki/store-client/ca.crt --host-whitelist db.test");
+    assertThat(request("TLSv1.3", null, CertificateSet.STORE_CLIENT)).contains(" 200 ");
+    assertThatThrownBy(() -> request("TLSv1.3", null, CertificateSet.STORE_PEER))
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void enforcesTlsVersionsAndCipherSuites() throws IOException {
+    String allowed = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
+    cluster.start(TLS_CLIENTS + "--auto-tls --tls-max-version TLS1.2 --cipher-suites " + allowed);
+    assertThat(request("TLSv1.2", allowed, CertificateSet.STORE_CLIENT)).contains(" 200 ");
+    assertThatThrownBy(() ->
+            request(
+                "TLSv1.2",
+                "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
+                CertificateSet.STORE_CLIENT))
+        .isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> request("TLSv1.3", null, CertificateSet.STORE_CLIENT))
+        .isInstanceOf(IOException.class);
+    cluster.stopAll();
+    cluster.start(TLS_CLIENTS + "--auto-tls --tls-min-version TLS1.3");
+    assertThat(request("TLSv1.3", null, CertificateSet.STORE_CLIENT)).contains(" 200 ");
+    assertThatThrownBy(() -> request("TLSv1.2", allowed, CertificateSet.STORE_CLIENT))
+        .isInstanceOf(IOException.class);
+  }
+
+  private String request(String protocol, @Nullable String suite, CertificateSet set)
+      throws IOException {
+    String name = set == CertificateSet.STORE_CLIENT ? "kv" : "m1";
+    TlsIdentity identity = TlsIdentity.believing(pki.certificate(set, name), pki.key(set, name));
+    try (SSLSocket socket =
+        (SSLSocket)
+            identity.sslContext().getSocketFactory().createSocket("127.0.0.1", cluster.port(1))) {
+      socket.setEnabledProtocols(new String[] {protocol});
+      if (suite != null) {
+        socket.setEnabledCipherSuites(new String[] {suite});
+      }
+      socket
+          .getOutputStream()
+          .write("GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private void assertRefused(String flags, String reason) {
+    assertThatThrownBy(() -> cluster.config(flags))
+        .isInstanceOf(EtcdMemberStartException.class)
+        .hasMessageContaining(reason);
+  }
+}
