@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kontiki.kvstore.cli.KvCommand;
-import kontiki.kvstore.server.raft.RaftSettings;
+import kontiki.kvstore.server.membership.MembershipSettings;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Tag;
@@ -26,16 +26,7 @@ class MemberAddTest {
   /** A three-member cluster that has just started rejects membership changes at first. */
   @Test
   void retriesUntilClusterAcceptsNewMember() throws Exception {
-    RaftSettings usual = RaftSettings.DEFAULT;
-    RaftSettings careful =
-        new RaftSettings(
-            usual.heartbeat(),
-            usual.election(),
-            usual.firstElection(),
-            usual.maxEntryBytes(),
-            usual.flushEntries(),
-            usual.retainedEntries(),
-            Duration.ofSeconds(5));
+    var careful = new MembershipSettings(1, false, true, Duration.ofSeconds(5), false);
     try (TestCluster cluster = new TestCluster(directory, 3).with(careful)) {
       cluster.startAll();
       PkiDirectory pki = cluster.pki();

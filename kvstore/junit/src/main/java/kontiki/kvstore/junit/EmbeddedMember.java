@@ -12,6 +12,7 @@ import kontiki.kvstore.server.EtcdServer;
 import kontiki.kvstore.server.InitialCluster;
 import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
+import kontiki.kvstore.server.membership.MembershipSettings;
 import kontiki.kvstore.server.raft.RaftSettings;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.watch.WatchLimits;
@@ -100,7 +101,7 @@ final class EmbeddedMember implements AutoCloseable {
         InitialCluster.parse(
             JunitEtcdTempDirectory.MEMBER + "=" + peer, directory.root().toString()),
         false,
-        false,
+        MembershipSettings.DEFAULT,
         List.of(client),
         peer,
         List.of(client),

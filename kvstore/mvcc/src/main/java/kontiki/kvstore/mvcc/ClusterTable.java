@@ -36,6 +36,22 @@ public final class ClusterTable {
     return all(view, ALARM, AlarmMember.parser());
   }
 
+  /**
+   * Rewrites the table outside of the log, to recover from a lost quorum. Nothing may apply entries
+   * meanwhile, and a store on this engine must be reopened to see the change.
+   *
+   * @param survivor becomes the only member, even if it had been removed
+   * @param others the IDs of all other members, which are removed permanently
+   */
+  public static void forceSoleMember(Engine engine, Member survivor, List<Long> others) {
+    WriteSet writes = new WriteSet();
+    others.forEach(id -> remove(writes, id));
+    writes.delete(Table.META, key(REMOVED, survivor.getID()));
+    put(writes, survivor);
+    markBootstrapped(writes);
+    engine.write(writes);
+  }
+
   static boolean isBootstrapped(EngineView view) {
     return view.get(Table.META, BOOTSTRAPPED) != null;
   }

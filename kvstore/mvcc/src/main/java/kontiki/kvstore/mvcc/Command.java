@@ -77,6 +77,11 @@ public sealed interface Command {
     public enum Kind {
       /** Sets the initial members. Has no effect if the cluster is already bootstrapped. */
       FOUND,
+      /**
+       * Adds members. A learner is refused if the cluster already has one, except for the learners
+       * that the command lists without peer URLs: the proposer has counted those against its own
+       * limit.
+       */
       ADD,
       REMOVE,
       /** Promotes a learner to a voting member. */

@@ -7,9 +7,6 @@ import kontiki.kvstore.api.pb.Member;
 
 /** Applies membership changes as etcd does. The ID of a removed member can never be reused. */
 final class MembershipApplier {
-  /** etcd's default for {@code --max-learners}. */
-  static final int MAX_LEARNERS = 1;
-
   private final EngineView view;
   private final WriteSet writes;
 
@@ -21,7 +18,7 @@ final class MembershipApplier {
   void run(Command.ChangeMembers change) {
     switch (change.kind()) {
       case FOUND -> bootstrap(change.members());
-      case ADD -> change.members().forEach(this::add);
+      case ADD -> add(change.members());
       case REMOVE -> change.members().forEach(member -> remove(member.getID()));
       case PROMOTE -> change.members().forEach(member -> promote(member.getID()));
       case UPDATE -> change.members().forEach(this::update);
@@ -60,7 +57,19 @@ final class MembershipApplier {
     }
   }
 
-  private void add(Member member) {
+  private void add(List<Member> listed) {
+    List<Long> counted =
+        listed.stream().filter(MembershipApplier::isCountedLearner).map(Member::getID).toList();
+    listed.stream()
+        .filter(member -> !isCountedLearner(member))
+        .forEach(member -> add(member, counted));
+  }
+
+  private static boolean isCountedLearner(Member listed) {
+    return listed.getIsLearner() && listed.getPeerURLsCount() == 0;
+  }
+
+  private void add(Member member, List<Long> countedLearners) {
     rejectRemoved(member.getID());
     if (find(member.getID()).isPresent()) {
       throw new RefusedException(EtcdError.MEMBER_EXIST);
@@ -68,7 +77,8 @@ final class MembershipApplier {
     List<Member> members = ClusterTable.members(view);
     rejectDuplicatePeerUrl(member, members);
     if (member.getIsLearner()
-        && members.stream().filter(Member::getIsLearner).count() >= MAX_LEARNERS) {
+        && members.stream()
+            .anyMatch(other -> other.getIsLearner() && !countedLearners.contains(other.getID()))) {
       throw new RefusedException(EtcdError.TOO_MANY_LEARNERS);
     }
     ClusterTable.put(writes, member);

@@ -40,7 +40,7 @@ final class DataDirectoryPreflight {
                 root,
                 new EtcdDataMigration.Settings(
                     new PasswordHasher(config.auth().bcryptCost()), config.minLeaseTtlSeconds()))
-            .run();
+            .run(config.membership().forceNewCluster());
       }
     }
   }

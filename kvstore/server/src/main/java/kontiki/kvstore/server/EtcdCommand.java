@@ -127,16 +127,7 @@ public final class EtcdCommand implements Callable<Integer> {
       description = "new (default), or existing to join a running cluster.")
   String initialClusterState = "new";
 
-  @Option(
-      names = "--auto-promote-learners",
-      arity = "0..1",
-      fallbackValue = "true",
-      description = {
-        "While this member is the leader, automatically promote a learner that has kept up",
-        "for 5 s. Not an etcd flag."
-      })
-  boolean promoteLearners;
-
+  @Mixin MembershipOptions membership = new MembershipOptions();
   @Mixin EtcdTlsOptions certificates = new EtcdTlsOptions();
   @Mixin HttpAccessOptions http = new HttpAccessOptions();
   @Mixin DiscoveryOptions discovery = new DiscoveryOptions();
@@ -249,7 +240,7 @@ public final class EtcdCommand implements Callable<Integer> {
         directory,
         cluster,
         initialClusterState.equals("existing"),
-        promoteLearners,
+        membership.settings(),
         clientUrls,
         peerUrl,
         advertised,

@@ -8,6 +8,7 @@ import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
 import kontiki.kvstore.server.front.HttpAccessPolicy;
 import kontiki.kvstore.server.front.SpaceQuota;
+import kontiki.kvstore.server.membership.MembershipSettings;
 import kontiki.kvstore.server.raft.RaftSettings;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.watch.WatchLimits;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The complete configuration of one member.
  *
  * @param existing whether a member without data joins a running cluster
- * @param promoteLearners whether to promote learners automatically while this member is the leader
+ * @param membership how to handle membership changes
  * @param listenClient one or more URLs
  * @param listenPeer one or more comma-separated URLs
  * @param advertiseClient the client URLs published in the member list
@@ -31,7 +32,7 @@ public record EtcdConfig(
     Path dataDirectory,
     InitialCluster cluster,
     boolean existing,
-    boolean promoteLearners,
+    MembershipSettings membership,
     List<String> listenClient,
     String listenPeer,
     List<String> advertiseClient,
@@ -51,7 +52,7 @@ public record EtcdConfig(
       Path dataDirectory,
       InitialCluster cluster,
       boolean existing,
-      boolean promoteLearners,
+      MembershipSettings membership,
       List<String> listenClient,
       String listenPeer,
       List<String> advertiseClient,
@@ -69,7 +70,7 @@ public record EtcdConfig(
         dataDirectory,
         cluster,
         existing,
-        promoteLearners,
+        membership,
         listenClient,
         listenPeer,
         advertiseClient,

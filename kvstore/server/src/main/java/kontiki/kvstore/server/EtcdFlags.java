@@ -10,8 +10,6 @@ final class EtcdFlags {
   enum Treatment {
     /** Implemented as an option of {@link EtcdCommand}. */
     SUPPORTED,
-    /** Accepted only with values that match this server's fixed behavior. */
-    FIXED,
     /** Ignored with a warning; the flag has no client-visible effect. */
     IGNORED
   }
@@ -21,7 +19,7 @@ final class EtcdFlags {
    *
    * @param name including the dashes
    * @param isBoolean whether it takes a value only after {@code =} and means true without one
-   * @param values the values that are accepted without an error or warning
+   * @param values the values that are accepted without a warning
    * @param reason why the flag is not supported, and what to use instead
    */
   record Flag(
@@ -120,7 +118,7 @@ final class EtcdFlags {
     supported("--enable-log-rotation", true);
     ignored("--enable-pprof", true, "use jcmd and Java Flight Recorder", "false");
     supported("--feature-gates", false);
-    fixed("--force-new-cluster", true, "restore a snapshot: kontiki kv snapshot restore", "false");
+    supported("--force-new-cluster", true);
     ignored("--grpc-keepalive-interval", false, "idle connections are pinged after 30 s");
     ignored("--grpc-keepalive-min-time", false, "idle connections are pinged after 30 s");
     ignored("--grpc-keepalive-timeout", false, "idle connections are pinged after 30 s");
@@ -142,7 +140,7 @@ final class EtcdFlags {
     supported("--log-rotation-config-json", false);
     ignored("--logger", false, "use --log-format", "zap");
     supported("--max-concurrent-streams", false);
-    fixed("--max-learners", false, "only one learner is allowed at a time", "1");
+    supported("--max-learners", false);
     supported("--max-request-bytes", false);
     ignored("--max-snapshots", false, "Raft snapshots are not separate files");
     supported("--max-txn-ops", false);
@@ -212,10 +210,6 @@ final class EtcdFlags {
 
   private static void supported(String name, boolean isBoolean) {
     add(new Flag(name, isBoolean, Treatment.SUPPORTED, List.of(), ""));
-  }
-
-  private static void fixed(String name, boolean isBoolean, String reason, String... values) {
-    add(new Flag(name, isBoolean, Treatment.FIXED, List.of(values), reason));
   }
 
   /** {@code silentValues} match the actual behavior and cause no warning. */

@@ -101,7 +101,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
       try {
         leaderMonitor.tick();
         membership.tick();
-        if (config.promoteLearners()) {
+        if (config.membership().promoteLearners()) {
           promotion.tick();
         }
         flush();

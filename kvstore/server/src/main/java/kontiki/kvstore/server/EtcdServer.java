@@ -10,11 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.mvcc.Command;
@@ -43,6 +40,7 @@ import kontiki.kvstore.server.front.WatchService;
 import kontiki.kvstore.server.gateway.JsonGateway;
 import kontiki.kvstore.server.lease.LeaseIdGenerator;
 import kontiki.kvstore.server.lease.Lessor;
+import kontiki.kvstore.server.membership.ForcedClusterRecovery;
 import kontiki.kvstore.server.membership.MemberBootstrap;
 import kontiki.kvstore.server.membership.MemberIdentity;
 import kontiki.kvstore.server.membership.MemberPublisher;
@@ -71,7 +69,7 @@ import org.slf4j.LoggerFactory;
 public final class EtcdServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
   private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(300);
-  private static final Duration LEADER_TRANSFER_TIMEOUT = Duration.ofMillis(700);
+
   private static final int NO_LEADER_ELECTION_TIMEOUTS = 3;
 
   /** One open call is allowed per this many heap bytes. An idle watch uses about a fifth of it. */
@@ -110,13 +108,15 @@ public final class EtcdServer implements AutoCloseable {
             new BootstrapPeerClient(outgoingIdentity, config.raft()),
             memberDirectory,
             config.cluster().identity(config.name()));
-    this.identity = bootstrap.identify(config.existing());
-    this.self = identity.self();
+    boolean force =
+        config.membership().forceNewCluster() || ForcedClusterRecovery.isPending(memberDirectory);
+    MemberIdentity known = bootstrap.identify(config.existing(), force);
+    this.self = known.self();
     TokenProvider tokens = TokenProvider.of(config.auth(), clock, System::nanoTime);
     this.directory =
-        DataDirectory.open(
-            config.dataDirectory(), config.name(), identity.clusterId(), self.getID());
-    bootstrap.persist(identity);
+        DataDirectory.open(config.dataDirectory(), config.name(), known.clusterId(), self.getID());
+    bootstrap.persist(known);
+    this.identity = force ? forceNewCluster(known) : known;
     HeaderIds ids = new HeaderIds(identity.clusterId(), self.getID());
     EtcdRequestLimits limits =
         new EtcdRequestLimits(
@@ -149,11 +149,7 @@ public final class EtcdServer implements AutoCloseable {
             message -> handlePeerMessage(message, dispatcher));
     this.membership =
         new MembershipReconciler(
-            node,
-            identity,
-            config.raft().election(),
-            config.raft().minLeaderTenure(),
-            dispatcher::fault);
+            node, identity, config.raft().election(), config.membership(), dispatcher::fault);
     this.corruption = new CorruptionCheck(node, membership, config.corruption(), System::nanoTime);
     dispatcher.setFaultExplainer(membership::diagnose);
     this.hub = new WatchHub(config.watch(), ids, node::store);
@@ -304,7 +300,8 @@ public final class EtcdServer implements AutoCloseable {
       }
       closed = true;
     }
-    transferLeadership();
+    // Clients then wait milliseconds for a new leader instead of seconds.
+    var _ = membership.transferLeadership();
     hub.close();
     server.close();
     gateway.close();
@@ -319,6 +316,19 @@ public final class EtcdServer implements AutoCloseable {
       LOG.warn("failed to close the member", e);
     }
     background.shutdown();
+  }
+
+  private MemberIdentity forceNewCluster(MemberIdentity known) throws IOException {
+    try {
+      return new ForcedClusterRecovery(directory.member(), known, config.rocks()).run();
+    } catch (IOException | RuntimeException e) {
+      directory.close();
+      EtcdMemberStartException damage = CorruptionErrors.find(e);
+      if (damage != null) {
+        throw damage;
+      }
+      throw e;
+    }
   }
 
   private void startRaft() throws IOException {
@@ -345,7 +355,7 @@ public final class EtcdServer implements AutoCloseable {
   private byte[] handlePeerMessage(PeerMessage message, ApplyEventDispatcher dispatcher) {
     return switch (message) {
       case PeerMessage.GetMembershipStatus standing -> membership.handle(standing);
-      case PeerMessage.ChangeMembers change -> membership.handle(change);
+      case PeerMessage.ChangeMembers change -> membership.changes().handle(change);
       case PeerMessage.DataChecksum request -> corruption.handle(request);
       default -> dispatcher.leaseService().handle(message);
     };
@@ -364,27 +374,6 @@ public final class EtcdServer implements AutoCloseable {
   private void expireLease(long lease, long term) {
     meters.leaseExpired();
     var _ = node.proposer().proposeAsLeader(new Command.LeaseExpire(lease), term);
-  }
-
-  /** Runs on a graceful shutdown, so that clients wait milliseconds instead of seconds. */
-  private void transferLeadership() {
-    if (!node.role().isLeader()) {
-      return;
-    }
-    for (long other : node.members().transferCandidates()) {
-      try {
-        node.members()
-            .transferLeadership(other, LEADER_TRANSFER_TIMEOUT)
-            .get(LEADER_TRANSFER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        return;
-      } catch (ExecutionException | TimeoutException e) {
-        LOG.info(
-            "leadership transfer failed to={} reason={}", Long.toHexString(other), e.toString());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
-      }
-    }
   }
 
   private static TransportLimits transportLimits(EtcdConfig config) {

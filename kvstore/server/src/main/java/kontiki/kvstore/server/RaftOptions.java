@@ -6,9 +6,6 @@ import picocli.CommandLine.Option;
 
 /** Flags for elections and the raft log. */
 final class RaftOptions {
-  /** How long etcd requires all members to have been connected before a reconfiguration. */
-  private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(5);
-
   @Option(
       names = "--heartbeat-interval",
       paramLabel = "MS",
@@ -33,15 +30,6 @@ final class RaftOptions {
       description = "Log entries to keep for lagging members. Default: 5000")
   long catchUpEntries = RaftSettings.DEFAULT.retainedEntries();
 
-  @Option(
-      names = "--strict-reconfig-check",
-      arity = "0..1",
-      fallbackValue = "true",
-      paramLabel = "BOOL",
-      description =
-          "Allow membership changes only after the leader has been stable for 5 s. Default: true")
-  boolean strictCheck = true;
-
   /** Returns the settings; throws StartException if the options conflict. */
   RaftSettings settings(int members, int maxRequestBytes) {
     // A single member has no peers to wait for.
@@ -60,8 +48,7 @@ final class RaftOptions {
           firstElection,
           Math.max(RaftSettings.DEFAULT.maxEntryBytes(), 2 * maxRequestBytes),
           snapshotCount == 0 ? RaftSettings.DEFAULT.flushEntries() : snapshotCount,
-          catchUpEntries,
-          strictCheck ? HEALTH_INTERVAL : Duration.ZERO);
+          catchUpEntries);
     } catch (IllegalArgumentException e) {
       throw new EtcdMemberStartException("--election-timeout: " + e.getMessage(), e);
     }

@@ -21,7 +21,7 @@ final class UnsupportedEtcdFlagChecker {
    * Checks the arguments and the environment, and returns the warnings to log.
    *
    * @param arguments the arguments that matched no option
-   * @throws EtcdMemberStartException if a flag is unknown or has an unsupported value
+   * @throws EtcdMemberStartException if a flag is unknown or lacks its value
    */
   static List<String> check(List<String> arguments, Map<String, String> environment) {
     UnsupportedEtcdFlagChecker flags = new UnsupportedEtcdFlagChecker();
@@ -67,12 +67,6 @@ final class UnsupportedEtcdFlagChecker {
   private void check(EtcdFlags.Flag flag, String name, String value) {
     switch (flag.treatment()) {
       case SUPPORTED -> {}
-      case FIXED -> {
-        if (!flag.values().contains(value)) {
-          throw new EtcdMemberStartException(
-              "etcd's flag " + name + " is not supported with \"" + value + "\": " + flag.reason());
-        }
-      }
       case IGNORED -> {
         if (!flag.values().contains(value)) {
           warnings.add(name + " has no effect: " + flag.reason());

@@ -2,6 +2,7 @@ package kontiki.kvstore.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,7 +22,9 @@ import java.util.stream.Stream;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.CompactionRequest;
+import kontiki.kvstore.api.pb.MemberListRequest;
 import kontiki.kvstore.api.pb.MoveLeaderRequest;
+import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.server.failpoint.Failpoint;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -71,6 +74,14 @@ class FailpointTest {
           Failpoint.SNAP_DURING_SWAP,
           Failpoint.RAFT_AFTER_APPLY_SNAP);
 
+  private static final List<Failpoint> FORCE_POINTS =
+      List.of(
+          Failpoint.FORCE_AFTER_MARK,
+          Failpoint.FORCE_BEFORE_FLUSH,
+          Failpoint.FORCE_AFTER_FLUSH,
+          Failpoint.FORCE_BEFORE_SWITCH,
+          Failpoint.FORCE_AFTER_SWITCH);
+
   @TempDir Path directory;
 
   private final Random random = new Random(SEED);
@@ -95,7 +106,8 @@ class FailpointTest {
   @Test
   void coversEveryFailpoint() {
     assertThat(
-            List.of(WRITE_POINTS, HOUSEKEEPING_POINTS, SENDER_POINTS, RECEIVER_POINTS).stream()
+            List.of(WRITE_POINTS, HOUSEKEEPING_POINTS, SENDER_POINTS, RECEIVER_POINTS, FORCE_POINTS)
+                .stream()
                 .flatMap(List::stream))
         .containsExactlyInAnyOrder(Failpoint.values());
   }
@@ -103,6 +115,41 @@ class FailpointTest {
   @Test
   void writesSurviveCrashAtEachStep() throws IOException, InterruptedException {
     crashAt(sample(WRITE_POINTS), MAX_HITS);
+  }
+
+  /** Only the first start has the flag. Each later one gets one step further. */
+  @Test
+  void forcedClusterSurvivesCrashAtEachStep() throws IOException, InterruptedException {
+    try (ProcessCluster cluster = new ProcessCluster(directory, 2)) {
+      cluster.startAll();
+      cluster.awaitServing();
+      int leader = cluster.leader();
+      int survivor = 3 - leader;
+      try (KvClient client = cluster.client(List.of(leader), Duration.ofSeconds(20))) {
+        for (int i = 0; i < 20; i++) {
+          client.put(ByteString.copyFromUtf8("key" + i), ByteString.EMPTY);
+        }
+        cluster.killAll();
+      }
+      for (Failpoint point : FORCE_POINTS) {
+        boolean isFirst = point == FORCE_POINTS.getFirst();
+        cluster.start(survivor, point.label() + "=kill", "--force-new-cluster=" + isFirst);
+        assertThat(cluster.awaitExit(survivor)).as(point.label()).isEqualTo(KILLED);
+      }
+      cluster.start(survivor);
+      cluster.awaitServing();
+      try (KvClient client = cluster.client(List.of(survivor), Duration.ofSeconds(20))) {
+        RangeResponse all = client.range(StoreDump.ALL);
+        assertThat(all.getCount()).isEqualTo(20);
+        assertThat(all.getHeader().getRevision()).isEqualTo(21);
+        assertThat(
+                client
+                    .cluster()
+                    .memberList(MemberListRequest.getDefaultInstance())
+                    .getMembersList())
+            .hasSize(1);
+      }
+    }
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import kontiki.kvstore.server.EtcdFlags.Treatment;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
+import kontiki.kvstore.server.membership.MembershipSettings;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,11 +91,6 @@ class FlagsTest {
     String what =
         switch (flag.treatment()) {
           case SUPPORTED -> "supported";
-          case FIXED ->
-              "only "
-                  + flag.values().stream()
-                      .map(value -> value.isEmpty() ? "empty" : "`" + value + "`")
-                      .collect(Collectors.joining(", "));
           case IGNORED -> "ignored";
         };
     return "| `" + flag.name() + "` | " + what + " | " + flag.reason() + " |";
@@ -167,6 +163,14 @@ class FlagsTest {
     EtcdCommand command = new EtcdCommand();
     new CommandLine(command).parseArgs("--feature-gates", gates);
     return command.corruption.settings();
+  }
+
+  @Test
+  void configFileSetsMembershipOptions() throws IOException {
+    assertThat(config("force-new-cluster: true\nmax-learners: 3\n").membership())
+        .isEqualTo(new MembershipSettings(3, false, true, Duration.ofSeconds(5), true));
+    assertThatThrownBy(() -> config("max-learners: -1\n"))
+        .hasMessage("--max-learners must not be negative");
   }
 
   @Test

@@ -23,7 +23,7 @@ import kontiki.kvstore.api.pb.MemberListRequest;
 import kontiki.kvstore.api.pb.MemberPromoteRequest;
 import kontiki.kvstore.api.pb.MemberRemoveRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
-import kontiki.kvstore.server.raft.RaftSettings;
+import kontiki.kvstore.server.membership.MembershipSettings;
 import kontiki.pki.transport.HttpsClient;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -128,21 +128,10 @@ class MembershipTest {
     }
   }
 
-  /**
-   * A new leader may be elected immediately, and it does not know yet which members are reachable.
-   */
+  /** As in etcd, a cluster that has just started has not shown yet that it is stable. */
   @Test
-  void newLeaderRejectsRemovalOfRunningMember() throws IOException, InterruptedException {
-    RaftSettings usual = RaftSettings.DEFAULT;
-    RaftSettings strict =
-        new RaftSettings(
-            usual.heartbeat(),
-            usual.election(),
-            usual.firstElection(),
-            usual.maxEntryBytes(),
-            usual.flushEntries(),
-            usual.retainedEntries(),
-            Duration.ofHours(1));
+  void newClusterRejectsRemovalOfRunningMember() throws IOException, InterruptedException {
+    MembershipSettings strict = new MembershipSettings(1, false, true, Duration.ofHours(1), false);
     try (TestCluster cluster = new TestCluster(directory, 3).with(strict)) {
       cluster.startAll();
       long last = cluster.server(3).role().self();
@@ -271,7 +260,9 @@ class MembershipTest {
 
   @Test
   void autoPromotesCaughtUpLearnerWhenEnabled() throws IOException, InterruptedException {
-    try (TestCluster cluster = new TestCluster(directory, 1).withLearnerPromotion()) {
+    try (TestCluster cluster =
+        new TestCluster(directory, 1)
+            .with(new MembershipSettings(1, true, true, Duration.ZERO, false))) {
       cluster.startAll();
       try (KvClient client = cluster.client(1)) {
         client.put(KEY, KEY);

@@ -92,10 +92,10 @@ final class ProcessCluster implements AutoCloseable {
     start(member, "");
   }
 
-  void start(int member, String failpoints) {
+  void start(int member, String failpoints, String... moreFlags) {
     try {
       failAt(member, failpoints);
-      running.put(member, launch(member));
+      running.put(member, launch(member, List.of(moreFlags)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -112,13 +112,14 @@ final class ProcessCluster implements AutoCloseable {
     return root.resolve("m" + member + ".failpoints");
   }
 
-  private Process launch(int member) throws IOException {
+  private Process launch(int member, List<String> moreFlags) throws IOException {
     List<String> command = new ArrayList<>(java.apply(member));
     // A killed member leaves Netty's native libraries in this directory.
     command.add("-Djava.io.tmpdir=" + Files.createDirectories(root.resolve("tmp")));
     command.add(MemberMain.class.getName());
     command.addAll(arguments(member));
     command.addAll(flags);
+    command.addAll(moreFlags);
     command.add("--failpoints-file=" + failpoints(member));
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
@@ -181,6 +182,14 @@ final class ProcessCluster implements AutoCloseable {
     Process process = running.remove(member);
     process.destroy();
     process.waitFor();
+  }
+
+  /** Sends SIGSTOP. */
+  void freeze(int member) throws IOException, InterruptedException {
+    String pid = Long.toString(running.get(member).pid());
+    if (new ProcessBuilder("kill", "-STOP", pid).start().waitFor() != 0) {
+      throw new IOException("cannot stop process " + pid);
+    }
   }
 
   boolean isRunning(int member) {

@@ -23,6 +23,7 @@ import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.auth.AuthSettings;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
+import kontiki.kvstore.server.membership.MembershipSettings;
 import kontiki.kvstore.server.raft.RaftSettings;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.watch.WatchLimits;
@@ -39,7 +40,7 @@ public final class TestCluster implements AutoCloseable {
   public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /** The number of members that can join later. */
-  private static final int SPARE_MEMBERS = 2;
+  private static final int SPARE_MEMBERS = 4;
 
   private static final int MIN_BCRYPT_COST = 4;
 
@@ -59,7 +60,7 @@ public final class TestCluster implements AutoCloseable {
   private AuthSettings auth =
       new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), MIN_BCRYPT_COST);
   private CorruptionCheck.Settings corruption = CorruptionCheck.Settings.NONE;
-  private boolean promoteLearners;
+  private MembershipSettings membership = MembershipSettings.DEFAULT;
   private Admission peers = Admission.EVERYBODY;
 
   public TestCluster(Path root, int size) throws IOException {
@@ -121,8 +122,9 @@ public final class TestCluster implements AutoCloseable {
     return this;
   }
 
-  TestCluster withLearnerPromotion() {
-    promoteLearners = true;
+  /** Applies to the members that start from now on. */
+  TestCluster with(MembershipSettings settings) {
+    membership = settings;
     return this;
   }
 
@@ -266,7 +268,7 @@ public final class TestCluster implements AutoCloseable {
         root.resolve(name),
         InitialCluster.parse(initialCluster, "test"),
         existing,
-        promoteLearners,
+        membership,
         List.of(client),
         peerUrl(member),
         List.of(client),

@@ -32,7 +32,14 @@ public enum Failpoint {
   SNAP_DURING_SWAP("snapDuringSwap", "the old state has no readers and is about to be deleted"),
   COMPACT_BEFORE_COMMIT_BATCH("compactBeforeCommitBatch", "a compaction batch is about to run"),
   COMPACT_AFTER_COMMIT_BATCH(
-      "compactAfterCommitBatch", "a compaction batch is written to the storage engine");
+      "compactAfterCommitBatch", "a compaction batch is written to the storage engine"),
+  FORCE_AFTER_MARK("forceAfterMark", "--force-new-cluster is recorded but nothing has changed"),
+  FORCE_BEFORE_FLUSH(
+      "forceBeforeFlush", "the log is applied and the other members are removed, in memory"),
+  FORCE_AFTER_FLUSH("forceAfterFlush", "the single-member state is on disk"),
+  FORCE_BEFORE_SWITCH("forceBeforeSwitch", "the new Raft group is prepared but not in use"),
+  FORCE_AFTER_SWITCH(
+      "forceAfterSwitch", "the new Raft group is in use and the old log still exists");
 
   private final String label;
   private final String description;

@@ -63,7 +63,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
     Member added =
         Member.newBuilder()
-            .setID(MemberIds.member(urls, Long.toString(clock.instant().getEpochSecond())))
+            .setID(MemberIds.member(urls, clock.instant().toString()))
             .addAllPeerURLs(urls.stream().sorted().toList())
             .setIsLearner(request.getIsLearner())
             .build();
@@ -127,6 +127,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
       StreamObserver<T> client) {
     var _ =
         membership
+            .changes()
             .change(new ChangeMembers(kind, List.of(subject)))
             .whenComplete((outcome, failure) -> {
               if (failure != null) {

@@ -3,7 +3,9 @@ package kontiki.kvstore.server.membership;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import kontiki.kvstore.api.pb.Member;
@@ -16,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Automatically promotes a learner that has caught up, while this member is the leader. At each
+ * Automatically promotes learners that have caught up, while this member is the leader. At each
  * probe the learner must have applied what was committed at the previous probe, continuously for
  * {@link #STABLE_PERIOD}. The promotion passes the same checks as a manual one. One thread calls
  * {@link #tick} periodically.
@@ -34,10 +36,10 @@ public final class LearnerPromoter {
   private final LongSupplier nanoTime;
   private CompletableFuture<Void> pendingProbe = CompletableFuture.completedFuture(null);
 
-  // Needs no lock: each probe completes before the next one starts.
-  private long learner;
+  /** When each learner last lagged. */
+  private final Map<Long, Long> laggedNanos = new ConcurrentHashMap<>();
+
   private long committed;
-  private long sinceNanos;
 
   public LearnerPromoter(RaftNode node, MembershipReconciler membership, LongSupplier nanoTime) {
     this.node = node;
@@ -49,48 +51,50 @@ public final class LearnerPromoter {
     if (!pendingProbe.isDone()) {
       return;
     }
-    long candidate = node.role().isLeader() ? candidate() : 0;
+    List<Long> candidates = node.role().isLeader() ? candidates() : List.of();
     long requiredIndex = committed;
     committed = node.commitIndex();
-    if (candidate != learner) {
-      learner = candidate;
-      sinceNanos = nanoTime.getAsLong();
-    } else if (candidate != 0) {
-      pendingProbe =
-          node.request(candidate, new PeerMessage.GetAppliedIndex())
-              .orTimeout(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-              .handle((response, _) -> isCaughtUp(response, requiredIndex))
-              .thenCompose(isCaughtUp -> isCaughtUp ? promote(candidate) : resetStablePeriod());
-    }
+    laggedNanos.keySet().retainAll(candidates);
+    pendingProbe =
+        CompletableFuture.allOf(
+            candidates.stream()
+                .map(candidate -> probe(candidate, requiredIndex))
+                .toArray(CompletableFuture[]::new));
   }
 
-  /** Returns a learner that is already in the Raft configuration, or 0 if there is none. */
-  private long candidate() {
+  /** Returns the learners that are already in the Raft configuration. */
+  private List<Long> candidates() {
     List<Long> learners = node.members().view().learners();
     return membership.members().stream()
         .filter(Member::getIsLearner)
         .map(Member::getID)
         .filter(learners::contains)
-        .findFirst()
-        .orElse(0L);
+        .toList();
+  }
+
+  private CompletableFuture<Void> probe(long candidate, long requiredIndex) {
+    long sinceNanos = laggedNanos.computeIfAbsent(candidate, _ -> nanoTime.getAsLong());
+    return node.request(candidate, new PeerMessage.GetAppliedIndex())
+        .orTimeout(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((response, _) -> isCaughtUp(response, requiredIndex))
+        .thenCompose(isCaughtUp -> {
+          long now = nanoTime.getAsLong();
+          boolean isStable = isCaughtUp && now - sinceNanos >= STABLE_PERIOD.toNanos();
+          if (!isCaughtUp || isStable) {
+            laggedNanos.put(candidate, now);
+          }
+          return isStable ? promote(candidate) : CompletableFuture.completedFuture(null);
+        });
   }
 
   private static boolean isCaughtUp(@Nullable ByteBuffer applied, long requiredIndex) {
     return applied != null && applied.getLong() >= requiredIndex;
   }
 
-  private CompletableFuture<Void> resetStablePeriod() {
-    sinceNanos = nanoTime.getAsLong();
-    return CompletableFuture.completedFuture(null);
-  }
-
   private CompletableFuture<Void> promote(long candidate) {
-    if (nanoTime.getAsLong() - sinceNanos < STABLE_PERIOD.toNanos()) {
-      return CompletableFuture.completedFuture(null);
-    }
-    sinceNanos = nanoTime.getAsLong();
     Member subject = Member.newBuilder().setID(candidate).build();
     return membership
+        .changes()
         .change(new ChangeMembers(ChangeMembers.Kind.PROMOTE, List.of(subject)))
         .thenAccept(outcome -> {
           String name = Long.toHexString(candidate);

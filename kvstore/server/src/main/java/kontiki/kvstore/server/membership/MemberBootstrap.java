@@ -16,6 +16,8 @@ import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.kvstore.server.raft.BootstrapPeerClient;
 import kontiki.kvstore.server.raft.EmptyMemberJoinCheck;
+import kontiki.kvstore.server.raft.RaftGroupIds;
+import kontiki.kvstore.server.raft.storage.MemberDbDirectories;
 import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
@@ -33,6 +35,9 @@ public final class MemberBootstrap {
   /** Identity file of a member migrated from etcd. */
   private static final String TAKEN_OVER = "taken-over";
 
+  /** Identity file of a member that has forced a new cluster. */
+  private static final String FORCED = "forced";
+
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
   /** Timeout for peers that accept connections. Peers not yet running are not waited for. */
@@ -40,8 +45,6 @@ public final class MemberBootstrap {
 
   /** How long to wait for the responding peer to learn of a member that was just added. */
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
-
-  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private final BootstrapPeerClient peers;
   private final Path directory;
@@ -59,26 +62,23 @@ public final class MemberBootstrap {
 
   /**
    * @param existing whether the cluster is already running
+   * @param force whether the member is about to force a new cluster, perhaps on another host
    * @throws EtcdMemberStartException if this member cannot join; the message says why and what to
    *     do
    */
-  public MemberIdentity identify(boolean existing) throws IOException {
-    Path takenOver = directory.resolve(TAKEN_OVER);
-    if (Files.exists(takenOver)) {
-      return migratedIdentity(MemberListResponse.parseFrom(Files.readAllBytes(takenOver)));
+  public MemberIdentity identify(boolean existing, boolean force) throws IOException {
+    for (String name : List.of(FORCED, TAKEN_OVER, JOINED, FOUNDED)) {
+      Path file = directory.resolve(name);
+      if (Files.exists(file)) {
+        MemberIdentity stored = storedIdentity(Files.readAllBytes(file), name.equals(JOINED));
+        boolean overridesFlags = force || name.equals(FORCED) || name.equals(TAKEN_OVER);
+        return overridesFlags || matchesFlags(stored) ? renamed(stored) : configured;
+      }
     }
-    Path joined = directory.resolve(JOINED);
-    if (Files.exists(joined)) {
-      return storedIdentity(Files.readAllBytes(joined), true);
-    }
-    Path founded = directory.resolve(FOUNDED);
-    if (Files.exists(founded)) {
-      return storedIdentity(Files.readAllBytes(founded), false);
+    if (existing && !MemberDbDirectories.exist(directory)) {
+      return join();
     }
     boolean fresh = !Files.exists(directory);
-    if (fresh && existing) {
-      return join(joined);
-    }
     if (fresh && configured.members().size() > 1) {
       rejectIfAlreadyStarted();
     }
@@ -123,13 +123,11 @@ public final class MemberBootstrap {
     write(directory.resolve(TAKEN_OVER), encode(clusterId, memberId, members));
   }
 
-  private MemberIdentity migratedIdentity(MemberListResponse cluster) {
-    Member self =
-        self(cluster, cluster.getHeader().getMemberId()).toBuilder()
-            .setName(configured.self().getName())
-            .build();
-    return new MemberIdentity(
-        cluster.getHeader().getClusterId(), self, cluster.getMembersList(), false);
+  /** Stores the identity of the only member of a forced cluster. It overrides the flags. */
+  static void storeForced(Path directory, MemberIdentity identity) throws IOException {
+    write(
+        directory.resolve(FORCED),
+        encode(identity.clusterId(), identity.self().getID(), identity.members()));
   }
 
   /** Returns the error message for a member that was removed from the cluster. */
@@ -144,34 +142,35 @@ public final class MemberBootstrap {
         + ", and start with --initial-cluster-state existing";
   }
 
-  private MemberIdentity join(Path file) throws IOException {
-    long clusterId =
+  private MemberIdentity join() throws IOException {
+    long groupId =
         peers
-            .fetchClusterId(otherPeerUrls(), JOIN_TIMEOUT)
+            .fetchGroupId(otherPeerUrls(), JOIN_TIMEOUT)
             .orElseThrow(() ->
                 new EtcdMemberStartException(
                     "--initial-cluster-state existing: no member of --initial-cluster is reachable:"
                         + " "
                         + otherPeerUrls()));
-    MembershipStatus status = fetchStatus(clusterId);
-    long deadline = System.nanoTime() + PROPAGATION_TIMEOUT.toNanos();
-    while (!isExpected(status) && System.nanoTime() - deadline < 0) {
-      pause();
-      status = fetchStatus(clusterId);
+    MembershipStatus status = fetchStatus(groupId);
+    Deadline deadline = Deadline.after(PROPAGATION_TIMEOUT);
+    while (!isExpected(status) && deadline.pause()) {
+      status = fetchStatus(groupId);
     }
     Member self = self(status.cluster()).orElseThrow(this::notExpected);
     if (self.getClientURLsCount() > 0) {
       rejectIfAlreadyStarted(
           new MembershipStatus(MembershipStatus.State.STARTED, status.cluster()), self);
     }
+    long clusterId = status.cluster().getHeader().getClusterId();
+    new RaftGroupIds(groupId, List.of()).write(directory);
     byte[] bytes = encode(clusterId, self.getID(), status.cluster().getMembersList());
-    write(file, bytes);
-    return storedIdentity(bytes, true);
+    write(directory.resolve(JOINED), bytes);
+    return renamed(storedIdentity(bytes, true));
   }
 
-  private MembershipStatus fetchStatus(long clusterId) {
+  private MembershipStatus fetchStatus(long groupId) {
     return peers
-        .fetchMembershipStatus(clusterId, 0, otherPeerUrls(), JOIN_TIMEOUT)
+        .fetchMembershipStatus(groupId, 0, otherPeerUrls(), JOIN_TIMEOUT)
         .map(MembershipStatus::decode)
         .filter(status -> status.cluster().getMembersCount() > 0)
         .orElseThrow(() ->
@@ -182,15 +181,6 @@ public final class MemberBootstrap {
 
   private boolean isExpected(MembershipStatus status) {
     return self(status.cluster()).filter(self -> self.getClientURLsCount() == 0).isPresent();
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(RETRY_DELAY);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new EtcdMemberStartException("interrupted while fetching the member list");
-    }
   }
 
   private static byte[] encode(long clusterId, long memberId, List<Member> members) {
@@ -206,27 +196,30 @@ public final class MemberBootstrap {
     DurableFiles.write(file, bytes);
   }
 
-  /** Prefers the stored identity, unless the flags describe another member or cluster. */
   private MemberIdentity storedIdentity(byte[] bytes, boolean joined)
       throws InvalidProtocolBufferException {
     MemberListResponse cluster = MemberListResponse.parseFrom(bytes);
-    Member self = self(cluster, cluster.getHeader().getMemberId());
-    boolean sameAddress =
-        self.getPeerURLsList().stream().anyMatch(configured.self().getPeerURLsList()::contains);
-    if (sameAddress && !joined && self.getID() != configured.self().getID()) {
-      // In the same cluster, the same URLs always yield the same ID.
-      return configured;
-    }
-    if (!sameAddress
-        && !self.getName().isEmpty()
-        && !self.getName().equals(configured.self().getName())) {
-      return configured;
-    }
     return new MemberIdentity(
         cluster.getHeader().getClusterId(),
-        self.toBuilder().setName(configured.self().getName()).build(),
+        self(cluster, cluster.getHeader().getMemberId()),
         cluster.getMembersList(),
         joined);
+  }
+
+  /** Returns false if the flags describe another member or cluster than the stored identity. */
+  private boolean matchesFlags(MemberIdentity stored) {
+    Member self = stored.self();
+    if (self.getPeerURLsList().stream().anyMatch(configured.self().getPeerURLsList()::contains)) {
+      // In the same cluster, the same URLs always yield the same ID.
+      return stored.joined() || self.getID() == configured.self().getID();
+    }
+    return self.getName().isEmpty() || self.getName().equals(configured.self().getName());
+  }
+
+  /** Returns the identity with the name from the flags. */
+  private MemberIdentity renamed(MemberIdentity stored) {
+    Member self = stored.self().toBuilder().setName(configured.self().getName()).build();
+    return new MemberIdentity(stored.clusterId(), self, stored.members(), stored.joined());
   }
 
   private Member self(MemberListResponse cluster, long id) {

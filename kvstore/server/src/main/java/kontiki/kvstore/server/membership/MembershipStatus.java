@@ -17,7 +17,7 @@ record MembershipStatus(State state, MemberListResponse cluster) {
     UNKNOWN,
     /** The member belongs to the cluster but has never started. */
     EXPECTED,
-    /** The member belongs to the cluster and has started before. */
+    /** The member has started before, and belongs to the cluster or is about to leave it. */
     STARTED,
     /** The member was removed and is no longer in the Raft group. */
     REMOVED

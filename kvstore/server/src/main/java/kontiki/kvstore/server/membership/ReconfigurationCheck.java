@@ -26,15 +26,16 @@ final class ReconfigurationCheck {
   private static final double LEARNER_READY_RATIO = 0.9;
 
   private final RaftNode node;
-  private final long self;
+  private final MembershipSettings settings;
   private final Duration timeout;
-  private final LeaderTenure tenure;
+  private final HealthInterval healthInterval;
 
-  ReconfigurationCheck(RaftNode node, long self, Duration timeout, LeaderTenure tenure) {
+  ReconfigurationCheck(
+      RaftNode node, MembershipSettings settings, Duration timeout, HealthInterval healthInterval) {
     this.node = node;
-    this.self = self;
+    this.settings = settings;
     this.timeout = timeout;
-    this.tenure = tenure;
+    this.healthInterval = healthInterval;
   }
 
   /** Returns the reason to reject the change, or null if it may be proposed. */
@@ -56,11 +57,20 @@ final class ReconfigurationCheck {
   }
 
   private @Nullable EtcdError validateAdd(Member added, List<Member> voters, List<Member> members) {
-    if (node.members().view().changing()
-        || !MemberIds.of(members).containsAll(node.members().view().all())) {
-      // A removed member is still in the Raft group, possibly at the new member's address.
-      return EtcdError.UNHEALTHY;
+    EtcdError error = settings.strictCheck() ? validateQuorumAfterAdd(added, voters) : null;
+    if (error != null
+        || !added.getIsLearner()
+        || members.size() - voters.size() < settings.maxLearners()) {
+      return error;
     }
+    boolean isDuplicate =
+        members.stream()
+            .flatMap(member -> member.getPeerURLsList().stream())
+            .anyMatch(added.getPeerURLsList()::contains);
+    return isDuplicate ? EtcdError.PEER_URL_EXIST : EtcdError.TOO_MANY_LEARNERS;
+  }
+
+  private @Nullable EtcdError validateQuorumAfterAdd(Member added, List<Member> voters) {
     long started = voters.stream().filter(ReconfigurationCheck::isStarted).count();
     int after = voters.size() + 1;
     boolean singleMember = started == 1 && after == 2;
@@ -69,56 +79,76 @@ final class ReconfigurationCheck {
     }
     // The new member counts as unreachable.
     boolean healthy =
-        tenure.isLongEnough(System.nanoTime()) && reachableMembers(voters).size() >= after / 2 + 1;
+        healthInterval.hasElapsed(System.nanoTime())
+            && reachableMembers(voters).size() >= after / 2 + 1;
     return voters.size() == 1 || healthy ? null : EtcdError.UNHEALTHY;
   }
 
   private @Nullable EtcdError validateRemove(Member removed, List<Member> voters) {
     List<Member> rest =
         voters.stream().filter(member -> member.getID() != removed.getID()).toList();
-    if (rest.stream().filter(ReconfigurationCheck::isStarted).count() < rest.size() / 2 + 1) {
+    long started = rest.stream().filter(ReconfigurationCheck::isStarted).count();
+    if (!settings.strictCheck()) {
+      // Some member must be left to lead the cluster.
+      return started == 0 ? EtcdError.MEMBER_NOT_ENOUGH_STARTED : null;
+    }
+    if (started < rest.size() / 2 + 1) {
       return EtcdError.MEMBER_NOT_ENOUGH_STARTED;
     }
     Set<Long> active = reachableMembers(voters);
+    // A member that is still joining has no vote.
+    active.retainAll(node.members().view().voters());
     if (!active.contains(removed.getID())) {
       return null;
     }
     boolean healthy =
-        tenure.isLongEnough(System.nanoTime()) && active.size() - 1 >= rest.size() / 2 + 1;
+        healthInterval.hasElapsed(System.nanoTime()) && active.size() - 1 >= rest.size() / 2 + 1;
     return healthy ? null : EtcdError.UNHEALTHY;
   }
 
   private @Nullable EtcdError validatePromote(Member learner, List<Member> voters) {
-    long started = 1 + voters.stream().filter(ReconfigurationCheck::isStarted).count();
-    Optional<Long> applied =
-        sendToAll(List.of(learner), new PeerMessage.GetAppliedIndex()).values().stream()
-            .map(ByteBuffer::getLong)
-            .findFirst();
+    long required = (long) Math.ceil(LEARNER_READY_RATIO * node.commitIndex());
     if (!node.members().view().learners().contains(learner.getID())
-        || applied.isEmpty()
-        || applied.get() < LEARNER_READY_RATIO * node.commitIndex()) {
+        || !awaitApplied(learner.getID(), required)) {
       return EtcdError.LEARNER_NOT_READY;
     }
-    return started < (voters.size() + 1) / 2 + 1 ? EtcdError.MEMBER_NOT_ENOUGH_STARTED : null;
+    long started = 1 + voters.stream().filter(ReconfigurationCheck::isStarted).count();
+    return settings.strictCheck() && started < (voters.size() + 1) / 2 + 1
+        ? EtcdError.MEMBER_NOT_ENOUGH_STARTED
+        : null;
   }
 
+  /** Returns whether another member responds, and applies the given entry within the timeout. */
+  boolean awaitApplied(long member, long index) {
+    Deadline deadline = Deadline.after(timeout);
+    ByteBuffer applied;
+    do {
+      applied = sendToAll(Set.of(member), new PeerMessage.GetAppliedIndex()).get(member);
+      if (applied != null && applied.getLong() >= index) {
+        return true;
+      }
+    } while (applied != null && deadline.pause());
+    return false;
+  }
+
+  /** Includes this member, which is the leader. */
   private Set<Long> reachableMembers(List<Member> members) {
-    Set<Long> reachable = new TreeSet<>(sendToAll(members, new PeerMessage.GetTerm()).keySet());
-    if (members.stream().anyMatch(member -> member.getID() == self)) {
+    long self = node.role().self();
+    Set<Long> others = MemberIds.of(members);
+    boolean includesSelf = others.remove(self);
+    Set<Long> reachable = new TreeSet<>(sendToAll(others, new PeerMessage.GetTerm()).keySet());
+    if (includesSelf) {
       reachable.add(self);
     }
     return reachable;
   }
 
-  private Map<Long, ByteBuffer> sendToAll(List<Member> members, PeerMessage request) {
+  private Map<Long, ByteBuffer> sendToAll(Set<Long> members, PeerMessage request) {
     Map<Long, CompletableFuture<ByteBuffer>> pending = new TreeMap<>();
-    for (Member member : members) {
-      if (member.getID() != self) {
-        pending.put(
-            member.getID(),
-            node.request(member.getID(), request)
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
-      }
+    for (long member : members) {
+      pending.put(
+          member,
+          node.request(member, request).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
     }
     Map<Long, ByteBuffer> responses = new TreeMap<>();
     pending.forEach((id, response) ->

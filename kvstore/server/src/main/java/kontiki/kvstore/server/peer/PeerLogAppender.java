@@ -119,6 +119,7 @@ final class PeerLogAppender extends LogAppenderBase {
   /** Signals that there may be something to send. Cheap; repeated calls are coalesced. */
   @Override
   public void notifyLogAppender() {
+    LearnerCatchUpMarker.markIfJoined(getServer(), getLeaderState(), getFollower());
     if (scheduled.compareAndSet(false, true)) {
       network.connections().execute(this::sendPending);
     }
@@ -380,6 +381,8 @@ final class PeerLogAppender extends LogAppenderBase {
         follower.setAttemptedToInstallSnapshot();
         getLeaderState().onFollowerCommitIndex(follower, installed);
         follower.updateNextIndex(installed + 1);
+        // Otherwise an idle leader notices only after a timeout that a new member has caught up.
+        getLeaderState().onFollowerSuccessAppendEntries(follower);
         if (installed + 1 >= getRaftLog().getStartIndex()) {
           needsSnapshot = false;
         }

@@ -256,10 +256,12 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
       case REQUEST -> {
         long cluster = body.getLong();
         long member = body.getLong();
-        if (cluster != network.cluster() || (member != 0 && member != network.member())) {
+        long sender = body.getLong();
+        if ((member != 0 && member != network.member())
+            || (cluster != network.cluster()
+                && !network.servesOtherGroup().test(cluster, body.slice()))) {
           throw new IOException("the request is addressed to another member or cluster");
         }
-        long sender = body.getLong();
         PeerTraffic.ByteCounters bytes = traffic(sender, body);
         yield network
             .requestHandler()

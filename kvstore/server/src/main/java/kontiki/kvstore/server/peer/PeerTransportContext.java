@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import kontiki.pki.transport.TlsIdentity;
 
@@ -13,7 +14,8 @@ import kontiki.pki.transport.TlsIdentity;
  * The settings and callbacks of the Ratis peer transport.
  *
  * @param listen the addresses of the peer listener
- * @param cluster the ID of the cluster whose requests are served
+ * @param cluster the ID of the Raft group whose requests are served
+ * @param servesOtherGroup whether to serve a non-Raft request that has another group ID
  * @param member the ID of this member
  * @param connections the connections to the other members
  * @param commits notifies followers of commits
@@ -29,6 +31,7 @@ public record PeerTransportContext(
     TlsIdentity identity,
     PeerLimits limits,
     long cluster,
+    BiPredicate<Long, ByteBuffer> servesOtherGroup,
     long member,
     PeerConnectionPool connections,
     FollowerCommitNotifier commits,

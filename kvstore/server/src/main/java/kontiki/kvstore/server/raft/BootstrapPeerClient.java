@@ -40,19 +40,19 @@ public final class BootstrapPeerClient {
     this.settings = settings;
   }
 
-  /** Returns the cluster ID, or empty if no member responded in time. */
-  public Optional<Long> fetchClusterId(List<URI> members, Duration timeout) {
+  /** Returns the ID of the Raft group, or empty if no member responded in time. */
+  public Optional<Long> fetchGroupId(List<URI> members, Duration timeout) {
     return firstResponse(members, timeout, PeerConnectionPool::clusterOf);
   }
 
   /** Returns the response to {@link PeerMessage.GetMembershipStatus}, or empty on timeout. */
   public Optional<ByteBuffer> fetchMembershipStatus(
-      long clusterId, long member, List<URI> members, Duration timeout) {
+      long groupId, long member, List<URI> members, Duration timeout) {
     byte[] request = new PeerMessage.GetMembershipStatus(member).encode();
     return firstResponse(
         members,
         timeout,
-        (connections, position) -> connections.requestAt(position, clusterId, ANY_MEMBER, request));
+        (connections, position) -> connections.requestAt(position, groupId, ANY_MEMBER, request));
   }
 
   /** Member IDs are not known yet, so connections are keyed by list position. */

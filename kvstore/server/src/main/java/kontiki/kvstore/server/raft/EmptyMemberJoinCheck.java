@@ -21,7 +21,7 @@ public final class EmptyMemberJoinCheck {
   private final Path directory;
   private final CompletableFuture<Void> confirmed = new CompletableFuture<>();
 
-  EmptyMemberJoinCheck(Path directory) {
+  public EmptyMemberJoinCheck(Path directory) {
     this.directory = directory;
     if (!Files.exists(directory.resolve(MARKER_FILE))) {
       confirmed.complete(null);

@@ -28,6 +28,11 @@ public final class PeerClient {
     return connections.request(cluster, member, message.encode());
   }
 
+  /** Sends a request to whichever member of the cluster listens at the given member's address. */
+  CompletableFuture<ByteBuffer> requestAt(long member, PeerMessage message) {
+    return connections.requestAt(member, cluster, 0, message.encode());
+  }
+
   /** The connection would have closed if the member had exited. May block briefly. */
   boolean isOpen(long member) {
     return connections

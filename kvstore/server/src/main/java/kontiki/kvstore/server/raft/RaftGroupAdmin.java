@@ -48,7 +48,8 @@ public final class RaftGroupAdmin {
     return new RaftGroupView(
         RaftMember.idsOf(now.getCurrentPeers()),
         RaftMember.idsOf(now.getCurrentPeers(RaftPeerRole.LISTENER)),
-        !now.getPreviousPeers().isEmpty(),
+        !now.getPreviousPeers().isEmpty()
+            || now.getLogEntryIndex() > division().getRaftLog().getLastCommittedIndex(),
         now.getLogEntryIndex() >= 0);
   }
 

@@ -9,7 +9,7 @@ import java.util.TreeSet;
  *
  * @param voters the voter IDs, from the new configuration if a change is in progress
  * @param learners the learner IDs
- * @param changing whether a change is in progress
+ * @param changing whether a change is in progress, or not known to be committed
  * @param fromLog whether the configuration comes from the log rather than from the startup settings
  */
 public record RaftGroupView(

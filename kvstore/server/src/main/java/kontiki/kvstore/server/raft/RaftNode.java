@@ -68,6 +68,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   private static final long MAX_CAUGHT_UP_LAG = 100;
 
   private final RaftNodeConfig setup;
+  private final RaftGroupIds groupIds;
   private final RaftGroup group;
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
@@ -100,7 +101,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
       RaftNodeConfig setup, ApplyListener listener, Function<PeerMessage, byte[]> peerHandler)
       throws IOException {
     this.setup = setup;
-    this.group = setup.group();
+    this.groupIds = RaftGroupIds.read(setup.directory(), setup.ids().clusterId());
+    this.group = setup.group(groupIds.current());
     this.newMemberGate = new EmptyMemberJoinCheck(setup.directory());
     Path raftDirectory = setup.directory().resolve("raft");
     this.checkpoints =
@@ -117,13 +119,14 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     this.connections =
         new PeerConnectionPool(
             setup.ids().memberId(), setup.outgoingIdentity(), setup.raft().peerLimits());
-    this.peerClient = new PeerClient(connections, setup.ids().clusterId());
+    this.peerClient = new PeerClient(connections, groupIds.current());
     PeerTransportContext network =
         new PeerTransportContext(
             setup.listen(),
             setup.identity(),
             setup.raft().peerLimits(),
-            setup.ids().clusterId(),
+            groupIds.current(),
+            this::isStatusRequestOfFormerGroup,
             setup.ids().memberId(),
             connections,
             commits,
@@ -140,7 +143,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     this.forwarder =
         new ProposalForwarder(
             peerClient::request, this::role, setup.limits().retryDelay(), setup.limits().timeout());
-    Path logDirectory = raftDirectory.resolve(group.getGroupId().getUuid().toString());
+    Path logDirectory = RaftGroupIds.storageDirectory(setup.directory(), groupIds.current());
     boolean first = !Files.exists(logDirectory.resolve("current"));
     Path watermarkFile = StoreDirectory.watermarkFile(setup.directory());
     this.watermarkAtStart = LogWatermark.read(watermarkFile);
@@ -311,6 +314,12 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     return peerClient.request(member, message);
   }
 
+  /** Requests this member's status from whichever member listens at another member's address. */
+  public CompletableFuture<ByteBuffer> requestStatusAt(long member) {
+    return peerClient.requestAt(
+        member, new PeerMessage.GetMembershipStatus(setup.ids().memberId()));
+  }
+
   /** Returns the executor for blocking work. */
   public Executor background() {
     return setup.background();
@@ -416,6 +425,12 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
           }
           return message.mayBeInLog() ? ProposalResult.UNKNOWN : ProposalResult.NOT_PROPOSED;
         });
+  }
+
+  /** The members that --force-new-cluster left behind may only learn that they were removed. */
+  private boolean isStatusRequestOfFormerGroup(long groupId, ByteBuffer request) {
+    return (groupId == setup.ids().clusterId() || groupIds.former().contains(groupId))
+        && PeerMessage.decode(request) instanceof PeerMessage.GetMembershipStatus;
   }
 
   private void syncVote() {

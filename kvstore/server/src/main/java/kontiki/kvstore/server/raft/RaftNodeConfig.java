@@ -4,14 +4,12 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Executor;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.pki.transport.TlsIdentity;
 import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupId;
 
 /**
  * The configuration of a {@link RaftNode}.
@@ -38,9 +36,9 @@ public record RaftNodeConfig(
     Executor background,
     InstantSource clock) {
 
-  RaftGroup group() {
+  RaftGroup group(long groupId) {
     return RaftGroup.valueOf(
-        RaftGroupId.valueOf(new UUID(ids.clusterId(), 0)),
+        RaftGroupIds.ratisId(groupId),
         members.stream()
             .map(member ->
                 joining && member.id() == ids.memberId() ? member.joiningPeer() : member.peer())

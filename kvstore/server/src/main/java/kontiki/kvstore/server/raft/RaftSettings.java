@@ -17,8 +17,6 @@ import kontiki.pki.transport.TransportLimits;
  *     may be compacted
  * @param retainedEntries the number of entries before the flushed index that are retained for slow
  *     followers
- * @param minLeaderTenure how long a member must have been the leader before it adds or removes
- *     members
  */
 public record RaftSettings(
     Duration heartbeat,
@@ -26,8 +24,7 @@ public record RaftSettings(
     Duration firstElection,
     int maxEntryBytes,
     long flushEntries,
-    long retainedEntries,
-    Duration minLeaderTenure) {
+    long retainedEntries) {
   /** A frame must hold a full append plus some overhead. */
   private static final int FRAME_SIZE_FACTOR = 2;
 
@@ -39,24 +36,6 @@ public record RaftSettings(
           4 << 20,
           10_000,
           5_000);
-
-  /** Creates settings that let a new leader change the membership immediately. */
-  public RaftSettings(
-      Duration heartbeat,
-      Duration election,
-      Duration firstElection,
-      int maxEntryBytes,
-      long flushEntries,
-      long retainedEntries) {
-    this(
-        heartbeat,
-        election,
-        firstElection,
-        maxEntryBytes,
-        flushEntries,
-        retainedEntries,
-        Duration.ZERO);
-  }
 
   public RaftSettings {
     if (heartbeat.multipliedBy(2).compareTo(election) > 0) {

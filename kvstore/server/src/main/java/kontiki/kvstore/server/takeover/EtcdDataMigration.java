@@ -9,6 +9,7 @@ import kontiki.kvstore.api.wal.WalDirectory;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.kvstore.server.auth.PasswordHasher;
+import kontiki.kvstore.server.membership.ForcedClusterRecovery;
 import kontiki.kvstore.server.membership.MemberBootstrap;
 import kontiki.kvstore.server.raft.storage.MemberDbDirectories;
 import kontiki.kvstore.server.snapshot.SnapshotRestorer;
@@ -69,12 +70,13 @@ public final class EtcdDataMigration {
   }
 
   /**
+   * @param forceNewCluster whether to take the member's whole log and continue without the others
    * @throws EtcdMemberStartException if the directory cannot be migrated; the message says why and
    *     what to do
    */
-  public void run() throws IOException {
+  public void run(boolean forceNewCluster) throws IOException {
     long startNanos = System.nanoTime();
-    StoppedEtcdMember etcdMember = read();
+    StoppedEtcdMember etcdMember = read(forceNewCluster);
     LOG.info("migrating etcd data directory={} entries={}", root, etcdMember.last());
     if (etcdMember.log().isTorn()) {
       LOG.warn(
@@ -91,6 +93,9 @@ public final class EtcdDataMigration {
             .run(staging, new HeaderIds(etcdMember.clusterId(), etcdMember.id()));
     MemberBootstrap.takeOver(member, etcdMember.clusterId(), etcdMember.id(), etcdMember.members());
     MigrationMarker.of(etcdMember.logFiles().getLast(), etcdMember.log().end()).write(member);
+    if (forceNewCluster) {
+      ForcedClusterRecovery.markPending(member);
+    }
     MemberDbDirectories.add(staging, member);
     LOG.info(
         "migrated etcd data versions={} revision={} seconds={}",
@@ -99,10 +104,10 @@ public final class EtcdDataMigration {
         (System.nanoTime() - startNanos) / 1_000_000_000);
   }
 
-  private StoppedEtcdMember read() throws IOException {
+  private StoppedEtcdMember read(boolean forceNewCluster) throws IOException {
     try {
       requireStopped();
-      return StoppedEtcdMember.read(root);
+      return StoppedEtcdMember.read(root, forceNewCluster);
     } catch (IOException e) {
       throw MigrationErrors.damaged(root, String.valueOf(e.getMessage()));
     }

@@ -78,7 +78,8 @@ final class MigrationErrors {
             + members
             + " members, and no single one is guaranteed to have every write",
         "Restart etcd on all of them, remove all members but one (etcdctl member remove), stop etcd"
-            + " on that one and retry; then add the others back (kontiki kv member add)");
+            + " on that one and retry; then add the others back (kontiki kv member add). If the"
+            + " others are lost, start with --force-new-cluster");
   }
 
   static EtcdMemberStartException conflictingData(Path root, boolean migratedBefore) {

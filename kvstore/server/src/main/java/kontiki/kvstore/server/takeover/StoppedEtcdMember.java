@@ -21,7 +21,7 @@ import kontiki.kvstore.server.EtcdMemberStartException;
  *
  * @param logFiles the WAL files, in order
  * @param members the members of its cluster
- * @param last the index of the last committed entry
+ * @param last the index of the last entry to apply
  */
 record StoppedEtcdMember(
     EtcdLog log, List<Path> logFiles, EtcdBackendInfo database, List<Member> members, long last) {
@@ -34,9 +34,10 @@ record StoppedEtcdMember(
 
   /**
    * @param root the data directory
+   * @param forceNewCluster whether to accept one member of several, with its uncommitted entries
    * @throws EtcdMemberStartException if it cannot be migrated; the message says why and what to do
    */
-  static StoppedEtcdMember read(Path root) throws IOException {
+  static StoppedEtcdMember read(Path root, boolean forceNewCluster) throws IOException {
     Path member = root.resolve("member");
     Path logDirectory = member.resolve("wal");
     List<Path> files = WalDirectory.files(logDirectory);
@@ -60,7 +61,31 @@ record StoppedEtcdMember(
               + ", but needs all entries after "
               + coveredIndex);
     }
-    return scanLog(root, log, files, database, members(snapshots, snapshot), snapshot.index());
+    StoppedEtcdMember committed =
+        scanLog(root, log, files, database, members(snapshots, snapshot), snapshot.index());
+    if (forceNewCluster) {
+      return committed.withWholeLog(snapshot);
+    }
+    // Members that were restored from a snapshot and never started all have the same state.
+    boolean hasRun = log.first() > 1 || log.last() > committed.members.size();
+    if (hasRun && committed.members.size() > 1) {
+      throw MigrationErrors.multipleMembers(root, committed.members.size());
+    }
+    return committed;
+  }
+
+  /** Includes the entries that are not known to be committed, unless the snapshot replaced them. */
+  private StoppedEtcdMember withWholeLog(RaftPosition snapshot) throws IOException {
+    long[] end = {last};
+    log.forEach(
+        Math.max(last + 1, log.first()),
+        log.last(),
+        entry -> {
+          if (entry.index() == end[0] + 1 && entry.term() >= snapshot.term()) {
+            end[0] = entry.index();
+          }
+        });
+    return new StoppedEtcdMember(log, logFiles, database, members, end[0]);
   }
 
   private static EtcdBackendInfo database(Path file) throws IOException {
@@ -135,11 +160,6 @@ record StoppedEtcdMember(
     }
     if (members.all().stream().noneMatch(member -> member.getID() == log.memberId())) {
       throw MigrationErrors.memberRemoved(root);
-    }
-    // Members that were restored from a snapshot and never started all have the same state.
-    boolean hasRun = log.first() > 1 || log.last() > members.all().size();
-    if (hasRun && !members.isSoleMember(log.memberId())) {
-      throw MigrationErrors.multipleMembers(root, members.all().size());
     }
     return new StoppedEtcdMember(log, files, database, members.all(), last[0]);
   }

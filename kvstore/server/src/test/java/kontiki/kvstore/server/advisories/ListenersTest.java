@@ -89,7 +89,7 @@ class ListenersTest {
         usual.dataDirectory(),
         usual.cluster(),
         usual.existing(),
-        usual.promoteLearners(),
+        usual.membership(),
         usual.listenClient(),
         usual.listenPeer(),
         usual.advertiseClient(),

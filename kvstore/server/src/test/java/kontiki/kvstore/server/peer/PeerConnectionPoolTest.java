@@ -156,7 +156,7 @@ class PeerConnectionPoolTest {
       CompletableFuture<Optional<Long>> response =
           CompletableFuture.supplyAsync(() ->
               new BootstrapPeerClient(identity, impatient)
-                  .fetchClusterId(members, Duration.ofMinutes(2)));
+                  .fetchGroupId(members, Duration.ofMinutes(2)));
       while (way.connections() < 2 && !response.isDone()) {
         Thread.yield();
       }

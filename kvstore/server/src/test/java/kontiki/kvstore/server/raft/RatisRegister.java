@@ -111,6 +111,7 @@ public final class RatisRegister implements ReplicatedRegister {
             identity,
             NetworkPartition.SLOW_FAILURE_DETECTION.peerLimits(),
             0,
+            (_, _) -> false,
             Long.parseLong(name, 16),
             links,
             new FollowerCommitNotifier(),

@@ -1,15 +1,19 @@
 package kontiki.kvstore.server.raft.storage;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
 /**
@@ -72,12 +76,29 @@ record RaftLogSegment(Path path, long first, long last) {
 
   /** Scans the file up to the first incomplete or corrupt entry. */
   ScanResult read() throws IOException {
+    return read(content());
+  }
+
+  /** Returns the entries up to the first incomplete or corrupt one. */
+  List<LogEntryProto> entries() throws IOException {
+    ByteBuffer file = content();
+    long end = read(file).bytes();
+    List<LogEntryProto> entries = new ArrayList<>();
+    for (int position = HEADER.length; position < end; position += length(file, position)) {
+      entries.add(
+          LogEntryProto.parseDelimitedFrom(
+              new ByteArrayInputStream(file.array(), position, length(file, position))));
+    }
+    return entries;
+  }
+
+  private ByteBuffer content() throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(channel.size()));
       while (bytes.hasRemaining() && channel.read(bytes) >= 0) {
         continue;
       }
-      return read(bytes.flip());
+      return bytes.flip();
     }
   }
 

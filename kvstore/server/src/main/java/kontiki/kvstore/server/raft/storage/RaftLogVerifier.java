@@ -33,7 +33,7 @@ public final class RaftLogVerifier {
    * @param applied the last index that is durable in the storage engine
    * @param reached see {@link LogWatermark}
    */
-  RaftLogVerifier(Path directory, long applied, long reached) {
+  public RaftLogVerifier(Path directory, long applied, long reached) {
     this.directory = directory;
     this.applied = applied;
     this.reached = reached;
@@ -46,7 +46,7 @@ public final class RaftLogVerifier {
    * @throws EtcdMemberStartException if data is corrupt or missing; the message names the file and
    *     says what to do
    */
-  void run() throws IOException {
+  public void run() throws IOException {
     List<RaftLogSegment> files = deletePurgedSegments();
     long next = applied + 1;
     for (int i = 0; i < files.size(); i++) {
@@ -143,7 +143,8 @@ public final class RaftLogVerifier {
     }
   }
 
-  private static List<RaftLogSegment> files(Path directory) throws IOException {
+  /** Returns the segments in log order. */
+  static List<RaftLogSegment> files(Path directory) throws IOException {
     List<RaftLogSegment> files = new ArrayList<>();
     try (Stream<Path> list = Files.list(directory)) {
       for (Iterator<Path> it = list.iterator(); it.hasNext(); ) {
