@@ -174,7 +174,7 @@ public final class EtcdCommand implements Callable<Integer> {
               fault.set(failure);
               failed.countDown();
             });
-    Thread shutdownHook = Thread.ofPlatform().name("shutdown").unstarted(server::close);
+    Thread shutdownHook = Thread.ofPlatform().name("shutdown").unstarted(server::closeBeforeExit);
     Runtime.getRuntime().addShutdownHook(shutdownHook);
     boolean ready = false;
     for (long polls = 1;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -316,6 +317,16 @@ public final class EtcdServer implements AutoCloseable {
       LOG.warn("failed to close the member", e);
     }
     background.shutdown();
+  }
+
+  /**
+   * Like {@link #close}, for a process that exits next. Returns when the store is closed, because
+   * Ratis then waits up to a second for its idle log thread. What the log has acknowledged is
+   * already on disk.
+   */
+  void closeBeforeExit() {
+    var closing = CompletableFuture.runAsync(this::close, Thread.ofPlatform().daemon()::start);
+    var _ = CompletableFuture.anyOf(closing, node.storeClosed()).join();
   }
 
   private MemberIdentity forceNewCluster(MemberIdentity known) throws IOException {

@@ -362,6 +362,11 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     watermark.close();
   }
 
+  /** Completes during {@link #close}, when the store is closed but the log is still open. */
+  public CompletableFuture<Void> storeClosed() {
+    return stateMachine.closed();
+  }
+
   private RaftPeerId self() {
     return RaftPeerId.valueOf(RaftMember.peerName(setup.ids().memberId()));
   }

@@ -57,6 +57,7 @@ final class StoreStateMachine extends BaseStateMachine {
   private final AppliedIndexTracker applied;
   private final FollowerCommitNotifier commits;
   private final BiFunction<Long, StoreDirectory, CompletableFuture<TermIndex>> fetch;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile @Nullable MvccStore store;
   private volatile @Nullable Path log;
   // True from startup until a deliberate shutdown. While it is true, any stop is a fault.
@@ -404,5 +405,10 @@ final class StoreStateMachine extends BaseStateMachine {
     if (open != null) {
       open.close();
     }
+    closed.complete(null);
+  }
+
+  CompletableFuture<Void> closed() {
+    return closed.copy();
   }
 }
