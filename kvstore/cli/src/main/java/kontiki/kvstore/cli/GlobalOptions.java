@@ -21,6 +21,7 @@ public final class GlobalOptions {
   private final Supplier<Duration> commandTimeout;
   private final Supplier<String> format;
   private final Supplier<Boolean> hex;
+  private final Supplier<@Nullable String> token;
   private final Supplier<@Nullable String> user;
   private final Supplier<@Nullable String> password;
   private final InputStream in;
@@ -95,6 +96,10 @@ public final class GlobalOptions {
         builder.inheritedOption(
             stringOption("--password", "PASSWORD", "${env:ETCDCTL_PASSWORD}"),
             "The user's password. Visible in the process list (ETCDCTL_PASSWORD).");
+    token =
+        builder.inheritedOption(
+            stringOption("--auth-jwt-token", "TOKEN", "${env:ETCDCTL_AUTH_JWT_TOKEN}"),
+            "JWT to authenticate with, instead of --user (ETCDCTL_AUTH_JWT_TOKEN).");
   }
 
   private static OptionSpec.Builder fileOption(String name, String value) {
@@ -133,6 +138,19 @@ public final class GlobalOptions {
 
   public List<String> endpoints() {
     return endpoints.get();
+  }
+
+  /** Returns the token of --auth-jwt-token, or an empty string. */
+  String token() {
+    String given = token.get();
+    if (given == null || given.isEmpty()) {
+      return "";
+    }
+    if (!given.matches("\\p{Graph}+")) {
+      throw KvCommandException.badArguments(
+          "--auth-jwt-token must be one word of printable ASCII characters");
+    }
+    return given;
   }
 
   /** Returns whether to use TLS even if no certificate files are given. */

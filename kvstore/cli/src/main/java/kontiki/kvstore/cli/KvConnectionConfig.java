@@ -54,7 +54,9 @@ public record KvConnectionConfig(
         plain || certificates == null ? null : checkReadable(certificates),
         options.dialTimeout(),
         options.commandTimeout(),
-        options.credentials());
+        options.token().isEmpty()
+            ? options.credentials()
+            : new UserCredentials("", "", options.token()));
   }
 
   /** Returns the certificates from the flags, or else the local cluster's, or else null. */

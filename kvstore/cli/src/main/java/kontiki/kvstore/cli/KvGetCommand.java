@@ -1,12 +1,14 @@
 package kontiki.kvstore.cli;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
+import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 
 /** The {@code get} command. */
@@ -31,6 +33,10 @@ final class KvGetCommand extends AbstractKvCommand {
       builder.flag("--count-only", "Get only the count (with -w fields).");
   private final Supplier<Boolean> valuesOnly =
       builder.flag("--print-value-only", "Print only the values (with -w simple).");
+  private final Supplier<Boolean> stream =
+      builder.flag(
+          "--stream",
+          "Receive the keys in chunks, for a range that is too large for one response.");
   private final Supplier<String> consistency =
       builder.stringOption(
           "--consistency", "l|s", "l", "l: linearizable (default), s: serializable, may be stale.");
@@ -56,7 +62,23 @@ final class KvGetCommand extends AbstractKvCommand {
     var printer =
         format.printer(
             EtcdctlOutputFormat.ResponseKind.MESSAGE, options().hex(), valuesOnly.get(), out());
-    printer.get(call(KVGrpc.getRangeMethod(), request));
+    printer.get(stream.get() ? readStream(request) : call(KVGrpc.getRangeMethod(), request));
+  }
+
+  /** The chunks of RangeStream, when merged, equal the response to Range. */
+  private RangeResponse readStream(RangeRequest request) {
+    KvConnectionConfig connection = KvConnectionConfig.of(options());
+    ManagedChannel channel = connection.channel();
+    try {
+      RangeResponse.Builder merged = RangeResponse.newBuilder();
+      KVGrpc.newBlockingStub(connection.authenticate(channel))
+          .withDeadlineAfter(connection.commandTimeout())
+          .rangeStream(request)
+          .forEachRemaining(chunk -> merged.mergeFrom(chunk.getRangeResponse()));
+      return merged.build();
+    } finally {
+      var _ = channel.shutdownNow();
+    }
   }
 
   RangeRequest request() {

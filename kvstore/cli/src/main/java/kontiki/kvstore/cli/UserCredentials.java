@@ -8,8 +8,8 @@ import kontiki.kvstore.api.pb.AuthenticateRequest;
 import kontiki.kvstore.api.pb.AuthenticateResponse;
 import org.jspecify.annotations.Nullable;
 
-/** A user name and password. */
-record UserCredentials(String user, String password) {
+/** A user name and password, or a token that was issued elsewhere. */
+record UserCredentials(String user, String password, String token) {
   /**
    * Parses {@code NAME[:PASSWORD]} and a password flag, and prompts if neither has a password.
    * Returns null if no user is given.
@@ -35,6 +35,9 @@ record UserCredentials(String user, String password) {
    * @throws KvCommandException if the store rejects the request (exit code 2, as in etcdctl)
    */
   @Nullable String authenticate(Function<AuthenticateRequest, AuthenticateResponse> authenticator) {
+    if (!token.isEmpty()) {
+      return token;
+    }
     if (user.isEmpty() || password.isEmpty()) {
       return null;
     }
@@ -53,7 +56,11 @@ record UserCredentials(String user, String password) {
     }
   }
 
-  /** Omits the password. */
+  UserCredentials(String user, String password) {
+    this(user, password, "");
+  }
+
+  /** Omits the password and the token. */
   @Override
   public String toString() {
     return "UserCredentials[user=" + user + "]";

@@ -16,6 +16,7 @@ import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.raft.PeerMessage;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,7 @@ class CheckpointFetcherTest {
   private Path incoming;
   private int requests;
   private int opened;
+  private final SnapshotMetrics metrics = new SnapshotMetrics();
 
   @BeforeEach
   void open() throws IOException {
@@ -76,9 +78,27 @@ class CheckpointFetcherTest {
     assertThat(requests).isOne();
   }
 
+  @Test
+  void downloadIsTimed() throws IOException, InterruptedException {
+    fetch();
+    assertThat(metricsText())
+        .contains(
+            "etcd_snap_db_save_total_duration_seconds_count 1\n",
+            "etcd_snap_db_fsync_duration_seconds_count 1\n",
+            "etcd_server_snapshot_apply_in_progress_total 0");
+  }
+
+  private String metricsText() {
+    MetricsWriter out = new MetricsWriter();
+    metrics.write(out);
+    return out.text();
+  }
+
   private void fetch() throws IOException, InterruptedException {
-    new CheckpointFetcher(
+    CheckpointFetcher fetcher =
+        new CheckpointFetcher(
             (member, message) -> {
+              assertThat(metricsText()).contains("etcd_server_snapshot_apply_in_progress_total 1");
               if (member == OTHER) {
                 toOther.add(message);
                 return new CompletableFuture<>();
@@ -89,8 +109,8 @@ class CheckpointFetcherTest {
                   : CompletableFuture.completedFuture(response);
             },
             LEADER,
-            List.of(OTHER))
-        .fetchInto(incoming);
+            List.of(OTHER));
+    metrics.download(fetcher, incoming);
   }
 
   private byte[] respond(PeerMessage message) {
