@@ -231,6 +231,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     var missing = missingRequirements();
     if (faults.equals(List.of("all"))) {
       return Arrays.stream(FaultKind.values())
+          .filter(kind -> kind != FaultKind.REPLACE_50)
           .filter(kind -> kind.needs().stream().noneMatch(missing::containsKey))
           .toList();
     }

@@ -23,6 +23,8 @@ import kontiki.chaos.workload.RegisterWorkload;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests Kontiki's store with disks that lose unsynced data and with corrupt files. */
 @Tag("long")
@@ -62,6 +64,13 @@ class DurabilityTest {
   @Test
   void replacesMembersAndRotatesCasUnderLoad() throws Exception {
     assertSurvives(SHORT, FaultKind.REPLACE, FaultKind.ROTATE_AUTHORITIES);
+  }
+
+  /** Each fault runs to its end, and the first one starts within five seconds. */
+  @ParameterizedTest
+  @EnumSource(names = {"REPLACE_3", "RESIZE", "FORCE_NEW_CLUSTER", "TERMINATE_LEADER"})
+  void survivesMembershipFaultUnderLoad(FaultKind fault) throws Exception {
+    assertSurvives(Duration.ofSeconds(10), fault);
   }
 
   private void assertSurvives(Duration time, FaultKind... faults)

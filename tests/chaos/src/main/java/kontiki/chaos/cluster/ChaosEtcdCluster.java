@@ -42,6 +42,16 @@ public interface ChaosEtcdCluster extends AutoCloseable {
     throw new IOException("this cluster does not support restarting a member without its data");
   }
 
+  /**
+   * Kills a member if it is running, and starts it with additional flags, which replace those of an
+   * earlier call.
+   *
+   * @throws IOException if this fails or is not supported
+   */
+  default void restartWith(String member, List<String> flags) throws IOException {
+    throw new IOException("this cluster does not support changing the flags of a member");
+  }
+
   /** Sends SIGKILL, so nothing is flushed, and waits for the process to exit. */
   void kill(String member) throws IOException;
 

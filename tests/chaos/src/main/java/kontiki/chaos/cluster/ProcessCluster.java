@@ -49,7 +49,10 @@ public final class ProcessCluster implements ChaosEtcdCluster {
       MemberRuntime site)
       throws IOException {
     this.directory = directory;
-    this.executable = executable;
+    this.executable = new ArrayList<>(executable);
+    if (prepared.contains(FaultKind.RESIZE) || prepared.contains(FaultKind.FORCE_NEW_CLUSTER)) {
+      this.executable.add("--max-learners=" + (members - 1));
+    }
     this.site = site;
     this.names = IntStream.rangeClosed(1, members).mapToObj(i -> "m" + i).toList();
     this.probe = new ChaosMemberStatusClient(names, this::channel);
@@ -77,7 +80,7 @@ public final class ProcessCluster implements ChaosEtcdCluster {
                 ? new MemberClocks(directory, names)
                 : null);
     for (String name : names) {
-      running.put(name, member(name, "new"));
+      running.put(name, member(name, "new", List.of()));
       channels.put(name, connect(name));
     }
   }
@@ -135,11 +138,13 @@ public final class ProcessCluster implements ChaosEtcdCluster {
   /**
    * @param clusterState the value of {@code --initial-cluster-state}: new or existing
    */
-  private ChaosEtcdMember member(String name, String clusterState) throws IOException {
+  private ChaosEtcdMember member(String name, String clusterState, List<String> moreFlags)
+      throws IOException {
     var command = new ArrayList<>(executable);
     command.addAll(flags(name));
     command.add("--initial-cluster-state=" + clusterState);
     command.addAll(faults.flags(name));
+    command.addAll(moreFlags);
     return site.member(
         name, command, environment.environment(name), directory.resolve(name + ".log"));
   }
@@ -212,7 +217,13 @@ public final class ProcessCluster implements ChaosEtcdCluster {
   public void startEmpty(String member) throws IOException {
     member(member).kill();
     faults.wipe(member);
-    var successor = member(member, "existing");
+    restartWith(member, List.of());
+  }
+
+  @Override
+  public void restartWith(String member, List<String> flags) throws IOException {
+    member(member).kill();
+    var successor = member(member, "existing", flags);
     running.put(member, successor);
     successor.start();
   }

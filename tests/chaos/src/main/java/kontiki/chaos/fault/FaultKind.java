@@ -11,10 +11,22 @@ public enum FaultKind {
   KILL_LEADER("kill -9 the leader, then restart it"),
   KILL_ALL("kill -9 all members at once, then restart them"),
   TERMINATE("SIGTERM a random member, then restart it"),
+  TERMINATE_LEADER("SIGTERM the leader, then restart it"),
   ROLLING_RESTART("SIGTERM and restart each member in turn, as in an upgrade"),
   REPLACE(
       "remove a member, delete its data, add a new one as a learner, promote it",
       Requirement.PEERS),
+  REPLACE_3(
+      "replace three members in a row, with no retries", Requirement.PEERS, Requirement.KONTIKI),
+  REPLACE_50("the same for 50 members; runs only if named", Requirement.PEERS, Requirement.KONTIKI),
+  RESIZE(
+      "remove two leaders in a row, add both back as learners, promote them",
+      Requirement.PEERS,
+      Requirement.KONTIKI),
+  FORCE_NEW_CLUSTER(
+      "kill -9 all members, force a new cluster on one, add the others back",
+      Requirement.PEERS,
+      Requirement.KONTIKI),
   PAUSE("SIGSTOP a random member, then SIGCONT"),
   PAUSE_LEADER("SIGSTOP the leader, then SIGCONT"),
   PARTITION("isolate a random minority from the other members", Requirement.PEERS),

@@ -59,6 +59,7 @@ public final class StoreFaultDriver {
   private final CountDownLatch stopped;
   private final NetworkFaults links;
   private final RecoveryFaults recoveryFaults;
+  private final MembershipFaults membershipFaults;
 
   /**
    * @param recorder called before each fault is injected and before it is reverted
@@ -75,6 +76,7 @@ public final class StoreFaultDriver {
     this.stopped = stopped;
     this.links = new NetworkFaults(cluster, recorder);
     this.recoveryFaults = new RecoveryFaults(cluster, recorder);
+    this.membershipFaults = new MembershipFaults(cluster, recorder);
   }
 
   /**
@@ -98,6 +100,7 @@ public final class StoreFaultDriver {
       case KILL_LEADER -> killAndRestart(List.of(leaderOr(any)), step);
       case KILL_ALL -> killAndRestart(members, step);
       case TERMINATE -> stopAndRestart(any, step, cluster::terminate);
+      case TERMINATE_LEADER -> stopAndRestart(leaderOr(any), step, cluster::terminate);
       case PAUSE -> pause(any, step);
       case PAUSE_LEADER -> pause(leaderOr(any), step);
       case PARTITION ->
@@ -115,6 +118,10 @@ public final class StoreFaultDriver {
       case LOSSY_LINKS -> links.dropPackets(step);
       case ROLLING_RESTART -> rollingRestart(members, step);
       case REPLACE -> replace(any, step);
+      case REPLACE_3 -> membershipFaults.replaceInARow(3, step);
+      case REPLACE_50 -> membershipFaults.replaceInARow(50, step);
+      case RESIZE -> membershipFaults.resize(step);
+      case FORCE_NEW_CLUSTER -> membershipFaults.forceNewCluster(any, step);
       case ROTATE_CERTIFICATES, ROTATE_AUTHORITIES -> rotateCertificates(step);
       case POWER_CUT -> cutPower(members, step);
       case FULL_DISK -> fillDisk(any, step);
