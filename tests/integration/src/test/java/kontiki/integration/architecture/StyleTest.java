@@ -136,6 +136,8 @@ class StyleTest {
                         && !one.startsWith("kontiki.node.proxy.ServiceHealthServer")
                         // Enabled by --insecure-skip-tls-verify.
                         && !one.equals("kontiki.kvstore.cli.KvConnectionConfig")
+                        // Enabled by --discovery-insecure-skip-tls-verify.
+                        && !one.equals("kontiki.kvstore.server.DiscoveryOptions")
                         && !one.startsWith("kontiki.kvstore.server.MemberCertificates")))
         .isEmpty();
   }
