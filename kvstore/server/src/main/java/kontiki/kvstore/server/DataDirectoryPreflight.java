@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.kvstore.server.auth.PasswordHasher;
+import kontiki.kvstore.server.membership.ForcedClusterRecovery;
 import kontiki.kvstore.server.takeover.EtcdDataMigration;
 
 /**
@@ -40,7 +41,9 @@ final class DataDirectoryPreflight {
                 root,
                 new EtcdDataMigration.Settings(
                     new PasswordHasher(config.auth().bcryptCost()), config.minLeaseTtlSeconds()))
-            .run(config.membership().forceNewCluster());
+            .run(
+                config.membership().forceNewCluster()
+                    || ForcedClusterRecovery.isPending(root.resolve(MEMBER)));
       }
     }
   }

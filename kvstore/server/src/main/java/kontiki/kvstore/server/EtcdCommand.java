@@ -182,7 +182,9 @@ public final class EtcdCommand implements Callable<Integer> {
         polls++) { // The member may fail before it is ready.
       ready = server.awaitReady(READY_POLL_INTERVAL);
       if (!ready && polls % POLLS_PER_WARNING == 0) {
-        LOG.warn("waiting for quorum: a majority of members must be up and reach each other");
+        LOG.warn(
+            "waiting for quorum: a majority of members must be up and reach each other {}",
+            server.lastLogEntry());
       }
     }
     String notifySocket = System.getenv(SystemdNotifier.VARIABLE);

@@ -41,6 +41,7 @@ import kontiki.kvstore.server.front.WatchService;
 import kontiki.kvstore.server.gateway.JsonGateway;
 import kontiki.kvstore.server.lease.LeaseIdGenerator;
 import kontiki.kvstore.server.lease.Lessor;
+import kontiki.kvstore.server.membership.ForceNewClusterFlag;
 import kontiki.kvstore.server.membership.ForcedClusterRecovery;
 import kontiki.kvstore.server.membership.MemberBootstrap;
 import kontiki.kvstore.server.membership.MemberIdentity;
@@ -109,8 +110,8 @@ public final class EtcdServer implements AutoCloseable {
             new BootstrapPeerClient(outgoingIdentity, config.raft()),
             memberDirectory,
             config.cluster().identity(config.name()));
-    boolean force =
-        config.membership().forceNewCluster() || ForcedClusterRecovery.isPending(memberDirectory);
+    var forceFlag = new ForceNewClusterFlag(memberDirectory, config.membership().forceNewCluster());
+    boolean force = forceFlag.requiresRecovery();
     MemberIdentity known = bootstrap.identify(config.existing(), force);
     this.self = known.self();
     TokenProvider tokens = TokenProvider.of(config.auth(), clock, System::nanoTime);
@@ -118,6 +119,7 @@ public final class EtcdServer implements AutoCloseable {
         DataDirectory.open(config.dataDirectory(), config.name(), known.clusterId(), self.getID());
     bootstrap.persist(known);
     this.identity = force ? forceNewCluster(known) : known;
+    forceFlag.persist(force);
     HeaderIds ids = new HeaderIds(identity.clusterId(), self.getID());
     EtcdRequestLimits limits =
         new EtcdRequestLimits(
@@ -285,6 +287,12 @@ public final class EtcdServer implements AutoCloseable {
     return node.role();
   }
 
+  /** Returns the log fields by which operators choose the member for --force-new-cluster. */
+  String lastLogEntry() {
+    var last = node.lastLogEntry();
+    return "last_log_term=" + last.getTerm() + " last_log_index=" + last.getIndex();
+  }
+
   RaftNode node() {
     return node;
   }
@@ -345,6 +353,7 @@ public final class EtcdServer implements AutoCloseable {
   private void startRaft() throws IOException {
     try {
       node.start();
+      LOG.info("opened the raft log {}", lastLogEntry());
       membership.tick();
       corruption.start();
     } catch (IOException | RuntimeException e) {

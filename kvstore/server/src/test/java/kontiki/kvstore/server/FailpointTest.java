@@ -138,6 +138,8 @@ class FailpointTest {
       }
       cluster.start(survivor);
       cluster.awaitServing();
+      assertThat(cluster.readLog(survivor))
+          .containsPattern("last_log_term=[1-9]\\d* last_log_index=[1-9]");
       try (KvClient client = cluster.client(List.of(survivor), Duration.ofSeconds(20))) {
         RangeResponse all = client.range(StoreDump.ALL);
         assertThat(all.getCount()).isEqualTo(20);

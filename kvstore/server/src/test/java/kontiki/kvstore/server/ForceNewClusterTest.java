@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.AuthEnableRequest;
@@ -22,11 +24,16 @@ import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.mvcc.Command;
+import kontiki.kvstore.server.membership.ForcedClusterRecovery;
 import kontiki.kvstore.server.membership.MembershipSettings;
+import kontiki.kvstore.server.peer.StallingProxy;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the recovery from a lost quorum. {@link FailpointTest} crashes it at each step. */
 @Tag("long")
@@ -63,7 +70,7 @@ class ForceNewClusterTest {
       // As after kill -9, the member's state exists only in its log.
       TestCluster.wipe(cluster.dataDirectory(1).resolve("member/db"));
 
-      for (MembershipSettings settings : List.of(FORCE, FORCE, MembershipSettings.DEFAULT)) {
+      for (MembershipSettings settings : List.of(FORCE, MembershipSettings.DEFAULT, FORCE)) {
         cluster.with(settings).start(1);
         cluster.awaitReady(1);
         try (KvClient client = cluster.client(1, "nameless")) {
@@ -94,6 +101,17 @@ class ForceNewClusterTest {
           cluster.server(leader).node().proposer().propose(new Command.Put(request("only-in-log")));
       TestCluster.await("the entry", () -> logContains(cluster, leader, "only-in-log"));
       assertThat(proposal).isNotDone();
+      cluster.stop(leader);
+
+      // Only the last log entry shows which of the two has more.
+      TermIndex behind = cluster.start(3 - leader).node().lastLogEntry();
+      cluster.stop(3 - leader);
+      EtcdServer ahead = cluster.start(leader);
+      TermIndex last = ahead.node().lastLogEntry();
+      assertThat(last).isGreaterThan(behind);
+      assertThat(last.getIndex()).isGreaterThan(ahead.node().commitIndex());
+      assertThat(ahead.lastLogEntry())
+          .isEqualTo("last_log_term=%d last_log_index=%d", last.getTerm(), last.getIndex());
       cluster.stop(leader);
 
       force(cluster, leader);
@@ -147,6 +165,70 @@ class ForceNewClusterTest {
   }
 
   @Test
+  void ignoresFlagUntilMemberHasStartedWithoutIt() throws IOException, InterruptedException {
+    try (TestCluster cluster = TestCluster.started(directory, 1)) {
+      MemberRequests requests = new MemberRequests(cluster, 1);
+      cluster.stop(1);
+      force(cluster, 1);
+      requests.add(2, true);
+      for (MembershipSettings settings : List.of(FORCE, FORCE, MembershipSettings.DEFAULT)) {
+        cluster.stop(1);
+        cluster.with(settings).start(1);
+        cluster.awaitReady(1);
+        assertThat(requests.list()).hasSize(2);
+      }
+
+      cluster.stop(1);
+      force(cluster, 1);
+      assertThat(requests.list()).hasSize(1);
+    }
+  }
+
+  @Test
+  void oldMemberThatSurvivorDoesNotKnowExits() throws IOException, InterruptedException {
+    var unchecked = new MembershipSettings(1, false, false, Duration.ZERO, false);
+    try (TestCluster cluster = new TestCluster(directory, 3).with(unchecked)) {
+      cluster.startAll();
+      cluster.stop(1);
+      put(cluster, 2, "lost");
+      new MemberRequests(cluster, 2).addAndStart(4, true);
+      List.of(2, 3).forEach(cluster::stop);
+
+      force(cluster, 1);
+      assertThat(cluster.awaitFault(4)).hasMessageContaining(REMOVED);
+    }
+  }
+
+  @Test
+  void joinsNewClusterWhenOldMemberRespondsFirst() throws Exception {
+    try (TestCluster cluster = TestCluster.started(directory, 3);
+        StallingProxy survivor = new StallingProxy(URI.create(cluster.peerUrl(1)).getPort())) {
+      List.of(1, 2).forEach(cluster::stop);
+      cluster.wipe(2);
+      // A test member keeps running after it has learned of its removal.
+      force(cluster, 1);
+      String others = ",m2=" + cluster.peerUrl(2) + ",m3=" + cluster.peerUrl(3);
+      assertThatThrownBy(() -> cluster.join(2, "m1=" + cluster.peerUrl(1) + others))
+          .hasMessageContaining("belong to different clusters")
+          .hasMessageContaining("the cluster expects no member at " + cluster.peerUrl(2));
+
+      new MemberRequests(cluster, 1).add(2, false);
+      var joined =
+          CompletableFuture.runAsync(
+              () -> cluster.join(2, "m1=https://" + survivor.address() + others));
+      TestCluster.await("the second request", () -> survivor.connections() > 1 || joined.isDone());
+      survivor.open();
+      joined.get();
+      assertThat(Files.readAllLines(cluster.dataDirectory(2).resolve("member/group")))
+          .containsExactly(
+              Files.readAllLines(cluster.dataDirectory(1).resolve("member/group")).getFirst());
+      cluster.awaitReady(2);
+      put(cluster, 2, "joined");
+      assertThat(keys(cluster, 1)).containsExactly("joined");
+    }
+  }
+
+  @Test
   void learnerCanBeTheSurvivor() throws IOException, InterruptedException {
     try (TestCluster cluster = TestCluster.started(directory, 1)) {
       put(cluster, 1, "before");
@@ -166,11 +248,18 @@ class ForceNewClusterTest {
     try (TestCluster cluster = new TestCluster(directory, 3).with(FORCE)) {
       cluster.startAll();
       assertThat(new MemberRequests(cluster, 1).list()).hasSize(3);
+
+      cluster.stop(1);
+      cluster.start(1);
+      cluster.awaitReady(1);
+      assertThat(new MemberRequests(cluster, 1).list()).hasSize(3);
     }
   }
 
-  @Test
-  void takesOverOneMemberOfEtcdCluster() throws IOException, InterruptedException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void takesOverOneMemberOfEtcdCluster(boolean resumesAfterCrash)
+      throws IOException, InterruptedException {
     Assumptions.assumeTrue(RealEtcd.isInstalled(), "etcd is not installed (etcd-server)");
     List<RealEtcd> etcd = RealEtcd.startTwo(directory);
     ResponseHeader before;
@@ -185,7 +274,12 @@ class ForceNewClusterTest {
       Files.move(directory.resolve("e0/etcd"), cluster.dataDirectory(1));
       assertThatThrownBy(() -> cluster.start(1)).hasMessageContaining("--force-new-cluster");
 
-      force(cluster, 1);
+      if (resumesAfterCrash) {
+        ForcedClusterRecovery.markPending(cluster.dataDirectory(1).resolve("member"));
+        cluster.startAll();
+      } else {
+        force(cluster, 1);
+      }
       assertThat(keys(cluster, 1)).containsExactly("before");
       assertThat(new MemberRequests(cluster, 1).list())
           .extracting(Member::getID)

@@ -160,7 +160,7 @@ public final class ForcedClusterRecovery {
     store.engine().flush();
     Failpoints.hit(Failpoint.FORCE_AFTER_FLUSH);
     LOG.warn(
-        "forcing a new cluster; unset --force-new-cluster before you add members member={}"
+        "forcing a new cluster; unset --force-new-cluster afterwards member={}"
             + " removed={} revision={} index={} known_committed_index={}",
         Long.toHexString(id),
         others.stream().map(Long::toHexString).toList(),

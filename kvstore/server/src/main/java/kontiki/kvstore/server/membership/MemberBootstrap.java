@@ -7,8 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.pb.MemberListResponse;
@@ -16,6 +19,7 @@ import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.kvstore.server.raft.BootstrapPeerClient;
 import kontiki.kvstore.server.raft.EmptyMemberJoinCheck;
+import kontiki.kvstore.server.raft.MembershipStatus;
 import kontiki.kvstore.server.raft.RaftGroupIds;
 import kontiki.kvstore.server.raft.storage.MemberDbDirectories;
 import kontiki.pki.ca.internal.files.DurableFiles;
@@ -142,15 +146,39 @@ public final class MemberBootstrap {
         + ", and start with --initial-cluster-state existing";
   }
 
+  /** Members that --force-new-cluster left behind may respond first, so every group is tried. */
   private MemberIdentity join() throws IOException {
-    long groupId =
-        peers
-            .fetchGroupId(otherPeerUrls(), JOIN_TIMEOUT)
-            .orElseThrow(() ->
-                new EtcdMemberStartException(
-                    "--initial-cluster-state existing: no member of --initial-cluster is reachable:"
-                        + " "
-                        + otherPeerUrls()));
+    Map<Long, EtcdMemberStartException> refusals = new LinkedHashMap<>();
+    Optional<Long> group = peers.fetchGroupId(otherPeerUrls(), JOIN_TIMEOUT);
+    while (group.isPresent()) {
+      try {
+        return join(group.get());
+      } catch (EtcdMemberStartException refusal) {
+        refusals.put(group.get(), refusal);
+      }
+      group =
+          peers.fetchOtherGroupId(otherPeerUrls(), Set.copyOf(refusals.keySet()), STATUS_TIMEOUT);
+    }
+    throw joinFailure(List.copyOf(refusals.values()));
+  }
+
+  private EtcdMemberStartException joinFailure(List<EtcdMemberStartException> refusals) {
+    return switch (refusals.size()) {
+      case 0 ->
+          new EtcdMemberStartException(
+              "--initial-cluster-state existing: no member of --initial-cluster is reachable: "
+                  + otherPeerUrls());
+      case 1 -> refusals.getFirst();
+      default ->
+          new EtcdMemberStartException(
+              "the members of --initial-cluster belong to different clusters, and none accepts this"
+                  + " member. After --force-new-cluster, stop the members that still have their old"
+                  + " data. The clusters responded: "
+                  + refusals.stream().map(Throwable::getMessage).toList());
+    };
+  }
+
+  private MemberIdentity join(long groupId) throws IOException {
     MembershipStatus status = fetchStatus(groupId);
     Deadline deadline = Deadline.after(PROPAGATION_TIMEOUT);
     while (!isExpected(status) && deadline.pause()) {

@@ -59,8 +59,12 @@ public final class MemberChangeHandler {
   /** Handles a change forwarded by another member. Blocks. */
   public byte[] handle(PeerMessage.ChangeMembers message) {
     ChangeMembers change = MemberChangeCodec.decode(message.change());
+    // Older versions do not retry, so a leader that hands over forwards its own removal.
     return MemberChangeCodec.encode(
-        counted(() -> changeAsLeader(change, Deadline.after(REQUEST_TIMEOUT))));
+        counted(() ->
+            removesThisMember(change)
+                ? changeAndCatchUp(change)
+                : changeAsLeader(change, Deadline.after(REQUEST_TIMEOUT))));
   }
 
   /** Returns whether a client or another member is waiting for a response. */
@@ -146,7 +150,7 @@ public final class MemberChangeHandler {
       return new Outcome.Refused(error);
     }
     if (removesThisMember(change)) {
-      // The sender retries with the next leader, which can see the removal through.
+      // The caller retries with the next leader, which can complete the removal.
       var _ = reconciler.transferLeadership();
       return NOT_LEADER;
     }

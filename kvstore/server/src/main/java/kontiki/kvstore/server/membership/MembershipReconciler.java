@@ -12,6 +12,7 @@ import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.EtcdMemberStartException;
+import kontiki.kvstore.server.raft.MembershipStatus;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftGroupView;
 import kontiki.kvstore.server.raft.RaftNode;

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.server.EtcdMemberStartException;
+import kontiki.kvstore.server.raft.MembershipStatus;
 import kontiki.kvstore.server.raft.RaftNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

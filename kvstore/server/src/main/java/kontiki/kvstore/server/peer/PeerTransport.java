@@ -257,10 +257,16 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
         long cluster = body.getLong();
         long member = body.getLong();
         long sender = body.getLong();
-        if ((member != 0 && member != network.member())
-            || (cluster != network.cluster()
-                && !network.servesOtherGroup().test(cluster, body.slice()))) {
+        if (member != 0 && member != network.member()) {
           throw new IOException("the request is addressed to another member or cluster");
+        }
+        if (cluster != network.cluster()) {
+          yield CompletableFuture.completedFuture(
+              network
+                  .otherGroupHandler()
+                  .apply(cluster, body.slice())
+                  .orElseThrow(() ->
+                      new IOException("the request is addressed to another member or cluster")));
         }
         PeerTraffic.ByteCounters bytes = traffic(sender, body);
         yield network

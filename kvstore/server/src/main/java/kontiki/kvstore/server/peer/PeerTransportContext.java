@@ -3,10 +3,10 @@ package kontiki.kvstore.server.peer;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import kontiki.pki.transport.TlsIdentity;
 
@@ -15,7 +15,8 @@ import kontiki.pki.transport.TlsIdentity;
  *
  * @param listen the addresses of the peer listener
  * @param cluster the ID of the Raft group whose requests are served
- * @param servesOtherGroup whether to serve a non-Raft request that has another group ID
+ * @param otherGroupHandler returns the response to a non-Raft request that has another group ID, or
+ *     empty to reject it; must not block
  * @param member the ID of this member
  * @param connections the connections to the other members
  * @param commits notifies followers of commits
@@ -31,7 +32,7 @@ public record PeerTransportContext(
     TlsIdentity identity,
     PeerLimits limits,
     long cluster,
-    BiPredicate<Long, ByteBuffer> servesOtherGroup,
+    BiFunction<Long, ByteBuffer, Optional<byte[]>> otherGroupHandler,
     long member,
     PeerConnectionPool connections,
     FollowerCommitNotifier commits,

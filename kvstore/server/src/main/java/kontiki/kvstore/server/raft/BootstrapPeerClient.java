@@ -7,10 +7,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kontiki.kvstore.server.peer.PeerAddress;
 import kontiki.kvstore.server.peer.PeerConnectionPool;
@@ -42,7 +44,13 @@ public final class BootstrapPeerClient {
 
   /** Returns the ID of the Raft group, or empty if no member responded in time. */
   public Optional<Long> fetchGroupId(List<URI> members, Duration timeout) {
-    return firstResponse(members, timeout, PeerConnectionPool::clusterOf);
+    return fetchOtherGroupId(members, Set.of(), timeout);
+  }
+
+  /** Like {@link #fetchGroupId}, but ignores the members of the given groups. */
+  public Optional<Long> fetchOtherGroupId(List<URI> members, Set<Long> ignored, Duration timeout) {
+    return firstResponse(
+        members, timeout, PeerConnectionPool::clusterOf, id -> !ignored.contains(id));
   }
 
   /** Returns the response to {@link PeerMessage.GetMembershipStatus}, or empty on timeout. */
@@ -52,14 +60,16 @@ public final class BootstrapPeerClient {
     return firstResponse(
         members,
         timeout,
-        (connections, position) -> connections.requestAt(position, groupId, ANY_MEMBER, request));
+        (connections, position) -> connections.requestAt(position, groupId, ANY_MEMBER, request),
+        _ -> true);
   }
 
   /** Member IDs are not known yet, so connections are keyed by list position. */
   private <T> Optional<T> firstResponse(
       List<URI> members,
       Duration timeout,
-      BiFunction<PeerConnectionPool, Long, CompletableFuture<T>> request) {
+      BiFunction<PeerConnectionPool, Long, CompletableFuture<T>> request,
+      Predicate<T> accept) {
     CompletableFuture<Optional<T>> found = new CompletableFuture<>();
     try (PeerConnectionPool connections =
         new PeerConnectionPool(0, identity, settings.peerLimits())) {
@@ -70,7 +80,9 @@ public final class BootstrapPeerClient {
         connections.setAddress(position, PeerAddress.ofUrl(member.toString()).text());
         attempts.add(
             CompletableFuture.runAsync(
-                () -> requestWithRetry(member, () -> request.apply(connections, position), found),
+                () ->
+                    requestWithRetry(
+                        member, () -> request.apply(connections, position), accept, found),
                 Thread::startVirtualThread));
       }
       var _ =
@@ -84,12 +96,18 @@ public final class BootstrapPeerClient {
 
   /** Gives up silently on a member that is not running, because another member may respond. */
   private <T> void requestWithRetry(
-      URI member, Supplier<CompletableFuture<T>> request, CompletableFuture<Optional<T>> found) {
+      URI member,
+      Supplier<CompletableFuture<T>> request,
+      Predicate<T> accept,
+      CompletableFuture<Optional<T>> found) {
     long timeout = settings.peerLimits().idle().toMillis();
     while (!found.isDone()) {
       try {
         T response = request.get().orTimeout(timeout, TimeUnit.MILLISECONDS).join();
-        found.complete(Optional.of(response));
+        if (accept.test(response)) {
+          found.complete(Optional.of(response));
+        }
+        return;
       } catch (CompletionException failure) {
         LOG.debug("no response member={}", member, failure);
         if (!acceptsConnections(member) || !pause()) {

@@ -44,7 +44,7 @@ public sealed interface PeerMessage {
   /** Checks whether a member's address refuses connections. Response: one byte, 1 if it does. */
   record ProbeMember(long member) implements PeerMessage {}
 
-  /** Also reports that the member is running. The membership package encodes the response. */
+  /** Also reports that the member is running. Response: {@link MembershipStatus}. */
   record GetMembershipStatus(long member) implements PeerMessage {}
 
   /** Takes effect if the recipient is the leader. The membership package encodes the response. */
@@ -64,6 +64,12 @@ public sealed interface PeerMessage {
    * response is empty.
    */
   record FetchingSnapshot(boolean done) implements PeerMessage {}
+
+  /**
+   * Checks that the recipient can apply an ADD entry that lists counted learners. The response is
+   * empty. Versions that cannot apply it reject this message type.
+   */
+  record CheckMultipleLearners() implements PeerMessage {}
 
   default byte[] encode() {
     return switch (this) {
@@ -92,6 +98,7 @@ public sealed interface PeerMessage {
       case DataChecksum m -> numbers(13, m.revision);
       case SubscribeCommits _ -> numbers(14);
       case FetchingSnapshot m -> numbers(15, m.done ? 1 : 0);
+      case CheckMultipleLearners _ -> numbers(16);
     };
   }
 
@@ -119,6 +126,7 @@ public sealed interface PeerMessage {
       case 13 -> new DataChecksum(in.getLong());
       case 14 -> new SubscribeCommits();
       case 15 -> new FetchingSnapshot(in.getLong() != 0);
+      case 16 -> new CheckMultipleLearners();
       default -> throw new IllegalArgumentException("unknown peer message type " + kind);
     };
   }

@@ -7,11 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import kontiki.kvstore.mvcc.MvccStore;
+import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.server.peer.FollowerCommitNotifier;
 import kontiki.kvstore.server.peer.PeerConnectionPool;
 import kontiki.kvstore.server.peer.PeerRpc;
@@ -126,7 +128,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
             setup.identity(),
             setup.raft().peerLimits(),
             groupIds.current(),
-            this::isStatusRequestOfFormerGroup,
+            this::respondToFormerGroup,
             setup.ids().memberId(),
             connections,
             commits,
@@ -276,6 +278,17 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   /** Returns the index of the first entry still in the log. */
   public long firstLogIndex() {
     return division().getRaftLog().getStartIndex();
+  }
+
+  /**
+   * Returns the position of the last entry, committed or not, in the log or in the snapshot that
+   * replaced it. Positions compare by term, then by index.
+   */
+  public TermIndex lastLogEntry() {
+    StoreState state = store().state();
+    TermIndex applied = TermIndex.valueOf(state.appliedTerm(), state.appliedIndex());
+    TermIndex logged = division().getRaftLog().getLastEntryTermIndex();
+    return logged == null || logged.compareTo(applied) < 0 ? applied : logged;
   }
 
   public long appliedIndex() {
@@ -432,10 +445,17 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
         });
   }
 
-  /** The members that --force-new-cluster left behind may only learn that they were removed. */
-  private boolean isStatusRequestOfFormerGroup(long groupId, ByteBuffer request) {
-    return (groupId == setup.ids().clusterId() || groupIds.former().contains(groupId))
-        && PeerMessage.decode(request) instanceof PeerMessage.GetMembershipStatus;
+  /**
+   * The members that --force-new-cluster left behind may only learn that they were removed, whether
+   * or not the member table knows them. A joining member (ID 0) gets no response, because it would
+   * adopt the former group ID.
+   */
+  private Optional<byte[]> respondToFormerGroup(long groupId, ByteBuffer request) {
+    boolean isRemoved =
+        (groupId == setup.ids().clusterId() || groupIds.former().contains(groupId))
+            && PeerMessage.decode(request) instanceof PeerMessage.GetMembershipStatus status
+            && status.member() != 0;
+    return isRemoved ? Optional.of(MembershipStatus.REMOVED.encode()) : Optional.empty();
   }
 
   private void syncVote() {

@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A loopback proxy that accepts connections but forwards no data until it is opened. */
-final class StallingProxy implements AutoCloseable {
+public final class StallingProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final int port;
   private final CountDownLatch connected = new CountDownLatch(1);
@@ -20,17 +20,17 @@ final class StallingProxy implements AutoCloseable {
   /**
    * @param port the target port
    */
-  StallingProxy(int port) throws IOException {
+  public StallingProxy(int port) throws IOException {
     this.port = port;
     listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     Thread.ofVirtual().start(this::accept);
   }
 
-  String address() {
+  public String address() {
     return "127.0.0.1:" + listener.getLocalPort();
   }
 
-  void open() {
+  public void open() {
     open.countDown();
   }
 
@@ -38,7 +38,7 @@ final class StallingProxy implements AutoCloseable {
     connected.await();
   }
 
-  int connections() {
+  public int connections() {
     return connections.get();
   }
 

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -111,7 +112,7 @@ public final class RatisRegister implements ReplicatedRegister {
             identity,
             NetworkPartition.SLOW_FAILURE_DETECTION.peerLimits(),
             0,
-            (_, _) -> false,
+            (_, _) -> Optional.empty(),
             Long.parseLong(name, 16),
             links,
             new FollowerCommitNotifier(),

@@ -1,4 +1,4 @@
-package kontiki.kvstore.server.membership;
+package kontiki.kvstore.server.raft;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -11,8 +11,12 @@ import kontiki.kvstore.api.pb.MemberListResponse;
  * @param cluster the cluster ID (in the header) and the member list, which is empty if not yet
  *     known
  */
-record MembershipStatus(State state, MemberListResponse cluster) {
-  enum State {
+public record MembershipStatus(State state, MemberListResponse cluster) {
+  /** The response to a member of a former Raft group. */
+  static final MembershipStatus REMOVED =
+      new MembershipStatus(State.REMOVED, MemberListResponse.getDefaultInstance());
+
+  public enum State {
     /** No such member. */
     UNKNOWN,
     /** The member belongs to the cluster but has never started. */
@@ -23,12 +27,12 @@ record MembershipStatus(State state, MemberListResponse cluster) {
     REMOVED
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     byte[] members = cluster.toByteArray();
     return ByteBuffer.allocate(1 + members.length).put((byte) state.ordinal()).put(members).array();
   }
 
-  static MembershipStatus decode(ByteBuffer in) {
+  public static MembershipStatus decode(ByteBuffer in) {
     State state = State.values()[in.get()];
     try {
       return new MembershipStatus(state, MemberListResponse.parseFrom(ByteString.copyFrom(in)));
