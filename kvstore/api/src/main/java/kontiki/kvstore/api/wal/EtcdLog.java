@@ -63,7 +63,7 @@ public final class EtcdLog {
         file.requireEnd(at);
       }
     } catch (DamagedLogException damage) {
-      if (!isLast(number) || !file.isTorn(at)) {
+      if (!isLast(number) || !file.isTorn(at, lastCoveredIndex())) {
         throw damage;
       }
       torn = true;
@@ -72,6 +72,11 @@ public final class EtcdLog {
       throw file.damaged(0, "it does not start with an etcd WAL record");
     }
     end = at;
+  }
+
+  /** Returns the highest index of the entries and snapshots read so far. */
+  private long lastCoveredIndex() {
+    return snapshots.stream().mapToLong(RaftPosition::index).reduce(entries.last(), Math::max);
   }
 
   private boolean isLast(int number) {

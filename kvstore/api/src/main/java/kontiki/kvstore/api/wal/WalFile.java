@@ -1,6 +1,7 @@
 package kontiki.kvstore.api.wal;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,9 +73,11 @@ final class WalFile implements AutoCloseable {
   /**
    * Returns whether the invalid record at {@code at} belongs to a last write that was never synced.
    * May read the rest of the file.
+   *
+   * @param lastIndex the highest Raft index that the valid records cover
    */
-  boolean isTorn(long at) throws IOException {
-    return isCutShort(at) || (hasUnwrittenSector(at) && !wasSynced(at));
+  boolean isTorn(long at, long lastIndex) throws IOException {
+    return isCutShort(at) || (hasUnwrittenSector(at) && !wasSynced(at, lastIndex));
   }
 
   /**
@@ -114,10 +117,16 @@ final class WalFile implements AutoCloseable {
    * Returns whether later records prove that the one at {@code damaged} had been synced, so that
    * the disk lost it afterwards. etcd writes entries, then at most one hard state, and then syncs.
    * So no record can follow that hard state in an unsynced write.
+   *
+   * <p>If an entry's header is lost, a hard state that commits the entry shows that it existed. A
+   * single member commits in a later write only what it has synced, so that commit is proof if
+   * another hard state precedes it. By itself it is not: etcd 3.4 writes an entry and its commit at
+   * once.
    */
-  private boolean wasSynced(long damaged) throws IOException {
+  private boolean wasSynced(long damaged, long lastIndex) throws IOException {
     long end = endOfData(damaged);
     boolean sawEntry = false;
+    boolean sawState = false;
     boolean endedWrite = false;
     long at = damaged;
     while (at < end) {
@@ -127,7 +136,12 @@ final class WalFile implements AutoCloseable {
         }
         // The type is the byte after the first tag.
         int type = bytes(at + FRAME + 1, 1).get();
-        endedWrite = sawEntry && type == WalRecord.STATE;
+        boolean commitsLostEntry = type == WalRecord.STATE && commitsAfter(at, lastIndex);
+        if (commitsLostEntry && sawState) {
+          return true;
+        }
+        endedWrite = commitsLostEntry || (sawEntry && type == WalRecord.STATE);
+        sawState |= type == WalRecord.STATE;
         sawEntry |= type == WalRecord.ENTRY;
         at += Math.ceilDiv(length(bytes(at, FRAME).getLong()), FRAME) * FRAME;
       }
@@ -135,6 +149,17 @@ final class WalFile implements AutoCloseable {
       at += FRAME;
     }
     return false;
+  }
+
+  /** Returns whether the hard state at {@code at} has a commit index above {@code index}. */
+  private boolean commitsAfter(long at, long index) throws IOException {
+    try {
+      FramedRecord state = read(at);
+      return state != null && VarintFields.parse(state.record().data()).third() > index;
+    } catch (DamagedLogException | InvalidProtocolBufferException _) {
+      // The hard state is incomplete too, so it proves nothing.
+      return false;
+    }
   }
 
   /** Returns whether a frame and a record header that agree on the length start at {@code at}. */

@@ -127,6 +127,39 @@ class EtcdLogTest {
     }
   }
 
+  @Test
+  void reportsZeroedHeaderOfCommittedEntry() throws IOException {
+    for (int commit = 1; commit <= 2; commit++) {
+      TestWalWriter log = new TestWalWriter();
+      log.entry(1, 1, filled(100));
+      log.state(1, 1, 1);
+      int lost = log.size();
+      log.entry(1, 2, filled(3 * SECTOR));
+      log.state(1, 1, commit);
+      log.entry(1, 3, filled(100));
+      log.state(1, 1, 2);
+      byte[] damaged = Arrays.copyOf(log.cut(), RESERVED);
+      Arrays.fill(damaged, lost, SECTOR, (byte) 0);
+      write(0, damaged);
+      assertThatThrownBy(this::read, "commit " + commit).isInstanceOf(DamagedLogException.class);
+    }
+  }
+
+  /** etcd 3.4 writes an entry and its commit index at once. */
+  @Test
+  void ignoresLastWriteThatCommitsItsOwnEntry() throws IOException {
+    TestWalWriter log = new TestWalWriter();
+    log.entry(1, 1, filled(100));
+    log.state(1, 1, 1);
+    int synced = log.size();
+    log.entry(1, 2, filled(3 * SECTOR));
+    log.state(1, 1, 2);
+    byte[] torn = Arrays.copyOf(log.cut(), RESERVED);
+    Arrays.fill(torn, synced, SECTOR, (byte) 0);
+    write(0, torn);
+    assertThat(read().last()).isEqualTo(1);
+  }
+
   private static ByteString filled(int size) {
     return ByteString.copyFromUtf8("x".repeat(size));
   }
