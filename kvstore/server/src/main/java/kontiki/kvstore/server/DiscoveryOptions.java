@@ -132,7 +132,8 @@ final class DiscoveryOptions {
     }
     if (!fresh) {
       LOG.info("skipping discovery, because the data directory already belongs to a cluster");
-      return member.cluster(listenPeer, false);
+      return new InitialCluster(
+          InitialCluster.UNKNOWN_ID, member.cluster(listenPeer, false).members());
     }
     if (!version2Url.isEmpty()) {
       throw new EtcdMemberStartException(

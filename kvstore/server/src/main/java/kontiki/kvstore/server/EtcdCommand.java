@@ -224,6 +224,9 @@ public final class EtcdCommand implements Callable<Integer> {
             ? List.of(localhostUrl(certificates.encryptsClients(), 2379))
             : listenClient.values();
     Path directory = dataDirectory == null ? Path.of(member.name + ".etcd") : dataDirectory;
+    if (directory.toString().isEmpty()) {
+      LOG.warn("--data-dir is empty, so the data is in the working directory; etcd uses NAME.etcd");
+    }
     List<String> advertised = advertiseClient == null ? clientUrls : advertiseClient.values();
     advertised.forEach(url -> EndpointUrl.parse("--advertise-client-urls", url));
     List<EndpointUrl> apiUrls = new ArrayList<>(parse("--listen-client-urls", clientUrls));

@@ -124,12 +124,12 @@ public record EtcdConfig(
       this(chain, key, trust, Admission.EVERYBODY);
     }
 
-    static Certificates selfSigned(Path directory, @Nullable Path trust, Admission admission) {
+    static Certificates selfSigned(Path directory) {
       return new Certificates(
           directory.resolve("cert.pem"),
           directory.resolve("key.pem"),
-          trust,
-          admission,
+          null,
+          Admission.EVERYBODY,
           true,
           TlsParameters.DEFAULT,
           null);

@@ -29,7 +29,7 @@ public record EtcdLogSettings(
 
   /** Applies the settings. The executable, which owns logging, provides this as a service. */
   public interface Configurer {
-    /** Throws EtcdMemberStartException if an output cannot be opened. */
+    /** Standard error replaces an output that cannot be opened. */
     void configure(EtcdLogSettings settings);
   }
 }

@@ -3,7 +3,9 @@ package kontiki.kvstore.server;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import kontiki.pki.transport.Admission;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -13,7 +15,8 @@ import picocli.CommandLine.Option;
 
 /**
  * TLS flags for client and peer connections. As in etcd, setting a trusted CA file requires the
- * other side to present a certificate signed by that CA.
+ * other side to present a certificate signed by that CA, unless this member's certificate is
+ * generated.
  */
 final class EtcdTlsOptions {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdTlsOptions.class);
@@ -168,34 +171,23 @@ final class EtcdTlsOptions {
   EtcdConfig.@Nullable Certificates client(
       Path dataDirectory, List<EndpointUrl> urls, boolean required) {
     Admission admission = admission(clientCrlFile, clientCommonNames, clientHostnames);
-    boolean verifies = clientCertAuth || trustedCaFile != null;
-    boolean restricts = !admission.equals(Admission.EVERYBODY);
-    if ((verifies || restricts) && !urls.stream().allMatch(EndpointUrl::isEncrypted)) {
+    if (!clientChecks().isEmpty() && !urls.stream().allMatch(EndpointUrl::isEncrypted)) {
       LOG.warn(
           "clients of http:// and unix:// URLs are admitted without a certificate:"
               + " --client-cert-auth, --trusted-ca-file and the related flags apply only to"
               + " https:// and unixs://");
     }
-    if (required && restricts && !verifies) {
-      throw new EtcdMemberStartException(
-          "--client-crl-file and --client-cert-allowed-* cannot be enforced, because clients need"
-              + " no certificate: set --trusted-ca-file");
-    }
-    Path trust = trustedCaFile;
-    if (required && clientCertAuth && trust == null) {
-      trust = systemCas("--trusted-ca-file");
-      LOG.warn(
-          "--trusted-ca-file is not set, so clients are admitted with a certificate from any CA in"
-              + " {}",
-          trust);
-    }
     if (certFile != null || keyFile != null) {
+      Path trust = required ? clientCas() : null;
       return fromFiles("--cert-file", certFile, "--key-file", keyFile, trust, admission)
           .restrictedTo(parameters.parameters());
     }
     if (autoTls) {
-      return EtcdConfig.Certificates.selfSigned(
-              dataDirectory.resolve("fixtures/client"), trust, admission)
+      if (required) {
+        reportUnverifiedClients(
+            "replace --auto-tls with --cert-file, --key-file and --trusted-ca-file");
+      }
+      return EtcdConfig.Certificates.selfSigned(dataDirectory.resolve("fixtures/client"))
           .restrictedTo(parameters.parameters());
     }
     if (required) {
@@ -205,6 +197,80 @@ final class EtcdTlsOptions {
               + ", or use --auto-tls");
     }
     return null;
+  }
+
+  /** Returns the CA file for client certificates, or null if clients are not verified. */
+  private @Nullable Path clientCas() {
+    if (isSet(trustedCaFile)) {
+      return trustedCaFile;
+    }
+    if (!clientCertAuth) {
+      reportUnverifiedClients("set --trusted-ca-file");
+      return null;
+    }
+    if (trustedCaFile != null) {
+      throw new EtcdMemberStartException(
+          "--trusted-ca-file is empty, but --client-cert-auth needs a CA: set it to the clients'"
+              + " CA");
+    }
+    Path system = systemCas("--trusted-ca-file");
+    LOG.warn(
+        "--trusted-ca-file is not set, so clients are admitted with a certificate from any CA in"
+            + " {}",
+        system);
+    return system;
+  }
+
+  /** Refuses only the combinations that no existing member can have started with. */
+  private void reportUnverifiedClients(String advice) {
+    List<String> flags = clientChecks();
+    if (!clientCommonNames.values().isEmpty() || (clientCertAuth && trustedCaFile == null)) {
+      throw new EtcdMemberStartException(
+          String.join(", ", flags)
+              + " cannot be enforced, because clients are not verified: "
+              + advice);
+    }
+    for (String flag : flags) {
+      LOG.warn(
+          "{} has no effect: clients are not verified, so any client can connect without a"
+              + " certificate; {}",
+          flag,
+          advice);
+    }
+  }
+
+  /** Returns the flags in use that ask for clients to be verified. */
+  private List<String> clientChecks() {
+    return enabled(
+        Map.of(
+            "--client-cert-auth", clientCertAuth,
+            "--trusted-ca-file", isSet(trustedCaFile),
+            "--client-crl-file", !clientCrlFile.isEmpty(),
+            "--client-cert-allowed-cn", !clientCommonNames.values().isEmpty(),
+            "--client-cert-allowed-hostname", !clientHostnames.values().isEmpty()));
+  }
+
+  /** Returns the flags in use that ask for peers to be verified. */
+  private List<String> peerChecks() {
+    return enabled(
+        Map.of(
+            "--peer-client-cert-auth", peerClientCertAuth,
+            "--peer-trusted-ca-file", isSet(peerTrustedCaFile),
+            "--peer-crl-file", !peerCrlFile.isEmpty(),
+            "--peer-cert-allowed-cn", !peerCommonNames.values().isEmpty(),
+            "--peer-cert-allowed-hostname", !peerHostnames.values().isEmpty()));
+  }
+
+  private static List<String> enabled(Map<String, Boolean> flags) {
+    return flags.entrySet().stream()
+        .filter(Map.Entry::getValue)
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
+  private static boolean isSet(@Nullable Path file) {
+    return file != null && !file.toString().isEmpty();
   }
 
   /**
@@ -220,9 +286,10 @@ final class EtcdTlsOptions {
     }
     Admission admission = admission(peerCrlFile, peerCommonNames, peerHostnames);
     boolean encrypted = urls.stream().anyMatch(EndpointUrl::isEncrypted);
-    boolean verifies =
-        peerClientCertAuth || peerTrustedCaFile != null || !admission.equals(Admission.EVERYBODY);
-    if ((peerCertFile != null || peerKeyFile != null) && (encrypted || peerTrustedCaFile != null)) {
+    if ((peerCertFile != null || peerKeyFile != null)
+        && (encrypted
+            || isSet(peerTrustedCaFile)
+            || (peerClientCertAuth && peerTrustedCaFile != null))) {
       return peerFromFiles(admission).restrictedTo(parameters.parameters());
     }
     if (encrypted && !peerAutoTls) {
@@ -232,19 +299,12 @@ final class EtcdTlsOptions {
               + ADVICE
               + ", or use --peer-auto-tls");
     }
-    if (encrypted && verifies) {
-      throw new EtcdMemberStartException(
-          "--peer-auto-tls cannot verify peers, but --peer-client-cert-auth, --peer-trusted-ca-file"
-              + " or a related flag asks for that: remove that flag, or set --peer-cert-file and"
-              + " --peer-key-file");
+    List<String> ignored = peerChecks();
+    if (!ignored.isEmpty() || urls.stream().anyMatch(url -> url.isUnixSocket() || !url.isLocal())) {
+      warnOfUnauthenticatedPeers(ignored);
     }
-    if (verifies || urls.stream().anyMatch(url -> url.isUnixSocket() || !url.isLocal())) {
-      warnOfUnauthenticatedPeers();
-    }
-    var generated =
-        EtcdConfig.Certificates.selfSigned(
-            dataDirectory.resolve("fixtures/peer"), null, Admission.EVERYBODY);
-    return encrypted ? generated.restrictedTo(parameters.parameters()) : generated;
+    return EtcdConfig.Certificates.selfSigned(dataDirectory.resolve("fixtures/peer"))
+        .restrictedTo(parameters.parameters());
   }
 
   /**
@@ -252,47 +312,64 @@ final class EtcdTlsOptions {
    * system's CAs, and those that connect to it only with --peer-client-cert-auth.
    */
   private EtcdConfig.Certificates peerFromFiles(Admission admission) {
-    Path trust =
-        peerTrustedCaFile == null ? systemCas("--peer-trusted-ca-file") : peerTrustedCaFile;
-    boolean verifiesIncoming = peerTrustedCaFile != null || peerClientCertAuth;
-    if (!verifiesIncoming && !admission.equals(Admission.EVERYBODY)) {
-      throw new EtcdMemberStartException(
-          "--peer-crl-file and --peer-cert-allowed-* cannot be enforced, because peers are not"
-              + " verified: set --peer-trusted-ca-file");
-    }
-    if (!verifiesIncoming) {
-      warnOfUnauthenticatedPeers();
-    } else if (peerTrustedCaFile == null) {
-      LOG.warn(
-          "--peer-trusted-ca-file is not set, so peers are admitted with a certificate from any CA"
-              + " in {}",
-          trust);
-    }
+    Path trust = isSet(peerTrustedCaFile) ? peerTrustedCaFile : systemCasForPeers(admission);
     EtcdConfig.Certificates listener =
         fromFiles(
             "--peer-cert-file",
             peerCertFile,
             "--peer-key-file",
             peerKeyFile,
-            verifiesIncoming ? trust : null,
+            isSet(peerTrustedCaFile) || peerClientCertAuth ? trust : null,
             admission);
+    if (peerClientCertFile != null && peerClientKeyFile != null) {
+      return listener.withOutgoing(
+          new EtcdConfig.Certificates(peerClientCertFile, peerClientKeyFile, trust, admission));
+    }
+    if (peerClientCertFile != null || peerClientKeyFile != null) {
+      LOG.warn(
+          "--peer-client-cert-file and --peer-client-key-file must be given together; using"
+              + " --peer-cert-file for connections to peers");
+    }
     return listener.withOutgoing(
-        peerClientCertFile == null && peerClientKeyFile == null
-            ? new EtcdConfig.Certificates(listener.chain(), listener.key(), trust, admission)
-            : fromFiles(
-                "--peer-client-cert-file",
-                peerClientCertFile,
-                "--peer-client-key-file",
-                peerClientKeyFile,
-                trust,
-                admission));
+        new EtcdConfig.Certificates(listener.chain(), listener.key(), trust, admission));
   }
 
-  private static void warnOfUnauthenticatedPeers() {
+  private Path systemCasForPeers(Admission admission) {
+    if (!peerClientCertAuth) {
+      if (!admission.equals(Admission.EVERYBODY)) {
+        throw new EtcdMemberStartException(
+            "--peer-crl-file and --peer-cert-allowed-* cannot be enforced, because peers are not"
+                + " verified: set --peer-trusted-ca-file");
+      }
+      warnOfUnauthenticatedPeers(List.of());
+    } else if (peerTrustedCaFile != null) {
+      throw new EtcdMemberStartException(
+          "--peer-trusted-ca-file is empty, but --peer-client-cert-auth needs a CA: set it to the"
+              + " peers' CA");
+    } else if (admission.commonNames().isEmpty() && admission.hostnames().isEmpty()) {
+      throw new EtcdMemberStartException(
+          "--peer-client-cert-auth without a CA file would admit a certificate from any public CA:"
+              + " set --peer-trusted-ca-file, --peer-cert-allowed-cn or"
+              + " --peer-cert-allowed-hostname");
+    }
+    Path system = systemCas("--peer-trusted-ca-file");
+    if (peerClientCertAuth) {
+      LOG.warn(
+          "--peer-trusted-ca-file is not set, so peers are admitted with a certificate from any CA"
+              + " in {} that has an allowed name",
+          system);
+    }
+    return system;
+  }
+
+  private static void warnOfUnauthenticatedPeers(List<String> ignoredFlags) {
     LOG.warn(
-        "peers are not authenticated: any process that can connect to --listen-peer-urls can read"
+        "peers are not authenticated{}: any process that can connect to --listen-peer-urls can read"
             + " and change all data; use https:// with --peer-cert-file, --peer-key-file and"
-            + " --peer-trusted-ca-file");
+            + " --peer-trusted-ca-file",
+        ignoredFlags.stream()
+            .map(flag -> ", " + flag + " has no effect")
+            .collect(Collectors.joining()));
   }
 
   private Path systemCas(String flag) {

@@ -1,5 +1,6 @@
 package kontiki.kvstore.server;
 
+import java.util.List;
 import kontiki.kvstore.server.front.HttpAccessPolicy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +22,7 @@ final class HttpAccessOptions {
       names = "--cors",
       converter = CommaList.Converter.class,
       paramLabel = "ORIGIN,...",
-      description = "Web origins that may use the JSON gateway, or * for all. Default: none")
+      description = "Web origins that may use the JSON gateway; * is ignored. Default: none")
   CommaList origins = CommaList.EMPTY;
 
   @Option(
@@ -32,11 +33,13 @@ final class HttpAccessOptions {
   CommaList hosts = CommaList.EMPTY;
 
   HttpAccessPolicy policy() {
-    if (gateway && origins.values().contains(HttpAccessPolicy.ANY)) {
+    List<String> listed =
+        origins.values().stream().filter(origin -> !origin.equals(HttpAccessPolicy.ANY)).toList();
+    if (listed.size() < origins.values().size()) {
       LOG.warn(
-          "--cors=* lets any web page use the JSON gateway through a browser that can reach this"
-              + " member");
+          "--cors=* is ignored, because it would let any web page read and write keys: list the"
+              + " origins, such as --cors=https://app.example.com");
     }
-    return new HttpAccessPolicy(gateway, origins.values(), hosts.values());
+    return new HttpAccessPolicy(gateway, listed, hosts.values());
   }
 }

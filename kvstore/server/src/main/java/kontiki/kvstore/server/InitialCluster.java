@@ -14,6 +14,9 @@ import kontiki.kvstore.server.membership.MemberIds;
  * @param members the members by name
  */
 public record InitialCluster(long clusterId, TreeMap<String, Member> members) {
+  /** The cluster ID if the flags do not describe the cluster, so the stored identity applies. */
+  public static final long UNKNOWN_ID = 0;
+
   /**
    * @param text {@code name=url,name=url}; a name may have several URLs
    * @throws EtcdMemberStartException if the text is malformed

@@ -5,10 +5,13 @@ import com.google.gson.JsonParseException;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /** Flags for the log. */
 final class LogOptions {
+  private static final Logger LOG = LoggerFactory.getLogger(LogOptions.class);
   private static final int DEFAULT_FILE_MEGABYTES = 100;
 
   @Option(
@@ -45,11 +48,8 @@ final class LogOptions {
               + " compress.")
   String rotationJson = "{}";
 
-  /** Throws EtcdMemberStartException if a value is invalid. */
+  /** Throws EtcdMemberStartException if the rotation limits are invalid. */
   EtcdLogSettings settings() {
-    if (format != null && !format.equals("json") && !format.equals("console")) {
-      throw new EtcdMemberStartException("--log-format must be json or console, not " + format);
-    }
     // systemd connects a service's standard error to the journal.
     List<String> targets =
         outputs.values().stream()
@@ -60,18 +60,27 @@ final class LogOptions {
             .distinct()
             .toList();
     return new EtcdLogSettings(
-        level == null ? null : level(level), format, targets, rotate ? rotation() : null);
+        level == null ? null : level(level), validFormat(), targets, rotate ? rotation() : null);
   }
 
-  private static String level(String name) {
+  private @Nullable String validFormat() {
+    if (format == null || format.equals("json") || format.equals("console")) {
+      return format;
+    }
+    LOG.warn("--log-format={} is ignored: use json or console", format);
+    return null;
+  }
+
+  private static @Nullable String level(String name) {
     String lower = name.toLowerCase(Locale.ROOT);
     return switch (lower) {
       case "debug", "info", "warn", "error" -> lower;
       case "warning" -> "warn";
       case "dpanic", "panic", "fatal" -> "error";
-      default ->
-          throw new EtcdMemberStartException(
-              "--log-level must be debug, info, warn, error, panic or fatal, not " + name);
+      default -> {
+        LOG.warn("--log-level={} is ignored: use debug, info, warn, error, panic or fatal", name);
+        yield null;
+      }
     };
   }
 

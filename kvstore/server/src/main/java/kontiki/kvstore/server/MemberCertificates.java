@@ -2,6 +2,7 @@ package kontiki.kvstore.server;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
@@ -10,8 +11,10 @@ import java.util.Date;
 import java.util.List;
 import java.util.stream.Stream;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.TlsIdentity;
+import kontiki.pki.transport.TlsParameters;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,18 +42,39 @@ final class MemberCertificates {
       SelfSignedCertificates.ensure(
           CertificateSet.STORE_CLIENT, files.chain(), files.key(), hosts, clock.instant());
     }
-    return load("client", files, clock);
+    return loadListener("client", files, clock);
   }
 
   /**
-   * Returns the identity for connections to peers.
+   * Returns the identity for connections to peers. Falls back to the listener's certificate if this
+   * member would itself reject the peer client certificate.
    *
    * @param listener the result of {@link #forPeers}
    */
   static TlsIdentity forOutgoing(
       EtcdConfig.Certificates files, TlsIdentity listener, InstantSource clock) {
     EtcdConfig.Certificates outgoing = files.outgoing();
-    return outgoing == null ? listener : load("peer client", outgoing, clock);
+    if (outgoing == null) {
+      return listener;
+    }
+    var fallback =
+        new EtcdConfig.Certificates(
+                files.chain(), files.key(), outgoing.trust(), outgoing.admission())
+            .restrictedTo(files.parameters());
+    if (!outgoing.equals(fallback)) {
+      try {
+        TlsIdentity identity = load("peer client", outgoing, clock);
+        X509Certificate[] chain = identity.certificateChain().toArray(X509Certificate[]::new);
+        listener.trustManager().checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+        return identity;
+      } catch (CertificateException | EtcdMemberStartException | PkiException e) {
+        LOG.warn(
+            "--peer-client-cert-file is not usable; using --peer-cert-file for connections to"
+                + " peers: {}",
+            e.getMessage());
+      }
+    }
+    return files.trust() == null ? load("peer", fallback, clock) : listener;
   }
 
   static TlsIdentity forPeers(EtcdConfig.Certificates files, InstantSource clock)
@@ -59,7 +83,29 @@ final class MemberCertificates {
       SelfSignedCertificates.ensure(
           CertificateSet.STORE_PEER, files.chain(), files.key(), List.of(), clock.instant());
     }
-    return load("peer", files, clock);
+    return loadListener("peer", files, clock);
+  }
+
+  /** A TLS 1.2 suite works only with a server key of the type in its name. */
+  private static TlsIdentity loadListener(
+      String kind, EtcdConfig.Certificates files, InstantSource clock) {
+    TlsIdentity identity = load(kind, files, clock);
+    String algorithm = identity.certificateChain().getFirst().getPublicKey().getAlgorithm();
+    String needed = algorithm.startsWith("RSA") ? "_RSA_" : "_ECDSA_";
+    TlsParameters allowed = files.parameters();
+    if (allowed.protocols().contains(TlsParameters.TLS_1_2)
+        && allowed.cipherSuites().stream().noneMatch(suite -> suite.contains(needed))) {
+      LOG.warn(
+          "--cipher-suites has no suite for the {} key of {}, so TLS 1.2 is disabled and {}: add a"
+              + " TLS_ECDHE{}* suite",
+          algorithm,
+          files.chain(),
+          allowed.protocols().contains(TlsParameters.TLS_1_3)
+              ? kind + "s need TLS 1.3"
+              : "no " + kind + " can connect",
+          needed);
+    }
+    return identity;
   }
 
   /**

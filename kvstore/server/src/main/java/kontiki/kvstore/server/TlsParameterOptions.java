@@ -60,6 +60,11 @@ final class TlsParameterOptions {
                   + String.join(", ", TlsParameters.DEFAULT.cipherSuites())
               : "--tls-min-version is greater than --tls-max-version");
     }
+    if (allowsOld && suites.isEmpty()) {
+      LOG.warn(
+          "--cipher-suites has no supported TLS 1.2 suite, so TLS 1.2 is disabled and clients and"
+              + " peers need TLS 1.3");
+    }
     return new TlsParameters(protocols, suites);
   }
 

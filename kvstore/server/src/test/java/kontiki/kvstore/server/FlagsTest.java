@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import kontiki.kvstore.server.EtcdFlags.Treatment;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
+import kontiki.kvstore.server.front.HttpAccessPolicy;
 import kontiki.kvstore.server.membership.MembershipSettings;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -266,7 +267,6 @@ class FlagsTest {
     EtcdConfig config =
         config(
             """
-            data-dir: ''
             initial-cluster: ''
             wal-dir: /fast/disk
             cors: ''
@@ -327,8 +327,80 @@ class FlagsTest {
                 "json",
                 List.of("stderr", "etcd.log"),
                 new EtcdLogSettings.Rotation(2 << 20, 0, 0, true)));
-    command.log.format = "xml";
-    assertThatThrownBy(command.log::settings).hasMessageContaining("must be json or console");
+  }
+
+  @Test
+  void invalidLogFlagsFallBackToDefaults() throws IOException {
+    try (FlagCluster cluster = new FlagCluster(directory)) {
+      assertThat(parse(Map.of(), "--log-format=text", "--log-level=trace").log.settings())
+          .isEqualTo(new EtcdLogSettings(null, null, List.of(), null));
+      assertThat(cluster.warnings())
+          .anyMatch(warning -> warning.startsWith("--log-format=text is ignored"))
+          .anyMatch(warning -> warning.startsWith("--log-level=trace is ignored"));
+    }
+  }
+
+  @Test
+  void emptyValueKeepsItsMeaning() throws IOException {
+    EtcdConfig config =
+        parse(
+                Map.of(),
+                "--data-dir=",
+                "--initial-cluster-token",
+                "",
+                "--advertise-client-urls=",
+                "--feature-gates=InitialCorruptCheck=true",
+                "--feature-gates=")
+            .config();
+    assertThat(config.dataDirectory()).isEqualTo(Path.of(""));
+    assertThat(config.cluster())
+        .isEqualTo(InitialCluster.parse("default=http://localhost:2380", ""));
+    assertThat(config.advertiseClient()).isEmpty();
+    assertThat(config.corruption()).isEqualTo(features("InitialCorruptCheck=true"));
+    assertThat(config("strict-reconfig-check: ''").membership())
+        .isEqualTo(config("strict-reconfig-check: true").membership());
+    assertThat(config("data-dir: ''").dataDirectory()).isEqualTo(Path.of(""));
+    Map<String, String> environment = Map.of("ETCD_DATA_DIR", "", "ETCD_INITIAL_CLUSTER_TOKEN", "");
+    assertThat(GoFlagSyntax.normalize(environment)).isEqualTo(environment);
+  }
+
+  @Test
+  void emptyFlagOverridesItsVariable() {
+    Map<String, String> defaults =
+        Map.of(
+            "--name", "m1",
+            "--data-dir", "other",
+            "--auto-tls", "true",
+            "--max-txn-ops", "5",
+            "--listen-metrics-urls", "http://127.0.0.1:1");
+    EtcdConfig config =
+        parse(defaults, "--data-dir=", "--auto-tls=", "--max-txn-ops=", "--listen-metrics-urls=")
+            .config();
+    assertThat(config.name()).isEqualTo("m1");
+    assertThat(config.dataDirectory()).isEqualTo(Path.of(""));
+    assertThat(config.client()).isNull();
+    assertThat(config.limits().maxTxnOps()).isEqualTo(128);
+    assertThat(config.http().metricsUrls()).isEmpty();
+  }
+
+  @Test
+  void corsWildcardAllowsNoOrigin() throws IOException {
+    try (FlagCluster cluster = new FlagCluster(directory)) {
+      assertThat(cluster.config("--cors=*").http().access()).isEqualTo(HttpAccessPolicy.DEFAULT);
+      assertThat(cluster.warnings()).singleElement().asString().contains("list the origins");
+      assertThat(cluster.config("--cors=*,https://app.test").http().access().origins())
+          .containsExactly("https://app.test");
+    }
+  }
+
+  /** Parses the arguments, with defaults by flag name in place of the environment. */
+  private static EtcdCommand parse(Map<String, String> defaults, String... arguments) {
+    EtcdCommand command = new EtcdCommand();
+    new CommandLine(command)
+        .setDefaultValueProvider(argument ->
+            argument instanceof OptionSpec option ? defaults.get(option.longestName()) : null)
+        .parseArgs(arguments);
+    return command;
   }
 
   private EtcdConfig config(String yaml, String... arguments) throws IOException {

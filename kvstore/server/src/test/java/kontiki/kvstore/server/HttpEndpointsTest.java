@@ -65,7 +65,8 @@ class HttpEndpointsTest {
     cluster.startAll(MEMBER + "--enable-grpc-gateway=false --cors *");
     assertThat(cluster.http(1, PUT, BODY)).contains(" 404 ");
     assertThat(cluster.http(1, "GET /health", "", "Origin: https://app.test"))
-        .contains(" 200 ", "access-control-allow-origin: *");
+        .contains(" 200 ")
+        .doesNotContain("access-control-allow-origin");
   }
 
   @Test

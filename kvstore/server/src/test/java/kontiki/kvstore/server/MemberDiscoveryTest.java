@@ -124,6 +124,33 @@ class MemberDiscoveryTest {
         .hasMessageContaining("already has its 2 members");
   }
 
+  @Test
+  void refusesDuplicateNamesInDiscoveryService() throws InterruptedException {
+    cluster.startAll(member(3, "http://127.0.0.1:$6"));
+    try (KvClient client = cluster.client(3)) {
+      client.put(
+          ByteString.copyFromUtf8("/_etcd/registry/t/_config/size"), ByteString.copyFromUtf8("2"));
+      client.put(
+          ByteString.copyFromUtf8("/_etcd/registry/t/members/1"),
+          ByteString.copyFromUtf8(cluster.expand("m1=http://127.0.0.1:$5")));
+    }
+    assertThatThrownBy(
+            () -> cluster.config(FIRST + "--discovery-endpoints 127.0.0.1:$3 --discovery-token t"))
+        .hasMessageContaining("give each member a unique --name");
+  }
+
+  @Test
+  void restartsWithMorePeerUrlsThanSrvRecords() throws IOException, InterruptedException {
+    try (TestDnsServer dns = cluster.startDns()) {
+      dns.set("_etcd-server._tcp.cluster.test", cluster.port(4));
+      String flags = member(1, "http://127.0.0.1:$4,http://127.0.0.1:$5") + SRV;
+      cluster.startAll(flags);
+      cluster.stopAll();
+      cluster.startAll(flags);
+      assertThat(memberNames()).containsExactly("m1");
+    }
+  }
+
   private List<String> memberNames() {
     try (KvClient client = cluster.client(1)) {
       return client

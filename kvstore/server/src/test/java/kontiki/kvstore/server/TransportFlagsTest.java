@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
@@ -25,10 +27,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that each TLS flag takes effect or prevents the start, and peers on Unix sockets. */
+/** Tests that each TLS flag takes effect or is reported, and peers on Unix sockets. */
 class TransportFlagsTest {
   private static final String PEER_CERT =
       "--peer-cert-file $DIR/pki/store-peer/m1.crt --peer-key-file $DIR/pki/store-peer/m1.key ";
+  private static final String CLIENT_CERT =
+      "--cert-file $DIR/pki/store-client/m1.crt --key-file $DIR/pki/store-client/m1.key ";
+  private static final String UNVERIFIED = "clients are not verified";
   private static final String TWO =
       "--initial-cluster m1=https://127.0.0.1:$4,m2=https://127.0.0.1:$5 ";
   private static final String FIRST = member(1, "https://127.0.0.1:$4");
@@ -48,7 +53,9 @@ class TransportFlagsTest {
         PkiDirectory.create(
             directory.resolve("pki"),
             ClusterPlan.of(
-                List.of(new ClusterPlan.Member("m1", List.of("127.0.0.1", "localhost"))),
+                List.of(
+                    new ClusterPlan.Member("m1", List.of("127.0.0.1", "localhost")),
+                    new ClusterPlan.Member("m2", List.of("m2.test"))),
                 List.of(),
                 List.of()),
             EnumSet.of(CertificateSet.STORE_CLIENT, CertificateSet.STORE_PEER),
@@ -102,7 +109,11 @@ class TransportFlagsTest {
     EtcdConfig.Certificates open = cluster.config(FIRST + PEER_CERT).peer();
     assertThat(open.trust()).isNull();
     assertThat(open.outgoing().trust()).isEqualTo(system);
-    assertThat(cluster.config(FIRST + PEER_CERT + "--peer-client-cert-auth").peer().trust())
+    assertThat(
+            cluster
+                .config(FIRST + PEER_CERT + "--peer-client-cert-auth --peer-cert-allowed-cn m1")
+                .peer()
+                .trust())
         .isEqualTo(system);
     assertThat(cluster.warnings())
         .last()
@@ -139,9 +150,8 @@ class TransportFlagsTest {
   @Test
   void refusesRestrictionsThatCannotBeEnforced() {
     assertRefused(FIRST + PEER_CERT + "--peer-cert-allowed-cn m1", "cannot be enforced");
-    assertRefused(FIRST + "--peer-auto-tls --peer-client-cert-auth", "cannot verify peers");
-    assertRefused(FIRST + "--peer-auto-tls --peer-trusted-ca-file ca", "cannot verify peers");
-    assertRefused(TLS_CLIENTS + "--auto-tls --client-crl-file crl", "cannot be enforced");
+    assertRefused(TLS_CLIENTS + "--auto-tls --client-cert-allowed-cn ann", "cannot be enforced");
+    assertRefused(TLS_CLIENTS + "--auto-tls --client-cert-auth", "cannot be enforced");
     assertRefused(
         TLS_CLIENTS + "--auto-tls --tls-min-version TLS1.3 --tls-max-version TLS1.2",
         "is greater than");
@@ -163,13 +173,137 @@ class TransportFlagsTest {
   }
 
   @Test
-  void autoTlsStillVerifiesClients() throws IOException {
+  void refusesToTrustSystemCasByAccident() {
+    assertRefused(
+        TLS_CLIENTS + CLIENT_CERT + "--client-cert-auth --trusted-ca-file=",
+        "--trusted-ca-file is empty");
+    String peers = FIRST + PEER_CERT + "--peer-client-cert-auth ";
+    assertRefused(
+        peers + "--peer-cert-allowed-cn m1 --peer-trusted-ca-file=",
+        "--peer-trusted-ca-file is empty");
+    assertRefused(peers, "any public CA");
+    assertRefused(peers + "--peer-crl-file crl", "any public CA");
+    assertThat(cluster.config(TLS_CLIENTS + CLIENT_CERT + "--trusted-ca-file=").client().trust())
+        .isNull();
+    assertThat(cluster.config(FIRST + PEER_CERT + "--peer-trusted-ca-file=").peer().trust())
+        .isNull();
+  }
+
+  @Test
+  void warnsOfPeerFlagsWithoutEffect() {
+    for (String flag :
+        List.of(
+            "--peer-client-cert-auth=true",
+            "--peer-trusted-ca-file=ca",
+            "--peer-crl-file=crl",
+            "--peer-cert-allowed-cn=m1",
+            "--peer-cert-allowed-hostname=m1")) {
+      assertThat(cluster.config(FIRST + "--peer-auto-tls " + flag).peer().trust()).isNull();
+      assertLastWarning(UNAUTHENTICATED, flag.replaceFirst("=.*", " has no effect"));
+    }
+  }
+
+  @Test
+  void warnsOfClientFlagsWithoutEffect() {
+    for (String certificate : List.of(CLIENT_CERT, "--auto-tls ")) {
+      for (String flag : List.of("--client-crl-file", "--client-cert-allowed-hostname")) {
+        assertThat(cluster.config(TLS_CLIENTS + certificate + flag + "=x").client().trust())
+            .isNull();
+        assertLastWarning(UNVERIFIED, flag + " has no effect");
+      }
+    }
+    cluster.config(TLS_CLIENTS + "--auto-tls --client-cert-auth --trusted-ca-file=");
+    assertLastWarning(UNVERIFIED, "--client-cert-auth has no effect");
+  }
+
+  @Test
+  void autoTlsDoesNotVerifyClients() throws IOException {
     cluster.start(
         TLS_CLIENTS
             + "--auto-tls --trusted-ca-file $DIR/pki/store-client/ca.crt --host-whitelist db.test");
-    assertThat(request("TLSv1.3", null, CertificateSet.STORE_CLIENT)).contains(" 200 ");
-    assertThatThrownBy(() -> request("TLSv1.3", null, CertificateSet.STORE_PEER))
-        .isInstanceOf(IOException.class);
+    assertThat(request("TLSv1.3", null, CertificateSet.STORE_PEER)).contains(" 200 ");
+    assertThat(cluster.warnings())
+        .anySatisfy(
+            warning -> assertThat(warning).contains(UNVERIFIED, "--trusted-ca-file has no effect"));
+  }
+
+  @Test
+  void plainClientUrlsNeedNoCaOrCrlFile() throws IOException {
+    for (String certificate : List.of(CLIENT_CERT, "--auto-tls ")) {
+      EtcdConfig config =
+          cluster.config(
+              FIRST + PEER_CERT + certificate + "--trusted-ca-file no --client-crl-file no");
+      assertThat(MemberCertificates.forClients(config, InstantSource.system()).trustAnchors())
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void unusablePeerClientCertificateFallsBackToPeerCertificate() throws IOException {
+    String flags = FIRST + PEER_CERT + "--peer-trusted-ca-file $DIR/system-ca.crt ";
+    String other = PEER_CERT.replace("--peer-", "--peer-client-").replace("m1", "m2");
+    InstantSource now = InstantSource.system();
+    assertThat(outgoingCertificate(flags + other, now))
+        .isNotEqualTo(outgoingCertificate(flags, now));
+    assertThat(cluster.warnings()).isEmpty();
+    for (String unusable :
+        List.of(
+            "--peer-client-cert-file $DIR/pki/store-peer/m2.crt",
+            "--peer-client-key-file $DIR/pki/store-peer/m2.key",
+            other.replace("m2", "missing"),
+            other.replace(".crt", ".key"),
+            other.replace("store-peer", "store-client"),
+            other + "--peer-cert-allowed-cn m1")) {
+      int warnings = cluster.warnings().size();
+      assertThat(outgoingCertificate(flags + unusable, now))
+          .as(unusable)
+          .isEqualTo(outgoingCertificate(flags, now));
+      assertThat(cluster.warnings()).hasSizeGreaterThan(warnings);
+      assertLastWarning("using --peer-cert-file");
+    }
+    InstantSource later = InstantSource.offset(now, Duration.ofDays(40_000));
+    assertThat(outgoingCertificate(flags + other, later))
+        .isEqualTo(outgoingCertificate(flags, now));
+    assertLastWarning("expired", "using --peer-cert-file");
+  }
+
+  private X509Certificate outgoingCertificate(String flags, InstantSource clock)
+      throws IOException {
+    EtcdConfig.Certificates files = cluster.config(flags).peer();
+    TlsIdentity listener = MemberCertificates.forPeers(files, InstantSource.system());
+    return MemberCertificates.forOutgoing(files, listener, clock).certificateChain().getFirst();
+  }
+
+  @Test
+  void warnsIfCipherSuitesDisableTls12() throws IOException {
+    String flags = TLS_CLIENTS + CLIENT_CERT + "--cipher-suites ";
+    InstantSource now = InstantSource.system();
+    MemberCertificates.forClients(
+        cluster.config(flags + "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"), now);
+    assertThat(cluster.warnings()).isEmpty();
+    assertThat(cluster.config(flags + "TLS_AES_128_GCM_SHA256").client().parameters().protocols())
+        .containsExactly("TLSv1.3");
+    assertLastWarning("--cipher-suites", "TLS 1.2 is disabled");
+    MemberCertificates.forClients(
+        cluster.config(flags + "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"), now);
+    assertLastWarning("--cipher-suites has no suite for the EC key", "TLS 1.2 is disabled");
+  }
+
+  @Test
+  void tlsLimitsApplyToEveryPeerScheme() {
+    for (String url : List.of("http://127.0.0.1:$4", "unix://$DIR/1.sock")) {
+      assertThat(
+              cluster
+                  .config(member(1, url) + "--tls-min-version TLS1.3")
+                  .peer()
+                  .parameters()
+                  .protocols())
+          .containsExactly("TLSv1.3");
+    }
+  }
+
+  private void assertLastWarning(String... parts) {
+    assertThat(cluster.warnings()).last().asString().contains(parts);
   }
 
   @Test

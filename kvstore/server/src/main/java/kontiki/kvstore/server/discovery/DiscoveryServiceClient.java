@@ -23,6 +23,7 @@ import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.server.EtcdMemberStartException;
+import kontiki.kvstore.server.InitialCluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,8 +62,8 @@ public final class DiscoveryServiceClient {
    * Registers this member, waits for the others, and returns a value for --initial-cluster.
    *
    * @param entries this member's part of that value
-   * @throws EtcdMemberStartException if the token is unknown, the cluster is full, or the service
-   *     rejects a request
+   * @throws EtcdMemberStartException if the token is unknown, the cluster is full, names are not
+   *     unique, or the service rejects a request
    */
   public String join(long memberId, String entries) throws InterruptedException {
     ByteString key = ByteString.copyFromUtf8(prefix + "/members/" + Long.toHexString(memberId));
@@ -83,9 +84,7 @@ public final class DiscoveryServiceClient {
         var _ = withRetries(kv -> kv.put(registration));
         registered = true;
       } else if (members.size() == size) {
-        return members.stream()
-            .map(member -> member.getValue().toStringUtf8().strip())
-            .collect(Collectors.joining(","));
+        return initialCluster(members);
       } else {
         if (polls % POLLS_PER_LOG_LINE == 1) {
           LOG.info(
@@ -96,6 +95,21 @@ public final class DiscoveryServiceClient {
         Thread.sleep(POLL_INTERVAL);
       }
     }
+  }
+
+  /** Members with the same name would merge into one, and each would found its own cluster. */
+  private static String initialCluster(List<KeyValue> members) {
+    String entries =
+        members.stream()
+            .map(member -> member.getValue().toStringUtf8().strip())
+            .collect(Collectors.joining(","));
+    int names = InitialCluster.parse(entries, "").members().size();
+    if (names != members.size()) {
+      throw new EtcdMemberStartException(
+          "--discovery-token: %d members registered with %d names (%s): give each member a unique --name, and start them with a new token"
+              .formatted(members.size(), names, entries));
+    }
+    return entries;
   }
 
   private int size(KVBlockingStub kv) {

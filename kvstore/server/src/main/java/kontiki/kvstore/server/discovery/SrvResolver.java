@@ -67,7 +67,7 @@ public record SrvResolver(List<InetSocketAddress> servers, List<String> searchDo
         try {
           ByteBuffer response = overUdp(server, query);
           return SrvMessage.targets(
-              id, SrvMessage.isTruncated(response) ? overTcp(server, query) : response);
+              id, name, SrvMessage.isTruncated(response) ? overTcp(server, query) : response);
         } catch (IOException e) {
           failure = new IOException(server.getHostString() + ": " + e, e);
         }

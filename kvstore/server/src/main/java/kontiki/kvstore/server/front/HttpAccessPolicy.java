@@ -1,13 +1,14 @@
 package kontiki.kvstore.server.front;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import kontiki.pki.transport.HttpExchange;
 
 /**
  * Decides which HTTP requests the client URLs serve. gRPC requests are not affected.
  *
  * @param gateway whether the JSON gateway is enabled
- * @param origins the web origins that may use the gateway and read responses, or {@code *} for all
+ * @param origins the web origins that may use the gateway and read responses
  * @param hosts the Host headers that are accepted without TLS; empty or {@code *} for all
  */
 public record HttpAccessPolicy(boolean gateway, List<String> origins, List<String> hosts) {
@@ -17,6 +18,8 @@ public record HttpAccessPolicy(boolean gateway, List<String> origins, List<Strin
   public static final HttpAccessPolicy DEFAULT = new HttpAccessPolicy(true, List.of(), List.of());
 
   private static final int MISDIRECTED_REQUEST = 421;
+  private static final Pattern PORT = Pattern.compile(":\\d*$");
+  private static final Pattern BRACKETS = Pattern.compile("^\\[|]$");
 
   /** Adds the CORS headers. Responds and returns false if the request needs no further handling. */
   boolean admit(HttpExchange exchange) {
@@ -30,7 +33,7 @@ public record HttpAccessPolicy(boolean gateway, List<String> origins, List<Strin
     if (origins.isEmpty()) {
       return true;
     }
-    String origin = origins.contains(ANY) ? ANY : exchange.header("origin").orElse("");
+    String origin = exchange.header("origin").orElse("");
     exchange.addResponseHeader("vary", "origin");
     if (origins.contains(origin)) {
       exchange.addResponseHeader("access-control-allow-origin", origin);
@@ -47,11 +50,11 @@ public record HttpAccessPolicy(boolean gateway, List<String> origins, List<Strin
 
   /** Returns whether a page from this origin may use the gateway. */
   public boolean allowsOrigin(String origin) {
-    return origins.contains(ANY) || origins.contains(origin);
+    return origins.contains(origin);
   }
 
   private boolean allowsHost(String authority) {
-    String host = authority.replaceFirst(":\\d*$", "").replaceAll("^\\[|]$", "");
+    String host = BRACKETS.matcher(PORT.matcher(authority).replaceFirst("")).replaceAll("");
     return hosts.isEmpty()
         || hosts.contains(ANY)
         || hosts.stream().anyMatch(host::equalsIgnoreCase);

@@ -25,6 +25,7 @@ import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import kontiki.kvstore.server.gateway.GatewayJson.BadJsonException;
 import kontiki.kvstore.server.gateway.GatewayJson.RequestReader;
 import kontiki.kvstore.server.gateway.GrpcGatewayPathTable.Route;
@@ -44,6 +45,8 @@ public final class JsonGateway implements AutoCloseable {
       Headers.of(
           "content-type", "application/json", "grpc-metadata-content-type", "application/grpc");
   private static final String METADATA_PREFIX = "grpc-metadata-";
+  private static final Pattern METADATA_NAME = Pattern.compile("[0-9a-z._-]+");
+  private static final Pattern BETA_PREFIX = Pattern.compile("^/v3beta/");
 
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final GrpcGatewayPathTable routes;
@@ -83,7 +86,7 @@ public final class JsonGateway implements AutoCloseable {
    */
   public void handle(HttpExchange exchange, Predicate<String> allowedOrigins)
       throws IOException, InterruptedException {
-    Route route = routes.find(exchange.path().replaceFirst("^/v3beta/", "/v3/"));
+    Route route = routes.find(BETA_PREFIX.matcher(exchange.path()).replaceFirst("/v3/"));
     if (route == null) {
       exchange.respond(404, "Not Found\n");
     } else if (!exchange.method().equals("POST")) {
@@ -225,7 +228,7 @@ public final class JsonGateway implements AutoCloseable {
   }
 
   private static void put(Metadata metadata, String name, String value) {
-    if (name.matches("[0-9a-z._-]+")) {
+    if (METADATA_NAME.matcher(name).matches()) {
       metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
     }
   }

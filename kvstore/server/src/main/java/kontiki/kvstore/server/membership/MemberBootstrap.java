@@ -17,6 +17,7 @@ import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.server.EtcdMemberStartException;
+import kontiki.kvstore.server.InitialCluster;
 import kontiki.kvstore.server.raft.BootstrapPeerClient;
 import kontiki.kvstore.server.raft.EmptyMemberJoinCheck;
 import kontiki.kvstore.server.raft.MembershipStatus;
@@ -236,6 +237,9 @@ public final class MemberBootstrap {
 
   /** Returns false if the flags describe another member or cluster than the stored identity. */
   private boolean matchesFlags(MemberIdentity stored) {
+    if (configured.clusterId() == InitialCluster.UNKNOWN_ID) {
+      return true;
+    }
     Member self = stored.self();
     if (self.getPeerURLsList().stream().anyMatch(configured.self().getPeerURLsList()::contains)) {
       // In the same cluster, the same URLs always yield the same ID.

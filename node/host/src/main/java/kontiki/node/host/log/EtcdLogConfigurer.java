@@ -11,15 +11,17 @@ import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy;
 import ch.qos.logback.core.util.FileSize;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import kontiki.kvstore.server.EtcdLogSettings;
-import kontiki.kvstore.server.EtcdMemberStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
  * Applies the logging flags of {@code kontiki etcd}. The level applies to the datastore; the format
- * and the outputs apply to the whole process. Loaded through {@link java.util.ServiceLoader}.
+ * and the outputs apply to the whole process. {@code KONTIKI_LOG} and {@code KONTIKI_LOG_FORMAT}
+ * override the flags. Loaded through {@link java.util.ServiceLoader}.
  */
 public final class EtcdLogConfigurer implements EtcdLogSettings.Configurer {
   /** Logback deletes no files without an age limit. */
@@ -30,42 +32,63 @@ public final class EtcdLogConfigurer implements EtcdLogSettings.Configurer {
 
   @Override
   public void configure(EtcdLogSettings settings) {
-    configure((LoggerContext) LoggerFactory.getILoggerFactory(), settings);
+    configure((LoggerContext) LoggerFactory.getILoggerFactory(), settings, System.getenv());
   }
 
-  static void configure(LoggerContext context, EtcdLogSettings settings) {
-    if (settings.level() != null) {
+  static void configure(
+      LoggerContext context, EtcdLogSettings settings, Map<String, String> environment) {
+    if (settings.level() != null && environment.getOrDefault("KONTIKI_LOG", "").isEmpty()) {
       LogConfiguration.apply(
           context, "kontiki.kvstore=%1$s,kontiki.pki=%1$s".formatted(settings.level()));
     }
-    if (settings.format() == null && settings.outputs().isEmpty()) {
+    String format =
+        environment.getOrDefault("KONTIKI_LOG_FORMAT", "").isEmpty() ? settings.format() : null;
+    if (format == null && settings.outputs().isEmpty()) {
       return;
     }
-    List<String> outputs =
-        settings.outputs().isEmpty() ? List.of(EtcdLogSettings.STDERR) : settings.outputs();
-    List<Appender<ILoggingEvent>> appenders =
-        outputs.stream().map(output -> open(context, output, settings)).toList();
+    List<Appender<ILoggingEvent>> appenders = new ArrayList<>();
+    List<String> failed = new ArrayList<>();
+    for (String output : settings.outputs()) {
+      Appender<ILoggingEvent> appender = open(context, output, format, settings.rotation());
+      if (appender.isStarted()) {
+        appenders.add(appender);
+      } else {
+        failed.add(output);
+      }
+    }
+    if ((appenders.isEmpty() || !failed.isEmpty())
+        && !settings.outputs().contains(EtcdLogSettings.STDERR)) {
+      appenders.add(open(context, EtcdLogSettings.STDERR, format, null));
+    }
     Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.detachAndStopAllAppenders();
     appenders.forEach(root::addAppender);
+    for (String output : failed) {
+      context
+          .getLogger(EtcdLogConfigurer.class)
+          .warn(
+              "--log-outputs: cannot write to {}, using standard error; check the path and its"
+                  + " permissions",
+              output);
+    }
   }
 
+  /** Returns an appender that is not started if the output cannot be opened. */
   private static Appender<ILoggingEvent> open(
-      LoggerContext context, String output, EtcdLogSettings settings) {
+      LoggerContext context,
+      String output,
+      @Nullable String format,
+      EtcdLogSettings.@Nullable Rotation rotation) {
     OutputStreamAppender<ILoggingEvent> appender =
         switch (output) {
           case EtcdLogSettings.STDERR -> console("System.err");
           case EtcdLogSettings.STDOUT -> console("System.out");
-          default -> file(context, output, settings.rotation());
+          default -> file(context, output, rotation);
         };
     appender.setContext(context);
     appender.setName(output);
-    appender.setEncoder(encoder(context, settings.format()));
+    appender.setEncoder(encoder(context, format));
     appender.start();
-    if (!appender.isStarted()) {
-      throw new EtcdMemberStartException(
-          "--log-outputs: cannot write to " + output + "; check the path and its permissions");
-    }
     return appender;
   }
 

@@ -1,7 +1,6 @@
 package kontiki.node.host.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import kontiki.kvstore.server.EtcdLogSettings;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +45,7 @@ class EtcdLogConfigurerTest {
   void writesJsonWithEtcdFieldNames() throws IOException {
     Path file = directory.resolve("etcd.log");
     EtcdLogConfigurer.configure(
-        context, new EtcdLogSettings("warn", "json", List.of(file.toString()), null));
+        context, new EtcdLogSettings("warn", "json", List.of(file.toString()), null), Map.of());
     log.info("below the level");
     log.warn("slow request took_ms=12 reason=\"a b\" level=forged");
     log.error("a=b is\nnot a field", new IOException("disk"));
@@ -78,16 +78,32 @@ class EtcdLogConfigurerTest {
             "info",
             "json",
             List.of(file.toString()),
-            new EtcdLogSettings.Rotation(1000, 0, 0, false)));
+            new EtcdLogSettings.Rotation(1000, 0, 0, false)),
+        Map.of());
     log.info("new");
     assertThat(file).content().contains("new").doesNotContain("old");
     assertThat(directory).isDirectoryContaining("glob:**/etcd.log.*.0");
   }
 
   @Test
-  void reportsOutputThatCannotBeOpened() {
-    EtcdLogSettings settings = new EtcdLogSettings(null, null, List.of(directory.toString()), null);
-    assertThatThrownBy(() -> EtcdLogConfigurer.configure(context, settings))
-        .hasMessageContaining("--log-outputs: cannot write to " + directory);
+  void standardErrorReplacesOutputThatCannotBeOpened() {
+    Path file = directory.resolve("etcd.log");
+    List<String> outputs = List.of(directory.toString(), file.toString());
+    EtcdLogConfigurer.configure(context, new EtcdLogSettings(null, null, outputs, null), Map.of());
+    assertThat(file).content().contains("--log-outputs: cannot write to " + directory);
+    assertThat(context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr").isStarted())
+        .isTrue();
+  }
+
+  @Test
+  void environmentOverridesLevelAndFormat() {
+    Path file = directory.resolve("etcd.log");
+    LogConfiguration.apply(context, "info");
+    EtcdLogConfigurer.configure(
+        context,
+        new EtcdLogSettings("error", "json", List.of(file.toString()), null),
+        Map.of("KONTIKI_LOG", "info", "KONTIKI_LOG_FORMAT", "text"));
+    log.info("started");
+    assertThat(file).content().contains("started").doesNotContain("\"caller\"");
   }
 }
