@@ -213,10 +213,15 @@ final class EtcdTlsOptions {
           "--trusted-ca-file is empty, but --client-cert-auth needs a CA: set it to the clients'"
               + " CA");
     }
+    if (clientCommonNames.values().isEmpty() && clientHostnames.values().isEmpty()) {
+      throw new EtcdMemberStartException(
+          "--client-cert-auth without a CA file would admit any certificate from a public CA: set"
+              + " --trusted-ca-file or --client-cert-allowed-hostname");
+    }
     Path system = systemCas("--trusted-ca-file");
     LOG.warn(
         "--trusted-ca-file is not set, so clients are admitted with a certificate from any CA in"
-            + " {}",
+            + " {} that has an allowed name",
         system);
     return system;
   }

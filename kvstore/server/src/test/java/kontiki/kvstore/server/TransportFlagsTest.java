@@ -177,6 +177,7 @@ class TransportFlagsTest {
     assertRefused(
         TLS_CLIENTS + CLIENT_CERT + "--client-cert-auth --trusted-ca-file=",
         "--trusted-ca-file is empty");
+    assertRefused(TLS_CLIENTS + CLIENT_CERT + "--client-cert-auth", "a public CA");
     String peers = FIRST + PEER_CERT + "--peer-client-cert-auth ";
     assertRefused(
         peers + "--peer-cert-allowed-cn m1 --peer-trusted-ca-file=",
