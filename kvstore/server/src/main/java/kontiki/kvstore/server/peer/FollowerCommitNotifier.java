@@ -1,7 +1,7 @@
 package kontiki.kvstore.server.peer;
 
+import java.util.Collection;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.server.leader.LogAppender;
 
@@ -13,11 +13,16 @@ public final class FollowerCommitNotifier {
   /** How long a follower counts as waiting after its last request. */
   private static final long AWAITED_NANOS = 1_000_000_000;
 
-  private final Set<LogAppender> appenders = ConcurrentHashMap.newKeySet();
+  private final Map<LogAppender, AppendDelay> appenders = new ConcurrentHashMap<>();
   private final Map<Long, Long> awaited = new ConcurrentHashMap<>();
 
-  void add(LogAppender appender) {
-    appenders.add(appender);
+  void add(LogAppender appender, AppendDelay delay) {
+    appenders.put(appender, delay);
+  }
+
+  /** Returns the delays of all followers. */
+  Collection<AppendDelay> delays() {
+    return appenders.values();
   }
 
   void remove(LogAppender appender) {
@@ -26,7 +31,7 @@ public final class FollowerCommitNotifier {
 
   /** Signals that the commit index may have advanced. Cheap, and a no-op on followers. */
   public void notifyAppenders() {
-    for (LogAppender appender : appenders) {
+    for (LogAppender appender : appenders.keySet()) {
       appender.notifyLogAppender();
     }
   }

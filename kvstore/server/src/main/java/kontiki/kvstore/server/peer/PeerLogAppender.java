@@ -11,13 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
@@ -44,11 +41,9 @@ final class PeerLogAppender extends LogAppenderBase {
   /** The delay of a commit notification to a follower that has no waiting clients. */
   private static final Duration COMMIT_NOTIFY_DELAY = Duration.ofMillis(10);
 
-  /** A Ratis follower's error if the offered log starts earlier than in the previous offer. */
-  private static final String NOT_ELIGIBLE = "is not eligible, firstAvailableLogIndex";
-
   private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(100);
   private static final long SNAPSHOT_RETRY_MILLIS = 100;
+  private static final long SCHEDULE_SLACK_NANOS = 500_000;
 
   /**
    * @param first the index of the first entry, or -1 if the message has no entries
@@ -58,15 +53,12 @@ final class PeerLogAppender extends LogAppenderBase {
   private final PeerTransportContext network;
   private final long member;
   private final AtomicBoolean scheduled = new AtomicBoolean();
-  private volatile boolean needsSnapshot;
-
-  // Whether the follower rejects entries because it holds a snapshot from an earlier leader that is
-  // not installed yet.
-  private volatile boolean installing;
+  private final SnapshotOffer snapshot = new SnapshotOffer(this);
 
   // Confined to the event loop.
   private final TreeMap<Long, SentAppend> inFlight = new TreeMap<>();
   private final LateHeartbeatDetector heartbeats;
+  private final AppendDelay delay = new AppendDelay();
   private long calls;
   private int appendsInFlight;
   // Whether the follower has responded since the last failure. Until it has, messages are not
@@ -76,7 +68,7 @@ final class PeerLogAppender extends LogAppenderBase {
   private long notifiedCommit = -1;
   private boolean commitPending;
   private long commitPendingSinceNanos;
-  private boolean sendScheduled;
+  private long sendAtNanos = System.nanoTime();
   private long lastReconnectNanos = System.nanoTime() - RECONNECT_INTERVAL.toNanos();
 
   PeerLogAppender(
@@ -96,7 +88,7 @@ final class PeerLogAppender extends LogAppenderBase {
 
   @Override
   public void start() {
-    network.commits().add(this);
+    network.commits().add(this, delay);
     super.start();
   }
 
@@ -128,27 +120,15 @@ final class PeerLogAppender extends LogAppenderBase {
   @Override
   public void run() throws InterruptedException {
     while (isRunning()) {
-      TermIndex first = installing ? lastApplied() : shouldNotifyToInstallSnapshot();
-      needsSnapshot = first != null;
-      if (first != null) {
-        offerSnapshot(first);
-      }
+      snapshot.sendIfNeeded();
       notifyLogAppender();
       getLeaderState().checkHealth(getFollower());
       long wait = Math.max(1, getHeartbeatWaitTimeMs());
       getEventAwaitForSignal()
           .await(
-              needsSnapshot ? Math.min(wait, SNAPSHOT_RETRY_MILLIS) : wait, TimeUnit.MILLISECONDS);
+              snapshot.isNeeded() ? Math.min(wait, SNAPSHOT_RETRY_MILLIS) : wait,
+              TimeUnit.MILLISECONDS);
     }
-  }
-
-  /**
-   * Returns the position to offer to a follower that is installing a snapshot. A Ratis follower
-   * installs a fetched snapshot at the next notification, and only accepts one for a log that
-   * starts no earlier than the log it fetched the snapshot for.
-   */
-  private TermIndex lastApplied() {
-    return getServer().getStateMachine().getLastAppliedTermIndex();
   }
 
   private void sendPending() {
@@ -164,7 +144,7 @@ final class PeerLogAppender extends LogAppenderBase {
   /** Sends one message. Returns false if there is nothing more to send now. */
   private boolean sendNext() throws RaftLogIOException {
     resendTimedOut();
-    boolean entries = canSendEntries();
+    boolean entries = canSendEntries() && !holdsBackEntries();
     boolean commitOnly = !entries && getHeartbeatWaitTimeMs() > 0 && !shouldReconnect();
     if (commitOnly && !shouldNotifyCommit()) {
       return false;
@@ -192,9 +172,31 @@ final class PeerLogAppender extends LogAppenderBase {
 
   private boolean canSendEntries() {
     return hasAppendEntries()
-        && !needsSnapshot
+        && !snapshot.isNeeded()
         && (appendsInFlight == 0 || (responsive && appendsInFlight < MAX_IN_FLIGHT))
         && network.connections().isWritable(member);
+  }
+
+  /** Returns whether the unsent entries can wait. If so, schedules their sending. */
+  private boolean holdsBackEntries() {
+    if (network.commits().isAwaitedBy(member)) {
+      return false;
+    }
+    int needed = getServer().getRaftConf().getCurrentPeers().size() / 2;
+    long remaining = delay.remainingNanos(network.commits().delays(), needed, System.nanoTime());
+    if (remaining > 0) {
+      sendAfter(remaining);
+    }
+    return remaining > 0;
+  }
+
+  /** Calls {@link #sendPending} after the delay, unless an earlier call is scheduled. */
+  private void sendAfter(long nanos) {
+    long now = System.nanoTime();
+    if (now - sendAtNanos >= 0 || now + nanos - sendAtNanos < -SCHEDULE_SLACK_NANOS) {
+      sendAtNanos = now + nanos;
+      network.connections().schedule(Duration.ofNanos(nanos), this::sendPending);
+    }
   }
 
   /**
@@ -237,17 +239,7 @@ final class PeerLogAppender extends LogAppenderBase {
         || now - commitPendingSinceNanos >= COMMIT_NOTIFY_DELAY.toNanos()) {
       return true;
     }
-    if (!sendScheduled) {
-      sendScheduled = true;
-      network
-          .connections()
-          .schedule(
-              COMMIT_NOTIFY_DELAY,
-              () -> {
-                sendScheduled = false;
-                sendPending();
-              });
-    }
+    sendAfter(commitPendingSinceNanos + COMMIT_NOTIFY_DELAY.toNanos() - now);
     return false;
   }
 
@@ -261,7 +253,10 @@ final class PeerLogAppender extends LogAppenderBase {
     inFlight.put(call, new SentAppend(first, Timestamp.currentTime()));
     if (count > 0) {
       appendsInFlight++;
-      getFollower().increaseNextIndex(request.getEntries(count - 1).getIndex() + 1);
+      long last = request.getEntries(count - 1).getIndex();
+      getFollower().increaseNextIndex(last + 1);
+      boolean voter = getServer().getRaftConf().getPeer(getFollowerId()) != null;
+      delay.sent(last, !hasAppendEntries(), voter, System.nanoTime());
     }
     resetHeartbeatTrigger();
     heartbeats.recordSend(System.nanoTime());
@@ -302,6 +297,10 @@ final class PeerLogAppender extends LogAppenderBase {
     responsive = true;
     switch (reply.getResult()) {
       case SUCCESS -> {
+        if (sent.first >= 0) {
+          delay.acknowledged(
+              sent.time.elapsedTime().toLong(TimeUnit.NANOSECONDS), System.nanoTime());
+        }
         getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
         if (follower.updateMatchIndex(reply.getMatchIndex())) {
           follower.updateNextIndex(reply.getMatchIndex() + 1);
@@ -316,8 +315,7 @@ final class PeerLogAppender extends LogAppenderBase {
       case INCONSISTENCY -> {
         if (sent.first >= 0 && reply.getNextIndex() == sent.first) {
           // The follower requests exactly the entries that it has just rejected.
-          installing = true;
-          needsSnapshot = true;
+          snapshot.markInstalling();
           getEventAwaitForSignal().signal();
         }
         clearInFlight();
@@ -347,6 +345,7 @@ final class PeerLogAppender extends LogAppenderBase {
   private void clearInFlight() {
     inFlight.clear();
     appendsInFlight = 0;
+    delay.failed();
   }
 
   private void resendTimedOut() {
@@ -354,43 +353,6 @@ final class PeerLogAppender extends LogAppenderBase {
     if (oldest != null
         && oldest.getValue().time.elapsedTimeMs() > network.limits().response().toMillis()) {
       resendFrom(oldest.getValue().first);
-    }
-  }
-
-  /** Notifies the follower that it must fetch a snapshot. The reply reports its progress. */
-  private void offerSnapshot(TermIndex firstInLog) {
-    FollowerInfo follower = getFollower();
-    InstallSnapshotReplyProto reply;
-    try {
-      reply = getServerRpc().installSnapshot(newInstallSnapshotNotificationRequest(firstInLog));
-    } catch (IOException e) {
-      LOG.debug("{}: cannot send the snapshot notification", this, e);
-      // The follower holds a snapshot fetched for a log that started later than this one.
-      installing |= String.valueOf(e.getMessage()).contains(NOT_ELIGIBLE);
-      return;
-    }
-    follower.updateLastRpcResponseTime();
-    installing &= reply.getResult() == InstallSnapshotResult.IN_PROGRESS;
-    switch (reply.getResult()) {
-      case SUCCESS, SNAPSHOT_UNAVAILABLE, SNAPSHOT_EXPIRED ->
-          follower.setAttemptedToInstallSnapshot();
-      case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
-        long installed = reply.getSnapshotIndex();
-        LOG.info("event=snapshot-installed follower={} index={}", follower.getId(), installed);
-        follower.setSnapshotIndex(installed);
-        follower.setAttemptedToInstallSnapshot();
-        getLeaderState().onFollowerCommitIndex(follower, installed);
-        follower.updateNextIndex(installed + 1);
-        // Otherwise an idle leader notices only after a timeout that a new member has caught up.
-        getLeaderState().onFollowerSuccessAppendEntries(follower);
-        if (installed + 1 >= getRaftLog().getStartIndex()) {
-          needsSnapshot = false;
-        }
-      }
-      case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-      case IN_PROGRESS -> LOG.debug("{}: follower is fetching a snapshot", this);
-      case CONF_MISMATCH, UNRECOGNIZED ->
-          LOG.error("{}: follower cannot install a snapshot: {}", this, reply.getResult());
     }
   }
 }
