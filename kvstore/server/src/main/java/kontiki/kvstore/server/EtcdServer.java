@@ -82,6 +82,14 @@ public final class EtcdServer implements AutoCloseable {
   private final Member self;
   private final DataDirectory directory;
   private final ExecutorService background = Executors.newVirtualThreadPerTaskExecutor();
+
+  // Large reads would occupy the carriers of all virtual threads, which are not preempted. Watch
+  // and lease requests would then wait for them.
+  private final ExecutorService scans =
+      Executors.newFixedThreadPool(
+          Runtime.getRuntime().availableProcessors(),
+          Thread.ofPlatform().name("range-", 1).daemon().factory());
+
   private final StoreMetrics meters = new StoreMetrics();
   private final RaftNode node;
   private final WatchHub hub;
@@ -187,7 +195,7 @@ public final class EtcdServer implements AutoCloseable {
         node.subscribeToCommits();
       }
     });
-    KvService kv = new KvService(node, authInterceptor, limits, quota, compaction, meters);
+    KvService kv = new KvService(node, authInterceptor, limits, quota, compaction, meters, scans);
     GrpcServerMetrics rpcs = new GrpcServerMetrics();
     List<ServerServiceDefinition> services =
         GrpcServices.of(
@@ -324,6 +332,7 @@ public final class EtcdServer implements AutoCloseable {
     } catch (IOException e) {
       LOG.warn("failed to close the member", e);
     }
+    scans.shutdown();
     background.shutdown();
   }
 

@@ -9,6 +9,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import kontiki.kvstore.api.EtcdError;
@@ -57,14 +58,20 @@ public final class KvService extends KVGrpc.KVImplBase {
   private final SpaceQuota quota;
   private final CompactionWorker compaction;
   private final StoreMetrics meters;
+  private final Executor scans;
 
+  /**
+   * @param scans runs reads of more than one key, which may use a CPU for long
+   */
   public KvService(
       RaftNode node,
       AuthInterceptor authInterceptor,
       EtcdRequestLimits limits,
       SpaceQuota quota,
       CompactionWorker compaction,
-      StoreMetrics meters) {
+      StoreMetrics meters,
+      Executor scans) {
+    this.scans = scans;
     this.meters = meters;
     this.node = node;
     this.authInterceptor = authInterceptor;
@@ -116,6 +123,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
     read(
         request.getSerializable(),
+        request.getRangeEnd().isEmpty() ? node.background() : scans,
         view -> {
           authInterceptor.access(view).check(request);
           meters.recordRead(1);
@@ -125,18 +133,21 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   /**
-   * Runs a read on a background thread, after a read barrier unless it is serializable. Does not
-   * block the calling thread.
+   * Runs a read on the executor, after a read barrier unless it is serializable. Does not block the
+   * calling thread.
    */
   private <T> void read(
-      boolean serializable, Function<StoreView, T> reader, StreamObserver<T> client) {
+      boolean serializable,
+      Executor executor,
+      Function<StoreView, T> reader,
+      StreamObserver<T> client) {
     Runnable response =
         Context.current()
             .wrap(
                 EtcdRequestTrace.propagate(
                     () -> GrpcResponses.respond(() -> fromView(reader), client)));
     if (serializable) {
-      node.background().execute(response);
+      executor.execute(response);
       return;
     }
     EtcdRequestTrace.enter(EtcdRequestTrace.Step.INDEX);
@@ -149,7 +160,7 @@ public final class KvService extends KVGrpc.KVImplBase {
               } else if (outcome instanceof Outcome.Refused refused) {
                 client.onError(refused.error().asException());
               } else {
-                node.background().execute(response);
+                executor.execute(response);
               }
             });
   }
@@ -225,7 +236,11 @@ public final class KvService extends KVGrpc.KVImplBase {
       return;
     }
     if (!hasWrites(request)) {
-      read(isSerializable(request), view -> read(view, request), client);
+      read(
+          isSerializable(request),
+          maxReturnedKeys(request) > 1 ? scans : node.background(),
+          view -> read(view, request),
+          client);
       return;
     }
     if (rejectIfTooLarge(request, client)) {
