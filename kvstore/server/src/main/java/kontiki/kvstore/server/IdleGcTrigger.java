@@ -3,10 +3,10 @@ package kontiki.kvstore.server;
 import java.util.function.LongSupplier;
 
 /**
- * Returns memory to the OS after a burst of load. Entries stay in the log cache long enough to
- * reach the old generation, which the serial collector only collects when the heap hits its limit.
- * So one full GC is triggered once the member is idle, when its pause of about 50 ms delays no
- * request. Must be called by one thread at regular intervals.
+ * Returns memory to the OS. Entries stay in the log cache long enough to reach the old generation,
+ * which the serial collector only collects when the heap hits its limit. So a full GC is triggered
+ * once the member is idle, when its pause of about 50 ms delays no request, and under load each
+ * time the heap has doubled. Must be called by one thread at regular intervals.
  */
 final class IdleGcTrigger {
   /** More entries than this between two ticks count as load. */
@@ -16,7 +16,7 @@ final class IdleGcTrigger {
   static final int IDLE_TICKS = 25;
 
   /** Minimum heap growth since the last collection. */
-  static final long GROWTH_BYTES = 32 << 20;
+  static final long GROWTH_BYTES = 16 << 20;
 
   private final LongSupplier heapBytes;
   private final Runnable collector;
@@ -38,7 +38,9 @@ final class IdleGcTrigger {
   void tick(long appliedIndex) {
     idleTicks = appliedIndex - lastAppliedIndex > MAX_IDLE_ENTRIES ? 0 : idleTicks + 1;
     lastAppliedIndex = appliedIndex;
-    if (idleTicks >= IDLE_TICKS && heapBytes.getAsLong() - heapBytesAfterGc > GROWTH_BYTES) {
+    long allowed =
+        idleTicks >= IDLE_TICKS ? GROWTH_BYTES : Math.max(GROWTH_BYTES, heapBytesAfterGc);
+    if (heapBytes.getAsLong() - heapBytesAfterGc > allowed) {
       collector.run();
       heapBytesAfterGc = heapBytes.getAsLong();
     }

@@ -41,6 +41,17 @@ class IdleGcTriggerTest {
   }
 
   @Test
+  void collectsUnderLoadOnceHeapHasDoubled() {
+    heap = 2 * START;
+    ticks(100, IdleGcTrigger.MAX_IDLE_ENTRIES + 1);
+    assertThat(collections).isZero();
+
+    heap++;
+    ticks(100, IdleGcTrigger.MAX_IDLE_ENTRIES + 1);
+    assertThat(collections).isEqualTo(1);
+  }
+
+  @Test
   void doesNotCollectSmallHeap() {
     heap = GROWN - 1;
     ticks(10 * IdleGcTrigger.IDLE_TICKS, 0);

@@ -15,8 +15,8 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Configures Ratis: latency tuning, memory limits, and features that must stay disabled. */
 final class RatisProperties {
-  private static final String SEGMENT = "16MB";
-  private static final String CACHED_LOG = "24MB";
+  private static final String SEGMENT = "4MB";
+  private static final String CACHED_LOG = "8MB";
   private static final int CACHED_SEGMENTS = 2;
   private static final String PREALLOCATED = "1MB";
   private static final int FRAME_BYTES = 4 << 10;

@@ -13,7 +13,7 @@ enum JvmOptions {
   // would be 128 MB. Native memory freed by RocksDB and networking is returned to the OS every 10
   // s, and free heap is returned right after a full GC.
   ETCD(
-      "-Xms96m -Xmn48m -Xmx384m -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
+      "-Xms48m -Xmn16m -Xmx384m -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
           + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000"
           // Huge pages for heap and code cut the CPU time of a single-client put by a fifth to a
           // third in a VM, where each page table walk costs twice as much.
