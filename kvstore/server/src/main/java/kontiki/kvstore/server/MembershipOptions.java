@@ -16,7 +16,7 @@ final class MembershipOptions {
       paramLabel = "BOOL",
       description =
           "Recover from a lost quorum: keep this member's data and permanently remove all other"
-              + " members. Unset it before you add members.")
+              + " members. Ignored if the previous start had it too.")
   boolean forceNewCluster;
 
   @Option(
