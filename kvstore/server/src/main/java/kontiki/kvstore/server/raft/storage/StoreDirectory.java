@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class StoreDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
 
+  /** A member may restart in the same process while its last run still deletes an old state. */
+  private static final Object DELETION_LOCK = new Object();
+
   private final Path incoming;
   private final RocksSettings settings;
   private final HeaderIds ids;
@@ -55,8 +58,10 @@ public final class StoreDirectory {
   /** Deletes what a crash left behind. Must be called before anything is opened. */
   public void clean() throws IOException {
     DurableFiles.deleteTree(incoming);
-    for (Path old : MemberDbDirectories.obsolete(directory)) {
-      DurableFiles.deleteTree(old);
+    synchronized (DELETION_LOCK) {
+      for (Path old : MemberDbDirectories.obsolete(directory)) {
+        DurableFiles.deleteTree(old);
+      }
     }
   }
 
@@ -74,9 +79,11 @@ public final class StoreDirectory {
 
   private void deleteIfObsolete(Path stateDirectory) {
     try {
-      if (MemberDbDirectories.obsolete(directory).contains(stateDirectory)) {
-        Failpoints.hit(Failpoint.SNAP_DURING_SWAP);
-        DurableFiles.deleteTree(stateDirectory);
+      synchronized (DELETION_LOCK) {
+        if (MemberDbDirectories.obsolete(directory).contains(stateDirectory)) {
+          Failpoints.hit(Failpoint.SNAP_DURING_SWAP);
+          DurableFiles.deleteTree(stateDirectory);
+        }
       }
     } catch (IOException | UncheckedIOException e) {
       LOG.warn(
