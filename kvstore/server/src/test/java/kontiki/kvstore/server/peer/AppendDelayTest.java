@@ -23,7 +23,7 @@ class AppendDelayTest {
 
   @Test
   void onlyTheFastestQuorumGetsEntriesAtOnce() {
-    for (long millis : List.of(3L, 1L, 4L, 2L)) {
+    for (long millis : List.of(5L, 1L, 6L, 2L)) {
       var _ = follower(millis, true);
     }
     assertThat(followers)
@@ -32,9 +32,18 @@ class AppendDelayTest {
   }
 
   @Test
+  void amongSimilarFollowersTheOneAheadGoesFirst() {
+    AppendDelay ahead = follower(3, true);
+    AppendDelay other = follower(2, true);
+    assertThat(ahead.remainingNanos(followers, 1, 0)).isZero();
+    ahead.sent(2, true, true, 0);
+    assertThat(other.remainingNanos(followers, 1, 0)).isEqualTo(MAX);
+  }
+
+  @Test
   void delayEndsEvenIfNewEntriesKeepArriving() {
     var _ = follower(1, true);
-    AppendDelay slow = follower(2, true);
+    AppendDelay slow = follower(3, true);
     assertThat(slow.remainingNanos(followers, 1, 0)).isEqualTo(MAX);
     assertThat(slow.remainingNanos(followers, 1, MAX - 1)).isEqualTo(1);
     assertThat(slow.remainingNanos(followers, 1, MAX)).isZero();
@@ -43,7 +52,7 @@ class AppendDelayTest {
   @Test
   void followerThatIsCatchingUpIsNotDelayedAgain() {
     follower(1, true).sent(1_000, true, true, 2 * MAX);
-    AppendDelay behind = follower(2, true);
+    AppendDelay behind = follower(3, true);
     assertThat(behind.remainingNanos(followers, 1, 0)).isEqualTo(MAX);
     behind.sent(100, false, true, MAX);
     assertThat(behind.remainingNanos(followers, 1, MAX)).isZero();
