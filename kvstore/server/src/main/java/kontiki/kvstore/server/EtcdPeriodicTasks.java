@@ -73,7 +73,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
   void start() {
     nextFlushNanos = System.nanoTime();
     flushedIndex = node.store().state().appliedIndex();
-    firstLogIndex = node.firstLogIndex();
+    firstLogIndex = node.log().firstIndex();
     thread.start();
   }
 
@@ -106,8 +106,8 @@ final class EtcdPeriodicTasks implements AutoCloseable {
         }
         flush();
         detectLogPurge();
-        node.updateWatermark();
-        var _ = node.writtenBytes();
+        node.log().updateWatermark();
+        var _ = node.log().writtenBytes();
         quota.measure();
         idleGc.tick(node.store().state().appliedIndex());
         compact(compaction);
@@ -119,7 +119,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
       }
     }
     try {
-      node.updateWatermark();
+      node.log().updateWatermark();
     } catch (IllegalStateException e) {
       LOG.info("raft is closed, not recording the last log index");
     }
@@ -171,7 +171,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
   }
 
   private void detectLogPurge() {
-    long first = node.firstLogIndex();
+    long first = node.log().firstIndex();
     if (first > firstLogIndex) {
       firstLogIndex = first;
       Failpoints.hit(Failpoint.RAFT_AFTER_PURGE);

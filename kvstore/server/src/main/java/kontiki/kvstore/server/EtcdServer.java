@@ -297,7 +297,7 @@ public final class EtcdServer implements AutoCloseable {
 
   /** Returns the log fields by which operators choose the member for --force-new-cluster. */
   String lastLogEntry() {
-    var last = node.lastLogEntry();
+    var last = node.log().lastEntry();
     return "last_log_term=" + last.getTerm() + " last_log_index=" + last.getIndex();
   }
 

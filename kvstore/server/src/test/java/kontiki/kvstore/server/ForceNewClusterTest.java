@@ -104,10 +104,10 @@ class ForceNewClusterTest {
       cluster.stop(leader);
 
       // Only the last log entry shows which of the two has more.
-      TermIndex behind = cluster.start(3 - leader).node().lastLogEntry();
+      TermIndex behind = cluster.start(3 - leader).node().log().lastEntry();
       cluster.stop(3 - leader);
       EtcdServer ahead = cluster.start(leader);
-      TermIndex last = ahead.node().lastLogEntry();
+      TermIndex last = ahead.node().log().lastEntry();
       assertThat(last).isGreaterThan(behind);
       assertThat(last.getIndex()).isGreaterThan(ahead.node().commitIndex());
       assertThat(ahead.lastLogEntry())

@@ -235,7 +235,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Returns the index of the first entry still in the member's log. */
   long firstLogIndex(int member) {
-    return running.get(member).node().firstLogIndex();
+    return running.get(member).node().log().firstIndex();
   }
 
   public EtcdConfig config(int member) {

@@ -105,7 +105,7 @@ public final class MembershipReconciler {
     if (lastSeenNanos.put(id, System.nanoTime()) == null) {
       reconcile();
     }
-    if (!node.hasRecovered()) {
+    if (!node.log().hasRecovered()) {
       throw new IllegalStateException("this member is still replaying its log");
     }
     try (StoreView view = node.store().view()) {

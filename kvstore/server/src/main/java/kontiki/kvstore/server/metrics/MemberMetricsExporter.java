@@ -133,11 +133,11 @@ public final class MemberMetricsExporter {
     out.histogram(
         "etcd_disk_wal_fsync_duration_seconds",
         "Latency of syncing the Raft log to disk.",
-        sources.node.logSyncs());
+        sources.node.log().syncs());
     out.histogram(
         "etcd_disk_wal_write_duration_seconds",
         "Latency of writing an entry to the Raft log, without the sync.",
-        sources.node.logWrites());
+        sources.node.log().writes());
     out.histogram(
         "etcd_disk_backend_commit_duration_seconds",
         "Latency of writing applied entries to the storage engine.",
@@ -145,7 +145,7 @@ public final class MemberMetricsExporter {
     out.gauge(
         "etcd_disk_wal_write_bytes_total",
         "Bytes written to the Raft log since startup.",
-        sources.node.writtenBytes());
+        sources.node.log().writtenBytes());
     out.gauge("etcd_server_quota_backend_bytes", "Storage quota in bytes.", quotaBytes);
   }
 

@@ -1,7 +1,6 @@
 package kontiki.kvstore.server.raft;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import kontiki.kvstore.mvcc.MvccStore;
-import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.server.peer.FollowerCommitNotifier;
 import kontiki.kvstore.server.peer.PeerConnectionPool;
 import kontiki.kvstore.server.peer.PeerRpc;
@@ -31,7 +29,6 @@ import kontiki.kvstore.server.raft.read.AppliedIndexTracker;
 import kontiki.kvstore.server.raft.read.ReadIndex;
 import kontiki.kvstore.server.raft.read.VoterConfiguration;
 import kontiki.kvstore.server.raft.storage.CorruptionErrors;
-import kontiki.kvstore.server.raft.storage.LogBytesCounter;
 import kontiki.kvstore.server.raft.storage.LogWatermark;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
 import kontiki.pki.transport.internal.metrics.Histogram;
@@ -46,7 +43,6 @@ import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
@@ -88,9 +84,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   private final PeerRequestHandler requestHandler;
   private final Histogram engineWrites = Histogram.seconds(Histogram.exponentialBuckets(0.001, 14));
   private final SnapshotMetrics snapshotMetrics = new SnapshotMetrics();
-  private final LogWatermark watermark;
-  private final long watermarkAtStart;
-  private final LogBytesCounter writeCounter = new LogBytesCounter();
+  private final RaftLogTracker log;
   private final ProposalForwarder forwarder;
   private final RaftGroupAdmin members;
   private final RatisLeaderFailureActions failover;
@@ -148,11 +142,15 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     Path logDirectory = RaftGroupIds.storageDirectory(setup.directory(), groupIds.current());
     boolean first = !Files.exists(logDirectory.resolve("current"));
     Path watermarkFile = StoreDirectory.watermarkFile(setup.directory());
-    this.watermarkAtStart = LogWatermark.read(watermarkFile);
-    if (first && watermarkAtStart != LogWatermark.NONE) {
+    if (first && LogWatermark.read(watermarkFile) != LogWatermark.NONE) {
       throw CorruptionErrors.missingLog(raftDirectory);
     }
-    this.watermark = LogWatermark.open(watermarkFile);
+    this.log =
+        new RaftLogTracker(
+            watermarkFile,
+            RaftGroupMemberId.valueOf(self(), group.getGroupId()).toString(),
+            this::division,
+            () -> store().state());
     this.server =
         RaftServer.newBuilder()
             .setServerId(self())
@@ -210,14 +208,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     return engineWrites;
   }
 
-  /** Returns the latency histogram of log syncs. */
-  public Histogram logSyncs() {
-    return RatisMeters.logSyncs(RaftGroupMemberId.valueOf(self(), group.getGroupId()).toString());
-  }
-
-  /** Returns the latency histogram of writes to the log's buffer. */
-  public Histogram logWrites() {
-    return RatisMeters.logWrites(division().getMemberId().toString());
+  public RaftLogTracker log() {
+    return log;
   }
 
   public SnapshotMetrics snapshotMetrics() {
@@ -250,24 +242,6 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     return division().getRaftLog().getLastCommittedIndex();
   }
 
-  /**
-   * Records how much of the committed log is on the local disk, so that lost entries can be
-   * detected later. Called periodically by one thread.
-   */
-  public void updateWatermark() {
-    RaftLog log = division().getRaftLog();
-    try {
-      watermark.advance(Math.min(log.getFlushIndex(), log.getLastCommittedIndex()));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot write the raft log watermark", e);
-    }
-  }
-
-  /** Returns the bytes written to the log since the first call. Must be called periodically. */
-  public long writtenBytes() {
-    return writeCounter.bytes(division().getRaftLog());
-  }
-
   /** Returns whether a member that is fetching a snapshot needs the log. Called periodically. */
   public boolean needsLog() {
     long caughtUpIndex =
@@ -275,32 +249,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     return catchUpTracker.needLog(caughtUpIndex, members::commitIndexOf, checkpoints::close);
   }
 
-  /** Returns the index of the first entry still in the log. */
-  public long firstLogIndex() {
-    return division().getRaftLog().getStartIndex();
-  }
-
-  /**
-   * Returns the position of the last entry, committed or not, in the log or in the snapshot that
-   * replaced it. Positions compare by term, then by index.
-   */
-  public TermIndex lastLogEntry() {
-    StoreState state = store().state();
-    TermIndex applied = TermIndex.valueOf(state.appliedTerm(), state.appliedIndex());
-    TermIndex logged = division().getRaftLog().getLastEntryTermIndex();
-    return logged == null || logged.compareTo(applied) < 0 ? applied : logged;
-  }
-
   public long appliedIndex() {
     return info().getLastAppliedIndex();
-  }
-
-  /**
-   * Returns whether this member has applied everything that was committed when it last ran. Until
-   * then its view of the cluster may be stale. Without a quorum it never recovers.
-   */
-  public boolean hasRecovered() {
-    return appliedIndex() >= watermarkAtStart;
   }
 
   @Override
@@ -372,7 +322,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     server.close();
     connections.close();
     stateMachine.close();
-    watermark.close();
+    log.close();
   }
 
   /** Completes during {@link #close}, when the store is closed but the log is still open. */

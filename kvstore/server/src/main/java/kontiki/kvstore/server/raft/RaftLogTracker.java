@@ -1,0 +1,101 @@
+package kontiki.kvstore.server.raft;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import kontiki.kvstore.mvcc.StoreState;
+import kontiki.kvstore.server.raft.storage.LogBytesCounter;
+import kontiki.kvstore.server.raft.storage.LogWatermark;
+import kontiki.pki.transport.internal.metrics.Histogram;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * Reports the extent and the metrics of the local Raft log, and keeps its watermark. Thread-safe.
+ */
+public final class RaftLogTracker {
+  private final Supplier<RaftServer.Division> division;
+  private final Supplier<StoreState> state;
+  private final String member;
+  private final LogWatermark watermark;
+  private final long watermarkAtStart;
+  private final LogBytesCounter written = new LogBytesCounter();
+
+  /**
+   * @param member the member's Ratis name, including the group
+   */
+  RaftLogTracker(
+      Path watermarkFile,
+      String member,
+      Supplier<RaftServer.Division> division,
+      Supplier<StoreState> state)
+      throws IOException {
+    this.member = member;
+    this.division = division;
+    this.state = state;
+    this.watermarkAtStart = LogWatermark.read(watermarkFile);
+    this.watermark = LogWatermark.open(watermarkFile);
+  }
+
+  /** Returns the index of the first entry still in the log. */
+  public long firstIndex() {
+    return log().getStartIndex();
+  }
+
+  /**
+   * Returns the position of the last entry, committed or not, in the log or in the snapshot that
+   * replaced it. Positions compare by term, then by index.
+   */
+  public TermIndex lastEntry() {
+    StoreState now = state.get();
+    TermIndex applied = TermIndex.valueOf(now.appliedTerm(), now.appliedIndex());
+    TermIndex logged = log().getLastEntryTermIndex();
+    return logged == null || logged.compareTo(applied) < 0 ? applied : logged;
+  }
+
+  /**
+   * Records how much of the committed log is on the local disk, so that lost entries can be
+   * detected later. Called periodically by one thread.
+   */
+  public void updateWatermark() {
+    RaftLog log = log();
+    try {
+      watermark.advance(Math.min(log.getFlushIndex(), log.getLastCommittedIndex()));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot write the raft log watermark", e);
+    }
+  }
+
+  /**
+   * Returns whether this member has applied everything that was committed when it last ran. Until
+   * then its view of the cluster may be stale. Without a quorum it never recovers.
+   */
+  public boolean hasRecovered() {
+    return division.get().getInfo().getLastAppliedIndex() >= watermarkAtStart;
+  }
+
+  /** Returns the bytes written to the log since the first call. Must be called periodically. */
+  public long writtenBytes() {
+    return written.bytes(log());
+  }
+
+  /** Returns the latency histogram of log syncs. */
+  public Histogram syncs() {
+    return RatisMeters.logSyncs(member);
+  }
+
+  /** Returns the latency histogram of writes to the log's buffer. */
+  public Histogram writes() {
+    return RatisMeters.logWrites(member);
+  }
+
+  void close() throws IOException {
+    watermark.close();
+  }
+
+  private RaftLog log() {
+    return division.get().getRaftLog();
+  }
+}
