@@ -40,7 +40,7 @@ final class ChaosEtcdAlarmClient {
         continue;
       }
     }
-    return "nobody answers";
+    return "no member responds";
   }
 
   /**

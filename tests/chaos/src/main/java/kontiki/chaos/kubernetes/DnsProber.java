@@ -69,7 +69,7 @@ final class DnsProber {
             return OperationOutcome.observed(address);
           }
           return mayFail && !result.timedOut() && result.output().contains(LOOKUP_ERROR)
-              ? OperationOutcome.observed("nobody knows")
+              ? OperationOutcome.observed("lookup error")
               : new OperationOutcome.Failed(
                   "exit code " + result.exitCode() + " " + result.output());
         });

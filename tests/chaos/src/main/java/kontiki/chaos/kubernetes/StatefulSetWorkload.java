@@ -141,7 +141,7 @@ final class StatefulSetWorkload {
       }
       TimeUnit.MILLISECONDS.sleep(READ_MILLIS);
     }
-    return new OperationOutcome.Failed("its diary has " + last);
+    return new OperationOutcome.Failed("its file has " + last);
   }
 
   private String fetchLog(int pod) throws IOException {

@@ -25,13 +25,13 @@ final class VolumeLogVerifier {
       } else if (i == entries.size()) {
         entries.add(line);
       } else if (!line.equals(entries.get(i))) {
-        violation = Optional.of(describeLine(i, line) + ", and has said " + entries.get(i));
+        violation = Optional.of(describeLine(i, line) + ", but was " + entries.get(i));
       }
     }
   }
 
   private static String describeLine(int index, String line) {
-    return "line " + (index + 1) + " of its diary says " + line;
+    return "line " + (index + 1) + " of its file is " + line;
   }
 
   /** Returns the number of lines in the longest read. */

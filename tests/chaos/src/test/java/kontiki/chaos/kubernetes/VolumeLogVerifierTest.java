@@ -20,14 +20,13 @@ class VolumeLogVerifierTest {
   void detectsLostLineAfterLogGrowsAgain() {
     verifier.verify("1000001 a\n1000002 a\n");
     verifier.verify("1000001 a\n1000002 b\n1000003 b\n");
-    assertThat(verifier.violation())
-        .hasValue("line 2 of its diary says 1000002 b, and has said 1000002 a");
+    assertThat(verifier.violation()).hasValue("line 2 of its file is 1000002 b, but was 1000002 a");
   }
 
   @Test
   void detectsAndRemembersConcurrentWriters() {
     verifier.verify("1000001 a\n1000002 a\n1000002 b\n");
     verifier.verify("1000001 a\n1000002 a\n1000003 a\n");
-    assertThat(verifier.violation()).hasValue("line 3 of its diary says 1000002 b");
+    assertThat(verifier.violation()).hasValue("line 3 of its file is 1000002 b");
   }
 }

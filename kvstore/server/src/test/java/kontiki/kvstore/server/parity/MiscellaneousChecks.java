@@ -28,9 +28,9 @@ final class MiscellaneousChecks {
             "FlagsTest.configFileMatchesFlagsAndOverridesEverything"),
         ParityCheck.coveredElsewhere(
             79,
-            "static bootstrap; discovery flags are rejected",
+            "static bootstrap and discovery",
             "MembershipTest.addsMemberAndRemovesLeader",
-            "BadInputTest.rejectsInvalidFlagsByName"),
+            "MemberDiscoveryTest.formsClusterFromSrvRecordsAndRestartsWithoutThem"),
         ParityCheck.coveredElsewhere(
             80,
             "TLS: mutual, with certificates and CAs reloaded without a restart",

@@ -89,7 +89,7 @@ class WorkloadCheckersTest {
     var history = new HistoryBuilder().call(known, HistoryBuilder.read("10.96.0.1", 0));
     history.isUndecidedFor(PodConnectivityChecker.DNS);
     history
-        .call(late, HistoryBuilder.read("nobody knows", 0))
+        .call(late, HistoryBuilder.read("lookup error", 0))
         .isValidFor(PodConnectivityChecker.DNS);
     history
         .call(late, new OperationOutcome.Failed("exit code 124"))
