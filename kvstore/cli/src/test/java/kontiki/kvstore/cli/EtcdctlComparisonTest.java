@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import picocli.CommandLine;
  * Compares standard output, byte for byte, and exit codes with etcdctl on a real etcd. Both tools
  * run the mutating commands, so counters are masked in their output.
  */
+@Tag("long")
 class EtcdctlComparisonTest {
   private static final String ANY_VALUE = "a\tü\"\\\u0001\u00ff \u2028x\u00a0é<>&";
 

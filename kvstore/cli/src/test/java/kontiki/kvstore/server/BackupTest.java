@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests that the backup of a running store reproduces the store's state at every revision. */
+@Tag("long")
 class BackupTest {
   private static final String[] SMALL = {
     "--segment-bytes=6000", "--base-bytes=40000", "--keep=1000"
@@ -67,7 +68,6 @@ class BackupTest {
   }
 
   @Test
-  @Tag("long")
   void backsUpEtcd() throws Exception {
     Assumptions.assumeTrue(RealEtcd.isInstalled(), "etcd is not installed (etcd-server)");
     try (TestCluster names = new TestCluster(directory.resolve("store"), 1);
@@ -189,7 +189,6 @@ class BackupTest {
 
   /** Covers a time between two changes, a lease granted after the snapshot, and a compaction. */
   @Test
-  @Tag("long")
   void handlesTimestampsLeasesAndCompaction() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
         KvClient client = cluster.client(1)) {
@@ -247,7 +246,6 @@ class BackupTest {
 
   /** User changes produce no watch events and no revisions. */
   @Test
-  @Tag("long")
   void restoresUsersAsOfTargetTime() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
         KvClient client = cluster.client(1)) {
@@ -275,7 +273,6 @@ class BackupTest {
 
   /** The restore warns if the user changes at the target time are unknown. */
   @Test
-  @Tag("long")
   void warnsAboutMissingUserChanges() throws Exception {
     try (TestCluster cluster = TestCluster.started(directory.resolve("store"), 1);
         KvClient client = cluster.client(1)) {

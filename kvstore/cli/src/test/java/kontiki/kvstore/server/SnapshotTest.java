@@ -29,6 +29,7 @@ import kontiki.kvstore.api.pb.SnapshotRequest;
 import kontiki.kvstore.api.pb.SnapshotResponse;
 import kontiki.kvstore.cli.snapshot.SnapshotDownloader;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that etcd's tools can verify and restore a snapshot of this store, and that etcd runs on
  * the result.
  */
+@Tag("long")
 class SnapshotTest {
   private static final long LEASE = 77;
   private static final int KEYS = 700;

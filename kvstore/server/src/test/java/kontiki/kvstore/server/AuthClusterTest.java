@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests users and tokens across several members and across restarts. */
+@Tag("long")
 class AuthClusterTest {
   private static final AuthSettings QUICK =
       new AuthSettings("simple", AuthSettings.DEFAULT.tokenTtl(), 4);
@@ -58,7 +59,6 @@ class AuthClusterTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("long")
   void tokenIsValidOnEveryMember() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 3).with(QUICK)) {
       cluster.startAll();

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the same etcdctl commands against Debian's etcd and this store as root, password users,
  * certificate users and anonymously, and compares the output.
  */
+@Tag("long")
 class AuthParityTest {
   @TempDir Path directory;
 
@@ -56,7 +57,6 @@ class AuthParityTest {
   }
 
   @Test
-  @Tag("long")
   void outputMatchesEtcd() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       cluster.startAll();

@@ -30,10 +30,12 @@ import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.UserAddOptions;
 import kontiki.kvstore.server.snapshot.SnapshotRestorer;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that snapshots carry users, roles and passwords from etcd to this store and back. */
+@Tag("long")
 class AuthSnapshotTest {
   @TempDir Path directory;
 

@@ -37,10 +37,12 @@ import kontiki.kvstore.api.pb.ResignRequest;
 import kontiki.kvstore.api.pb.UnlockRequest;
 import kontiki.kvstore.api.pb.UnlockResponse;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares server-side locks and elections with Debian's etcd and etcdctl. */
+@Tag("long")
 class ConcurrencyTest {
   private static final int TIMEOUT_SECONDS = 60;
 

@@ -28,10 +28,12 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.pki.transport.HttpsClient;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the Prometheus metrics with those of Debian's etcd. */
+@Tag("long")
 class MetricsTest {
   /** Names or prefixes of etcd metrics that this store does not export, with the reason. */
   private static final Map<String, String> OMITTED =

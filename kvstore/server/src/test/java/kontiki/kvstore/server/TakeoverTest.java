@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a data directory of Debian's etcd is either migrated to this store or rejected. */
+@Tag("long")
 class TakeoverTest {
   private static final RangeRequest ALL =
       RangeRequest.newBuilder()
@@ -170,7 +171,6 @@ class TakeoverTest {
   }
 
   @Test
-  @Tag("long")
   void migratesEachMemberOfRestoredCluster() throws IOException, InterruptedException {
     List<KeyValue> theirs;
     Path file;
@@ -226,7 +226,6 @@ class TakeoverTest {
   }
 
   @Test
-  @Tag("long")
   void migratesLastRemainingMemberAndOthersJoin() throws IOException, InterruptedException {
     List<KeyValue> theirs;
     List<RealEtcd> both = RealEtcd.startTwo(directory);

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -276,6 +277,7 @@ class WatchTest {
   }
 
   @Test
+  @Tag("long")
   void slowWatcherLosesNoEventsAndBlocksNoOthers() throws InterruptedException {
     WatchClient slow = new WatchClient(false);
     slow.create(create());

@@ -23,6 +23,7 @@ import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ class DeleteCommandTest {
           .build();
 
   @Test
+  @Tag("long")
   void stopsWaitingWhenObjectIsRecreated() throws IOException {
     String uid = pods.create(pod).getMetadata().getUid();
     SelfSignedCertificates.Pair pair =

@@ -19,9 +19,11 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Timestamps;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests an HPA with 2 to 8 replicas under a varying load that the ready pods share. */
+@Tag("long")
 class AutoscalerSimulationTest {
   /** Each pod requests 100m, with a target utilization of 50%. */
   private static final MetricSpec CPU =

@@ -17,6 +17,7 @@ import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.ListOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,6 +87,7 @@ class BadObjectSimulationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"apps/v1/replicasets", "apps/v1/statefulsets", "batch/v1/jobs"})
+  @Tag("long")
   void hugeWorkloadStopsAtPendingPodLimit(String resource) {
     // The limit is 30 pods of this size. Adopted small pods use up all but one slot.
     for (int i = 0; i < 29; i++) {

@@ -17,11 +17,13 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that CronJobs start each Job on time and exactly once, under faults. */
+@Tag("long")
 class CronJobSimulationTest {
   private static CronJob cronJob(UnaryOperator<CronJobSpecBuilder> spec) {
     CronJobSpecBuilder made =

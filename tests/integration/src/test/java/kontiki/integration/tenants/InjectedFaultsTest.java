@@ -6,10 +6,12 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
 import java.nio.file.Path;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the isolation property detects each kind of fault injected into a planner. */
+@Tag("long")
 class InjectedFaultsTest {
   @TempDir Path directory;
 

@@ -33,6 +33,7 @@ import picocli.CommandLine;
  * Runs the benchmarks against a real etcd over mutual TLS, and checks their output, counts and
  * cleanup.
  */
+@Tag("long")
 class KvBenchCommandTest {
   /** On a busy host, the first response can take longer than the default timeouts. */
   private static final List<String> LONG_TIMEOUTS =
@@ -144,7 +145,6 @@ class KvBenchCommandTest {
         "watch-latency --watchers 3",
         "lease --clients 4",
       })
-  @Tag("long")
   void measuresWatchesAndLeases(String arguments) throws IOException {
     var more =
         List.of(
@@ -248,7 +248,6 @@ class KvBenchCommandTest {
   }
 
   @Test
-  @Tag("long")
   void interruptReportsCompletedRoundsAndCleansUp() throws Exception {
     var command =
         new ArrayList<>(

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class SealedFileTest {
   private static final long SEED = Long.getLong("seed", 11);
   private static final char[] PASSPHRASE = "open sesame".toCharArray();
@@ -67,7 +68,6 @@ class SealedFileTest {
    * reordered.
    */
   @Test
-  @Tag("long")
   void detectsMissingOrReorderedChunks() throws IOException {
     byte[] file = encrypt(content(3 * ClusterBackupCipher.CHUNK_BYTES));
     int head = ClusterBackupCipher.MAGIC.length() + ClusterBackupCipher.SALT_BYTES;
@@ -83,7 +83,6 @@ class SealedFileTest {
 
   /** Only a few cases, because key derivation is deliberately slow. */
   @Test
-  @Tag("long")
   void detectsCorruptionAnywhere() throws IOException {
     Random random = new Random(SEED);
     byte[] file = encrypt(content(2 * ClusterBackupCipher.CHUNK_BYTES + 10));
@@ -97,7 +96,6 @@ class SealedFileTest {
   }
 
   @Test
-  @Tag("long")
   void opensBackupWhosePassphraseHadByteOrderMark() throws IOException {
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     byte[] content = content(ClusterBackupCipher.CHUNK_BYTES + 1);

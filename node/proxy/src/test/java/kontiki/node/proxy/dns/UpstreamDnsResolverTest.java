@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class UpstreamDnsResolverTest {
   }
 
   @Test
+  @Tag("long")
   void unresponsiveServerDelaysFewQueries() throws IOException {
     try (DatagramChannel silent = DatagramChannel.open()) {
       silent.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

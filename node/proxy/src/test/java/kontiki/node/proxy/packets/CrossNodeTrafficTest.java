@@ -39,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Inspects the packets between two nodes in each pod network mode. */
+@Tag("long")
 class CrossNodeTrafficTest {
   private static final String SECRET = "what one pod tells another";
   private static final String LAST = "this is all";
@@ -238,7 +239,6 @@ class CrossNodeTrafficTest {
     "ENCRYPTED, IPV4",
     "ENCRYPTED, IPV6",
   })
-  @Tag("long")
   void bothPodFamiliesUseSameBackend(PodNetworkMode mode, IpFamily outer) throws Exception {
     assumeTrue(NetworkLab.IS_DUAL_STACK, "needs IPv6");
     assumeTrue(Files.exists(Path.of("/usr/bin/wg")), "needs wireguard-tools");

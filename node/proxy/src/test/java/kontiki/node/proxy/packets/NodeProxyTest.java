@@ -36,10 +36,12 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the path from the API server through the sync loop to a node's kernel. */
+@Tag("long")
 class NodeProxyTest {
   private final MemoryApi server = new MemoryApi(InstantSource.system(), new Random(1));
   private final ApiClient api = new ApiClient(server);

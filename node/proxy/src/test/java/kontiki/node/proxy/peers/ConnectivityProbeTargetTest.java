@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConnectivityProbeTargetTest {
@@ -28,6 +29,7 @@ class ConnectivityProbeTargetTest {
   }
 
   @Test
+  @Tag("long")
   void largeClusterSpreadsProbesEvenly() {
     List<ConnectivityProbeTarget> nodes = new ArrayList<>(nodes(500));
     Map<String, Integer> watchers = new HashMap<>();

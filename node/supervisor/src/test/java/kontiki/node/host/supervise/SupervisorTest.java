@@ -140,6 +140,7 @@ class SupervisorTest {
   }
 
   @Test
+  @Tag("long")
   void containerdKeepsOldSettingsUntilOlderKubeletExits() throws InterruptedException {
     supervise(
         withSettings("kn1/containerd", "old"), kubelet("1"), withSettings("kn2/containerd", "old"));

@@ -14,6 +14,7 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.transport.TlsIdentity;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,6 +169,7 @@ class WebSocketsTest {
   }
 
   @Test
+  @Tag("long")
   void slowReaderAppliesBackpressure() throws Exception {
     String path = EXEC + "flood&command=" + LARGE_SIZE + "&stdout=true";
     try (WebSocketClient exec = new WebSocketClient(server, path, NEWEST)) {

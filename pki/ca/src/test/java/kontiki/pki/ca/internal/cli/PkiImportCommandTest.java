@@ -9,10 +9,12 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiCliRunner;
 import kontiki.pki.ca.PkiCliRunner.Outcome;
 import kontiki.pki.ca.PkiDirectory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Importing an operator's CA, with and without its key. */
+@Tag("long")
 class PkiImportCommandTest {
   @TempDir Path tempDir;
 

@@ -17,10 +17,12 @@ import kontiki.pki.ca.Revocations;
 import kontiki.pki.ca.internal.files.CaRotation.Phase;
 import kontiki.pki.ca.internal.files.CaRotation.Step;
 import kontiki.pki.ca.internal.inspect.PkiVerifier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** CA rotation completes wherever it is interrupted. */
+@Tag("long")
 class CaRotationTest {
   private static final CertificateSet SET = CertificateSet.STORE_PEER;
 
