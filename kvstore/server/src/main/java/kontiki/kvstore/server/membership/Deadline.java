@@ -15,6 +15,11 @@ record Deadline(long nanos) {
     return new Deadline(System.nanoTime() + timeout.toNanos());
   }
 
+  /** Returns the deadline at which half of the remaining time has passed. */
+  Deadline halfway() {
+    return new Deadline(nanos - remainingNanos() / 2);
+  }
+
   long remainingNanos() {
     return nanos - System.nanoTime();
   }

@@ -144,7 +144,7 @@ public final class MemberChangeHandler {
       return NOT_LEADER;
     }
     List<Member> members = reconciler.refreshMembers();
-    EtcdError error = check.validate(change, members);
+    EtcdError error = check.validate(change, members, deadline);
     if (error != null) {
       LOG.warn("membership change rejected change={} reason={}", change, error.message());
       return new Outcome.Refused(error);
@@ -187,7 +187,7 @@ public final class MemberChangeHandler {
     if (change.kind() == ChangeMembers.Kind.REMOVE) {
       return deadline.await(() -> !reconciler.mayBeInRaftGroup(id));
     }
-    var _ = check.awaitApplied(id, node.appliedIndex());
+    var _ = check.awaitApplied(id, node.store().state().appliedIndex(), deadline);
     // Raft makes one change at a time. If another member is joining, the vote follows later.
     var _ = Deadline.after(JOIN_TIMEOUT).await(() -> reconciler.isCommittedVoter(id));
     return true;

@@ -43,7 +43,7 @@ final class ReconfigurationCheck {
   }
 
   /** Returns the reason to reject the change, or null if it may be proposed. */
-  @Nullable EtcdError validate(ChangeMembers change, List<Member> members) {
+  @Nullable EtcdError validate(ChangeMembers change, List<Member> members, Deadline deadline) {
     Member subject = change.members().getFirst();
     Optional<Member> known =
         members.stream().filter(member -> member.getID() == subject.getID()).findFirst();
@@ -56,7 +56,9 @@ final class ReconfigurationCheck {
       case REMOVE ->
           known.isEmpty() || known.get().getIsLearner() ? null : validateRemove(subject, voters);
       case PROMOTE ->
-          known.isEmpty() || !known.get().getIsLearner() ? null : validatePromote(subject, voters);
+          known.isEmpty() || !known.get().getIsLearner()
+              ? null
+              : validatePromote(subject, voters, deadline);
     };
   }
 
@@ -148,10 +150,13 @@ final class ReconfigurationCheck {
     return healthy ? null : EtcdError.UNHEALTHY;
   }
 
-  private @Nullable EtcdError validatePromote(Member learner, List<Member> voters) {
+  private @Nullable EtcdError validatePromote(
+      Member learner, List<Member> voters, Deadline deadline) {
     long required = (long) Math.ceil(LEARNER_READY_RATIO * node.commitIndex());
+    // The promotion itself needs the rest of the time.
+    Deadline catchUp = deadline.halfway();
     if (!node.members().view().learners().contains(learner.getID())
-        || !awaitApplied(learner.getID(), required)) {
+        || !awaitApplied(learner.getID(), required, catchUp)) {
       return EtcdError.LEARNER_NOT_READY;
     }
     long started = 1 + voters.stream().filter(ReconfigurationCheck::isStarted).count();
@@ -160,12 +165,19 @@ final class ReconfigurationCheck {
         : null;
   }
 
-  /** Returns whether another member responds, and applies the given entry within the timeout. */
-  boolean awaitApplied(long member, long index) {
-    Deadline deadline = Deadline.after(timeout);
+  /**
+   * Returns whether another member applies the given entry before the deadline. A member that is
+   * only slow, as it is just after its start, is waited for. One that is down fails at once.
+   */
+  boolean awaitApplied(long member, long index, Deadline deadline) {
     ByteBuffer applied;
     do {
-      applied = sendToAll(Set.of(member), new PeerMessage.GetAppliedIndex()).get(member);
+      applied =
+          node.request(member, new PeerMessage.GetAppliedIndex())
+              .orTimeout(
+                  Math.max(timeout.toNanos(), deadline.remainingNanos()), TimeUnit.NANOSECONDS)
+              .handle((response, _) -> response)
+              .join();
       if (applied != null && applied.getLong() >= index) {
         return true;
       }

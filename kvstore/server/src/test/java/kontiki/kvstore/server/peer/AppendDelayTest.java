@@ -75,7 +75,7 @@ class AppendDelayTest {
   @Test
   void learnerDoesNotCountTowardsTheQuorum() {
     AppendDelay learner = follower(1, false);
-    AppendDelay voter = follower(2, true);
+    AppendDelay voter = follower(3, true);
     assertThat(voter.remainingNanos(followers, 1, 0)).isZero();
     assertThat(learner.remainingNanos(followers, 1, 0)).isEqualTo(MAX);
   }
