@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Batches requests into log entries and completes each request once its entry is applied
  * <em>locally</em>, so a client reads its own writes on the member it wrote to. If nothing is in
  * flight, a request is sent immediately (on the caller's thread if this member is the leader).
- * Otherwise requests accumulate into the next batch.
+ * Otherwise requests accumulate into the next batch, which may wait briefly: see {@link
+ * BatchDelay}.
  *
  * <p>A leader change neither loses nor duplicates requests: an entry is bound to one term ({@link
  * Entry.Origin}), and is proposed again only when it certainly never took effect.
@@ -42,6 +43,7 @@ public final class Proposer implements AutoCloseable {
   private final ArrayDeque<Proposal> pending = new ArrayDeque<>();
   private final TreeMap<Long, ProposalBatch> inFlight = new TreeMap<>();
   private final LongAdder failed = new LongAdder();
+  private final BatchDelay delay;
   private final Thread thread;
   private long pendingBytes;
   private long sequence;
@@ -53,6 +55,7 @@ public final class Proposer implements AutoCloseable {
     this.submitter = submitter;
     this.limits = limits;
     this.clock = clock;
+    this.delay = new BatchDelay(limits.eagerBatch());
     // Entries from before a restart may still be applied, so sequence numbers must not collide with
     // theirs.
     this.sequence = clock.millis() << 20;
@@ -122,6 +125,9 @@ public final class Proposer implements AutoCloseable {
       boolean ours = batch != null && batch.entry().origin().equals(origin);
       done = ours && origin.term() == term ? inFlight.remove(origin.sequence()) : null;
       termApplied(term);
+      if (done != null && inFlight.isEmpty()) {
+        delay.applied(done.proposals().size(), pending.size(), System.nanoTime());
+      }
       if (done != null && !pending.isEmpty()) {
         work.signal();
       }
@@ -221,7 +227,7 @@ public final class Proposer implements AutoCloseable {
       return null;
     }
     RaftStatus role = submitter.role();
-    return role.isLeader() ? startBatch(role, List.of(proposal)) : null;
+    return role.isLeader() && !isDelayed(1) ? startBatch(role, List.of(proposal)) : null;
   }
 
   /** Queues the request. Returns null on success, or the reason for rejecting it. */
@@ -235,10 +241,16 @@ public final class Proposer implements AutoCloseable {
     }
     pending.add(proposal);
     pendingBytes += proposal.size();
-    if (inFlight.isEmpty() || pending.size() >= limits.eagerBatch()) {
+    // The first request starts the timer of a delay.
+    if ((inFlight.isEmpty() && (pending.size() == 1 || !isDelayed(pending.size())))
+        || pending.size() >= limits.eagerBatch()) {
       work.signal();
     }
     return null;
+  }
+
+  private boolean isDelayed(int requests) {
+    return delay.remainingNanos(requests, System.nanoTime()) > 0;
   }
 
   private void run() {
@@ -257,7 +269,7 @@ public final class Proposer implements AutoCloseable {
           batch = nextBatch(now, wrongTerm);
         }
         if (batch == null && timedOut.isEmpty() && wrongTerm.isEmpty()) {
-          awaitWork();
+          awaitWork(now);
         }
       } catch (InterruptedException e) {
         return;
@@ -274,14 +286,18 @@ public final class Proposer implements AutoCloseable {
     }
   }
 
-  private void awaitWork() throws InterruptedException {
+  private void awaitWork(long now) throws InterruptedException {
     // Batches sent by other threads also need timeout checks.
     boolean idle = pending.isEmpty() && inFlight.isEmpty();
-    work.awaitNanos((idle ? IDLE_WAIT : limits.retryDelay()).toNanos());
+    long delayNanos = idle ? 0 : delay.remainingNanos(pending.size(), now);
+    work.awaitNanos(
+        delayNanos > 0 ? delayNanos : (idle ? IDLE_WAIT : limits.retryDelay()).toNanos());
   }
 
   private boolean maySend(long now) {
-    if (pending.isEmpty() || now - retryAtNanos < 0) {
+    if (pending.isEmpty()
+        || now - retryAtNanos < 0
+        || delay.remainingNanos(pending.size(), now) > 0) {
       return false;
     }
     return inFlight.isEmpty()
@@ -320,6 +336,7 @@ public final class Proposer implements AutoCloseable {
   private ProposalBatch startBatch(RaftStatus role, List<Proposal> chosen) {
     ProposalBatch batch = ProposalBatch.of(role, ++sequence, clock.millis(), chosen);
     inFlight.put(batch.sequence(), batch);
+    delay.sent(System.nanoTime());
     batch.enter(EtcdRequestTrace.Step.COMMIT);
     return batch;
   }
