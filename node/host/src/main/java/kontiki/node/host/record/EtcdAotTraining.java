@@ -31,14 +31,6 @@ final class EtcdAotTraining {
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(240);
   private static final String PLAINTEXT_PORT_PREFIX = "1";
 
-  /**
-   * The JVM's default C2 thresholds. Methods that C2 compiles during training are compiled
-   * immediately, with the recorded profile, in every member that uses the cache.
-   */
-  private static final String DEFAULT_C2_THRESHOLDS =
-      "-XX:Tier4InvocationThreshold=5000 -XX:Tier4MinInvocationThreshold=600"
-          + " -XX:Tier4CompileThreshold=15000 -XX:Tier4BackEdgeThreshold=40000";
-
   private final Path directory;
   private final PkiDirectory pki;
   private final String aotCacheOption;
@@ -99,9 +91,7 @@ final class EtcdAotTraining {
         .environment()
         .put(
             ComponentLauncher.JVM_OPTIONS_VARIABLE,
-            number == 1
-                ? String.join(" ", options, DEFAULT_C2_THRESHOLDS, aotCacheOption)
-                : options);
+            number == 1 ? options + " " + aotCacheOption : options);
     File log = directory.resolve(name + ".log").toFile();
     return command.redirectErrorStream(true).redirectOutput(log).start();
   }

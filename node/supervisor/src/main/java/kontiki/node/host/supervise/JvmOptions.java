@@ -5,8 +5,9 @@ import java.nio.file.Path;
 /**
  * The JVM options of each component: heap sizes and C2 JIT thresholds. With the default thresholds
  * C2 takes nearly half of the startup time, so they are 10 times higher for components that serve
- * under load, and 100 times higher for the rest. Cipher code is compiled by C2 immediately: see the
- * class path file that the build writes. The supervisor does almost no encryption.
+ * under load, and 100 times higher for the rest. The datastore makes C2 cheaper instead. Cipher
+ * code is compiled by C2 immediately: see the class path file that the build writes. The supervisor
+ * does almost no encryption.
  */
 enum JvmOptions {
   // Range results and log entries are short-lived, and without its own limit the young generation
@@ -17,8 +18,13 @@ enum JvmOptions {
           + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000"
           // Huge pages for heap and code cut the CPU time of a single-client put by a fifth to a
           // third in a VM, where each page table walk costs twice as much.
-          + " -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=64m",
-      C2Thresholds.LATE),
+          + " -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=64m"
+          // No method dominates a request. With little inlining C2 finishes sooner and compiles
+          // more of
+          // them, and the code is smaller.
+          + " -XX:FreqInlineSize=35 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4"
+          + " -XX:LoopUnrollLimit=0 -XX:LoopOptsCount=5 -XX:-DoEscapeAnalysis",
+      C2Thresholds.DEFAULT),
   APISERVER(Heap.PROPORTIONAL, C2Thresholds.LATE),
   CONTROLLERS(Heap.PROPORTIONAL, C2Thresholds.RARE),
   SCHEDULER(Heap.PROPORTIONAL, C2Thresholds.RARE),
@@ -81,6 +87,7 @@ enum JvmOptions {
 
   /** The thresholds at which C2 compiles a method. */
   private enum C2Thresholds {
+    DEFAULT("-XX:+TieredCompilation"),
     LATE(
         "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
             + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"),
