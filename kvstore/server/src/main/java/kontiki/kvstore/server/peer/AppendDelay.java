@@ -12,7 +12,7 @@ import java.util.Collection;
 final class AppendDelay {
   static final Duration MAX_DELAY = Duration.ofMillis(10);
 
-  /** A new round trip counts for one part in this many of the average. */
+  /** The moving average gives a new round trip a weight of 1/SMOOTHING. */
   private static final int SMOOTHING = 4;
 
   /** Latencies that differ by less than this factor count as similar. */

@@ -18,13 +18,8 @@ enum JvmOptions {
           + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000"
           // Huge pages for heap and code cut the CPU time of a single-client put by a fifth to a
           // third in a VM, where each page table walk costs twice as much.
-          + " -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=64m"
-          // No method dominates a request. With little inlining C2 finishes sooner and compiles
-          // more of
-          // them, and the code is smaller.
-          + " -XX:FreqInlineSize=35 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4"
-          + " -XX:LoopUnrollLimit=0 -XX:LoopOptsCount=5 -XX:-DoEscapeAnalysis",
-      C2Thresholds.DEFAULT),
+          + " -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=64m",
+      C2Thresholds.EARLY),
   APISERVER(Heap.PROPORTIONAL, C2Thresholds.LATE),
   CONTROLLERS(Heap.PROPORTIONAL, C2Thresholds.RARE),
   SCHEDULER(Heap.PROPORTIONAL, C2Thresholds.RARE),
@@ -85,9 +80,13 @@ enum JvmOptions {
             + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000";
   }
 
-  /** The thresholds at which C2 compiles a method. */
+  /** When C2 compiles a method. */
   private enum C2Thresholds {
-    DEFAULT("-XX:+TieredCompilation"),
+    // The default thresholds, for code in which no method dominates. With little inlining, C2 is
+    // done sooner and its code is smaller.
+    EARLY(
+        "-XX:FreqInlineSize=35 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4"
+            + " -XX:LoopUnrollLimit=0 -XX:LoopOptsCount=5 -XX:-DoEscapeAnalysis"),
     LATE(
         "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
             + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"),

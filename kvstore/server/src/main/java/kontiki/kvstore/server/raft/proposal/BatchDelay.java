@@ -14,16 +14,13 @@ final class BatchDelay {
   /** Fewer concurrent requests than this never wait. */
   static final int MIN_REQUESTS = 8;
 
-  private final int maxRequests;
+  private final ProposerLimits limits;
   private long sentNanos;
   private long untilNanos;
   private int expected;
 
-  /**
-   * @param maxRequests a batch of this size is never delayed
-   */
-  BatchDelay(int maxRequests) {
-    this.maxRequests = maxRequests;
+  BatchDelay(ProposerLimits limits) {
+    this.limits = limits;
   }
 
   void sent(long now) {
@@ -33,12 +30,13 @@ final class BatchDelay {
 
   /** Records that the last entry in flight was applied. The wait is at most half of its latency. */
   void applied(int completed, int queued, long now) {
-    expected = completed + queued < MIN_REQUESTS ? 0 : Math.min(completed + queued, maxRequests);
+    expected = completed + queued < MIN_REQUESTS ? 0 : completed + queued;
     untilNanos = now + Math.min((now - sentNanos) / 2, MAX_DELAY.toNanos());
   }
 
-  /** Returns how much longer this many queued requests wait, or 0 to send them now. */
-  long remainingNanos(int queued, long now) {
-    return queued >= expected ? 0 : Math.max(0, untilNanos - now);
+  /** Returns how much longer the queued requests wait, or 0 to send them now. */
+  long remainingNanos(int queued, long queuedBytes, long now) {
+    boolean isFull = queued >= limits.eagerBatch() || queuedBytes >= limits.maxBatchBytes();
+    return isFull || queued >= expected ? 0 : Math.max(0, untilNanos - now);
   }
 }

@@ -55,7 +55,7 @@ public final class Proposer implements AutoCloseable {
     this.submitter = submitter;
     this.limits = limits;
     this.clock = clock;
-    this.delay = new BatchDelay(limits.eagerBatch());
+    this.delay = new BatchDelay(limits);
     // Entries from before a restart may still be applied, so sequence numbers must not collide with
     // theirs.
     this.sequence = clock.millis() << 20;
@@ -250,7 +250,7 @@ public final class Proposer implements AutoCloseable {
   }
 
   private boolean isDelayed(int requests) {
-    return delay.remainingNanos(requests, System.nanoTime()) > 0;
+    return delay.remainingNanos(requests, pendingBytes, System.nanoTime()) > 0;
   }
 
   private void run() {
@@ -289,7 +289,7 @@ public final class Proposer implements AutoCloseable {
   private void awaitWork(long now) throws InterruptedException {
     // Batches sent by other threads also need timeout checks.
     boolean idle = pending.isEmpty() && inFlight.isEmpty();
-    long delayNanos = idle ? 0 : delay.remainingNanos(pending.size(), now);
+    long delayNanos = idle ? 0 : delay.remainingNanos(pending.size(), pendingBytes, now);
     work.awaitNanos(
         delayNanos > 0 ? delayNanos : (idle ? IDLE_WAIT : limits.retryDelay()).toNanos());
   }
@@ -297,7 +297,7 @@ public final class Proposer implements AutoCloseable {
   private boolean maySend(long now) {
     if (pending.isEmpty()
         || now - retryAtNanos < 0
-        || delay.remainingNanos(pending.size(), now) > 0) {
+        || delay.remainingNanos(pending.size(), pendingBytes, now) > 0) {
       return false;
     }
     return inFlight.isEmpty()

@@ -7,22 +7,22 @@ import org.junit.jupiter.api.Test;
 class BatchDelayTest {
   private static final long MILLISECOND = 1_000_000;
 
-  private final BatchDelay delay = new BatchDelay(64);
+  private final BatchDelay delay = new BatchDelay(ProposerLimits.DEFAULT);
 
   @Test
   void fewClientsNeverWait() {
     delay.sent(0);
     delay.applied(BatchDelay.MIN_REQUESTS - 2, 1, 4 * MILLISECOND);
-    assertThat(delay.remainingNanos(1, 4 * MILLISECOND)).isZero();
+    assertThat(delay.remainingNanos(1, 0, 4 * MILLISECOND)).isZero();
   }
 
   @Test
   void waitsUntilTheClientsOfTheLastEntryHaveSentAgain() {
     delay.sent(0);
     delay.applied(10, 6, 4 * MILLISECOND);
-    assertThat(delay.remainingNanos(15, 4 * MILLISECOND)).isEqualTo(2 * MILLISECOND);
-    assertThat(delay.remainingNanos(16, 4 * MILLISECOND)).isZero();
-    assertThat(delay.remainingNanos(15, 7 * MILLISECOND)).isZero();
+    assertThat(delay.remainingNanos(15, 0, 4 * MILLISECOND)).isEqualTo(2 * MILLISECOND);
+    assertThat(delay.remainingNanos(16, 0, 4 * MILLISECOND)).isZero();
+    assertThat(delay.remainingNanos(15, 0, 7 * MILLISECOND)).isZero();
   }
 
   @Test
@@ -30,8 +30,9 @@ class BatchDelayTest {
     long now = 5_000 * MILLISECOND;
     delay.sent(0);
     delay.applied(500, 0, now);
-    assertThat(delay.remainingNanos(63, now)).isEqualTo(BatchDelay.MAX_DELAY.toNanos());
-    assertThat(delay.remainingNanos(64, now)).isZero();
+    assertThat(delay.remainingNanos(63, 0, now)).isEqualTo(BatchDelay.MAX_DELAY.toNanos());
+    assertThat(delay.remainingNanos(64, 0, now)).isZero();
+    assertThat(delay.remainingNanos(2, ProposerLimits.DEFAULT.maxBatchBytes(), now)).isZero();
   }
 
   @Test
@@ -39,6 +40,6 @@ class BatchDelayTest {
     delay.sent(0);
     delay.applied(10, 6, 4 * MILLISECOND);
     delay.sent(4 * MILLISECOND);
-    assertThat(delay.remainingNanos(1, 4 * MILLISECOND)).isZero();
+    assertThat(delay.remainingNanos(1, 0, 4 * MILLISECOND)).isZero();
   }
 }
