@@ -20,6 +20,10 @@ record Deadline(long nanos) {
     return new Deadline(nanos - remainingNanos() / 2);
   }
 
+  Deadline limitedTo(Duration timeout) {
+    return remainingNanos() <= timeout.toNanos() ? this : after(timeout);
+  }
+
   long remainingNanos() {
     return nanos - System.nanoTime();
   }

@@ -187,9 +187,10 @@ public final class MemberChangeHandler {
     if (change.kind() == ChangeMembers.Kind.REMOVE) {
       return deadline.await(() -> !reconciler.mayBeInRaftGroup(id));
     }
-    var _ = check.awaitApplied(id, node.store().state().appliedIndex(), deadline);
+    // The promotion has succeeded, so these waits must end before the request times out.
+    var _ = check.awaitApplied(id, node.store().state().appliedIndex(), deadline.halfway());
     // Raft makes one change at a time. If another member is joining, the vote follows later.
-    var _ = Deadline.after(JOIN_TIMEOUT).await(() -> reconciler.isCommittedVoter(id));
+    var _ = deadline.halfway().limitedTo(JOIN_TIMEOUT).await(() -> reconciler.isCommittedVoter(id));
     return true;
   }
 }

@@ -80,8 +80,13 @@ public final class MembershipReconciler {
 
   /** Returns whether this member is a learner (a non-voting member). */
   public boolean isLearner() {
-    // A promotion must not wait for the next tick.
-    return learner && isLearnerIn(members());
+    // A promotion must not wait for the next tick, nor until a slow member has applied it.
+    return learner && isLearnerIn(members()) && !isVoterInLog();
+  }
+
+  private boolean isVoterInLog() {
+    RaftGroupView group = node.members().view();
+    return group.fromLog() && group.voters().contains(identity.self().getID());
   }
 
   private boolean isLearnerIn(List<Member> members) {
