@@ -188,7 +188,8 @@ public final class MemberChangeHandler {
       return deadline.await(() -> !reconciler.mayBeInRaftGroup(id));
     }
     // The promotion has succeeded, so these waits must end before the request times out.
-    var _ = check.awaitApplied(id, node.store().state().appliedIndex(), deadline.halfway());
+    long promotion = node.store().state().appliedIndex();
+    var _ = check.awaitAppliedIndex(id, applied -> applied >= promotion, deadline.halfway());
     // Raft makes one change at a time. If another member is joining, the vote follows later.
     var _ = deadline.halfway().limitedTo(JOIN_TIMEOUT).await(() -> reconciler.isCommittedVoter(id));
     return true;

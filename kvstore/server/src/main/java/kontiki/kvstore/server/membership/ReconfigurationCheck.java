@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.mvcc.Command.ChangeMembers;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class ReconfigurationCheck {
   private static final Logger LOG = LoggerFactory.getLogger(ReconfigurationCheck.class);
 
-  /** The fraction of the leader's log that a learner must have applied to be promoted. */
+  /** The fraction of the leader's log that a learner must have to be promoted. */
   private static final double LEARNER_READY_RATIO = 0.9;
 
   private final RaftNode node;
@@ -155,8 +156,11 @@ final class ReconfigurationCheck {
     long required = (long) Math.ceil(LEARNER_READY_RATIO * node.commitIndex());
     // The promotion itself needs the rest of the time.
     Deadline catchUp = deadline.halfway();
+    // As in etcd, the learner's log counts: a member that has just started applies it slowly.
+    LongPredicate isInSync =
+        applied -> Math.max(applied, node.members().commitIndexOf(learner.getID())) >= required;
     if (!node.members().view().learners().contains(learner.getID())
-        || !awaitApplied(learner.getID(), required, catchUp)) {
+        || !awaitAppliedIndex(learner.getID(), isInSync, catchUp)) {
       return EtcdError.LEARNER_NOT_READY;
     }
     long started = 1 + voters.stream().filter(ReconfigurationCheck::isStarted).count();
@@ -166,10 +170,10 @@ final class ReconfigurationCheck {
   }
 
   /**
-   * Returns whether another member applies the given entry before the deadline. A member that is
-   * only slow, as it is just after its start, is waited for. One that is down fails at once.
+   * Returns whether another member's applied index meets the condition before the deadline. A slow
+   * member is waited for. One that is down fails at once.
    */
-  boolean awaitApplied(long member, long index, Deadline deadline) {
+  boolean awaitAppliedIndex(long member, LongPredicate condition, Deadline deadline) {
     ByteBuffer applied;
     do {
       applied =
@@ -178,7 +182,7 @@ final class ReconfigurationCheck {
                   Math.max(timeout.toNanos(), deadline.remainingNanos()), TimeUnit.NANOSECONDS)
               .handle((response, _) -> response)
               .join();
-      if (applied != null && applied.getLong() >= index) {
+      if (applied != null && condition.test(applied.getLong())) {
         return true;
       }
     } while (applied != null && deadline.pause());

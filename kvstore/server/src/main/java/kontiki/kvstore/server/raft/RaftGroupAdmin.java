@@ -70,7 +70,7 @@ public final class RaftGroupAdmin {
   }
 
   /** Returns the commit index that a member has reported, or 0 if it is unknown. */
-  long commitIndexOf(long member) {
+  public long commitIndexOf(long member) {
     return division().getCommitInfos().stream()
         .filter(info -> RaftMember.idOf(RaftPeerId.valueOf(info.getServer().getId())) == member)
         .mapToLong(CommitInfoProto::getCommitIndex)
