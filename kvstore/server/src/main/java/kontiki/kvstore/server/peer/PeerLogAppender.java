@@ -173,8 +173,21 @@ final class PeerLogAppender extends LogAppenderBase {
   private boolean canSendEntries() {
     return hasAppendEntries()
         && !snapshot.isNeeded()
+        && !needsPurgedEntries()
         && (appendsInFlight == 0 || (responsive && appendsInFlight < MAX_IN_FLIGHT))
         && network.connections().isWritable(member);
+  }
+
+  /**
+   * Returns whether the log no longer has the follower's next entry. If so, wakes the thread that
+   * offers a snapshot.
+   */
+  private boolean needsPurgedEntries() {
+    boolean purged = getFollower().getNextIndex() < getRaftLog().getStartIndex();
+    if (purged) {
+      getEventAwaitForSignal().signal();
+    }
+    return purged;
   }
 
   /** Returns whether the unsent entries can wait. If so, schedules their sending. */
