@@ -1,18 +1,24 @@
 package kontiki.orchestrator.api.validation;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.defaults.Defaults;
 import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.StructType;
+import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Entry point for validating objects beyond their schema types, with the same messages and error
  * order as Kubernetes (kubernetes, pkg/apis/GROUP/validation). A table maps each kind to its rules.
- * Kinds without an entry get only metadata validation. Stateless and thread-safe.
+ * Kinds without an entry get only metadata validation. An update is not refused for an error that
+ * the stored object already has; see {@link #ratchet}. Stateless and thread-safe.
  */
 public final class Validation {
   /** The validation rules of a kind. */
@@ -125,7 +131,13 @@ public final class Validation {
 
   /** Validates an updated object, including its immutable fields. */
   public static List<FieldError> update(StructType type, JsonObject object, JsonObject old) {
-    return check(type, object, old);
+    List<FieldError> errors = check(type, object, old);
+    if (errors.isEmpty()) {
+      return errors;
+    }
+    // A default that was added after the object was stored is not a change by the client.
+    JsonObject defaulted = Defaults.apply(type, TypedReader.read(type, old.deepCopy()));
+    return defaulted.equals(old) ? errors : check(type, object, defaulted);
   }
 
   /** Validates a status update. */
@@ -134,34 +146,57 @@ public final class Validation {
     return rules == null ? List.of() : errors(rules, object, old);
   }
 
+  /**
+   * Returns the errors of an update without those that the stored object already has for the same
+   * value (ratcheting). The other methods of this class already do this for their own rules.
+   *
+   * @param storedErrors returns the errors of an object; called with {@code old}, and only if there
+   *     are errors
+   */
+  public static List<FieldError> ratchet(
+      List<FieldError> errors,
+      JsonObject object,
+      JsonObject old,
+      Function<JsonObject, List<FieldError>> storedErrors) {
+    return errors.isEmpty()
+        ? errors
+        : Ratcheting.newErrors(errors, object, storedErrors.apply(old), old);
+  }
+
   private static List<FieldError> check(
       StructType type, JsonObject object, @Nullable JsonObject old) {
     KindRules rules = RULES.get(type.home() + "." + type.name());
-    return rules == null ? List.of() : errors(rules, object, old);
+    if (rules == null) {
+      return List.of();
+    }
+    List<FieldError> errors = run(rules, object, old);
+    if (old == null) {
+      return errors;
+    }
+    // Some rules skip an unchanged object, so the stored one is also checked as if it were new.
+    return ratchet(
+        errors, object, old, stored -> union(run(rules, stored, stored), run(rules, stored, null)));
+  }
+
+  private static List<FieldError> union(List<FieldError> first, List<FieldError> second) {
+    Set<FieldError> known = new HashSet<>(first);
+    second.stream().filter(error -> !known.contains(error)).forEach(first::add);
+    return first;
   }
 
   private static List<FieldError> errors(
       KindRules rules, JsonObject object, @Nullable JsonObject old) {
-    ValidatedObjectView root = ValidatedObjectView.root(object);
-    rules.check(root, old);
-    if (old != null
-        && root.errors().stream().anyMatch(error -> error.type() == FieldError.Type.TOO_LONG)) {
-      // A stored object that already exceeds a size limit must stay updatable.
-      ValidatedObjectView stored = ValidatedObjectView.root(old);
-      rules.check(stored, old);
-      root.errors()
-          .removeIf(error -> stored.errors().stream().anyMatch(was -> isNoLarger(error, was)));
-    }
-    return root.errors();
+    List<FieldError> errors = run(rules, object, old);
+    return old == null
+        ? errors
+        : ratchet(errors, object, old, stored -> run(rules, stored, stored));
   }
 
-  private static boolean isNoLarger(FieldError error, FieldError stored) {
-    return error.type() == FieldError.Type.TOO_LONG
-        && stored.type() == FieldError.Type.TOO_LONG
-        && error.field().equals(stored.field())
-        && error.value() instanceof Long size
-        && stored.value() instanceof Long storedSize
-        && size <= storedSize;
+  private static List<FieldError> run(
+      KindRules rules, JsonObject object, @Nullable JsonObject old) {
+    ValidatedObjectView root = ValidatedObjectView.root(object);
+    rules.check(root, old);
+    return root.errors();
   }
 
   /** Validates an update of a pod's {@code ephemeralcontainers} subresource. */

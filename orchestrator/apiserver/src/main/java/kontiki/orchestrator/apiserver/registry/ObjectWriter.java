@@ -12,6 +12,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.validation.Validation;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
@@ -258,7 +259,10 @@ public final class ObjectWriter {
     errors.addAll(SubresourceRules.validate(call.subresource(), stored, old));
     if (!call.subresource().equals("status")
         && !SPECIAL_SUBRESOURCES.contains(call.subresource())) {
-      errors.addAll(resource.strategy().validateUpdate(stored, old));
+      ResourceStrategy strategy = resource.strategy();
+      errors.addAll(
+          Validation.ratchet(
+              strategy.validateUpdate(stored, old), stored, old, strategy::validate));
     }
     rejectIfInvalid(call, call.name(), errors);
     admissionAdapter.validateUpdate(call, stored, old);
