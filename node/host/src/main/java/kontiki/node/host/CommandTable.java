@@ -1,10 +1,12 @@
 package kontiki.node.host;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import kontiki.kvstore.cli.KvCommand;
 import kontiki.kvstore.server.RestoreCommand;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.flags.KubernetesFlagPreprocessor;
 import kontiki.node.host.supervise.ComponentLauncher;
 import kontiki.node.host.trust.CaPropagationWaiter;
 import kontiki.orchestrator.cli.CtlCommand;
@@ -44,6 +46,9 @@ public final class CommandTable {
             case "pki" -> new PkiCommand(new CaPropagationWaiter());
             default -> command;
           });
+      if (isLongRunning()) {
+        KubernetesFlagPreprocessor.install(Objects.requireNonNull(line.getSubcommands().get(name)));
+      }
     }
 
     /**
@@ -170,6 +175,11 @@ public final class CommandTable {
               "simulate",
               "Add simulated nodes to a cluster.",
               "kontiki.orchestrator.cli.simulate.SimulateNodesCommand"),
+          new Entry(
+              TOOLS,
+              "envtest",
+              "Write a directory for controller-runtime's envtest.",
+              "kontiki.node.host.command.EnvtestCommand"),
           new Entry(
               TOOLS,
               "completion",

@@ -135,10 +135,10 @@ public final class ApiServer implements AutoCloseable {
         .addReadinessCheck("kms-providers", core.storage::problem)
         .addReadinessCheck(
             "informer-sync", () -> core.feed.hasSynced() ? null : "the caches have not synced yet")
-        .addReadinessCheck(
+        .addStartupCheck(
             "poststarthook/crd-informer-synced",
             () -> core.crdController.isFollowing() ? null : "custom resources are not served yet")
-        .addReadinessCheck("poststarthook/bootstrap", () -> bootstrapProblem)
+        .addStartupCheck("poststarthook/bootstrap", () -> bootstrapProblem)
         .addReadinessCheck("shutdown", () -> closed ? "the server is shutting down" : null);
   }
 
@@ -224,6 +224,13 @@ public final class ApiServer implements AutoCloseable {
 
   /** Loads the TLS identity that the server uses to connect to the datastore. */
   static TlsIdentity storeIdentity(ApiServerConfiguration.Store store) {
-    return TlsIdentity.load(store.certificate(), store.privateKey(), store.caFile());
+    ApiServerConfiguration.StoreTls tls = store.tls();
+    if (tls == null) {
+      LOG.warn(
+          "--etcd-servers uses http://, so datastore traffic is neither encrypted nor"
+              + " authenticated");
+      return TlsIdentity.ofPem(null, null, null);
+    }
+    return TlsIdentity.load(tls.certificate(), tls.privateKey(), tls.caFile());
   }
 }

@@ -3,12 +3,14 @@ package kontiki.orchestrator.apiserver;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
+import kontiki.orchestrator.apiserver.options.AdmissionOptions;
 import kontiki.orchestrator.apiserver.options.AggregatorClientCertOptions;
 import kontiki.orchestrator.apiserver.options.ApiServerEtcdOptions;
 import kontiki.orchestrator.apiserver.options.ApiServerFlagParser;
@@ -17,6 +19,7 @@ import kontiki.orchestrator.apiserver.options.AuthenticationOptions;
 import kontiki.orchestrator.apiserver.options.AuthorizationOptions;
 import kontiki.orchestrator.apiserver.options.EncryptionOptions;
 import kontiki.orchestrator.apiserver.options.KubeletClientOptions;
+import kontiki.orchestrator.apiserver.options.RuntimeConfigOptions;
 import kontiki.orchestrator.apiserver.options.ServiceAccountOptions;
 import kontiki.orchestrator.apiserver.options.ServingOptions;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
@@ -56,6 +59,9 @@ public final class ApiServerCommand implements Callable<Integer> {
 
   private static final int CONNECT_RETRY_MILLIS = 50;
 
+  /** The concurrency limit when the flags set none. */
+  private static final int MAX_CONCURRENCY = 1_000_000;
+
   @Mixin private ApiServerEtcdOptions store = new ApiServerEtcdOptions();
   @Mixin private EncryptionOptions encryption = new EncryptionOptions();
   @Mixin private ServingOptions serving = new ServingOptions();
@@ -63,6 +69,8 @@ public final class ApiServerCommand implements Callable<Integer> {
   @Mixin private KubeletClientOptions kubelets = new KubeletClientOptions();
   @Mixin private AuthenticationOptions authentication = new AuthenticationOptions();
   @Mixin private AuthorizationOptions authorization = new AuthorizationOptions();
+  @Mixin private AdmissionOptions admission = new AdmissionOptions();
+  @Mixin private RuntimeConfigOptions runtimeConfig = new RuntimeConfigOptions();
   @Mixin private AuditOptions audit = new AuditOptions();
   @Mixin private AggregatorClientCertOptions frontProxy = new AggregatorClientCertOptions();
 
@@ -88,7 +96,7 @@ public final class ApiServerCommand implements Callable<Integer> {
       defaultValue = "400",
       description =
           "Added to --max-mutating-requests-inflight to give the total concurrency limit, which the"
-              + " priority levels share. Default: ${DEFAULT-VALUE}.")
+              + " priority levels share. A total of 0 means no limit. Default: ${DEFAULT-VALUE}.")
   private int maxRequestsInflight;
 
   @Option(
@@ -130,10 +138,11 @@ public final class ApiServerCommand implements Callable<Integer> {
     ApiServerConfiguration.Store store = configuration.store();
     ManagedChannel channel = GrpcChannels.open(store.endpoints(), ApiServer.storeIdentity(store));
     if (!awaitConnection(channel, connectTimeout)) {
+      ApiServerConfiguration.StoreTls tls = store.tls();
       LOG.warn(
-          "waiting for the datastore: check that it is running at {} and trusts {}",
+          "waiting for the datastore: check that it is running at {}{}",
           store.endpoints(),
-          store.certificate());
+          tls == null ? "" : " and trusts " + tls.certificate());
     }
     EtcdStorage storage = new EtcdStorage(channel);
     try {
@@ -169,10 +178,8 @@ public final class ApiServerCommand implements Callable<Integer> {
 
   /** Converts the flags to a configuration. An invalid flag is reported in a one-line error. */
   ApiServerConfiguration configuration() {
-    if (maxRequestsInflight < 1 || maxMutatingRequestsInflight < 1) {
-      throw new IllegalArgumentException(
-          "--max-requests-inflight and --max-mutating-requests-inflight: must be at least 1");
-    }
+    int concurrencyLimit = concurrencyLimit();
+    List<Path> clientCaFiles = serving.clientCaFiles();
     AuthenticationSettings settings = authentication.settings();
     List<ServiceCidr> services =
         ApiServerFlagParser.parseOrFail(
@@ -182,21 +189,31 @@ public final class ApiServerCommand implements Callable<Integer> {
         encryption.settings(),
         serving.listenAddresses(),
         serving.advertiseAddress(services.getFirst()),
-        serving.certificate(),
-        serving.privateKey(),
-        serving.clientCaFiles(),
+        serving.tls(),
+        clientCaFiles,
         serving.nodeCaFiles(),
         accounts.accounts(),
         services,
         ApiServerFlagParser.parseOrFail(
             "--service-node-port-range", nodePortRange, PortRange::parse),
-        kubelets.kubelets(),
-        frontProxy.configuration(settings.proxy()),
+        kubelets.kubelets(clientCaFiles.getFirst()),
+        frontProxy.configuration(settings.proxy(), clientCaFiles.getFirst()),
         authorization.authorizers(),
         new AuthnAuditLimitSettings(
-            maxRequestsInflight + maxMutatingRequestsInflight,
+            concurrencyLimit,
             ApiServerFlagParser.duration("--request-timeout", requestTimeout),
             settings,
-            audit.audit()));
+            audit.audit()),
+        admission.settings(),
+        runtimeConfig.served());
+  }
+
+  private int concurrencyLimit() {
+    if (maxRequestsInflight < 0 || maxMutatingRequestsInflight < 0) {
+      throw new IllegalArgumentException(
+          "--max-requests-inflight and --max-mutating-requests-inflight: must not be negative");
+    }
+    long total = (long) maxRequestsInflight + maxMutatingRequestsInflight;
+    return total == 0 ? MAX_CONCURRENCY : (int) Math.min(total, MAX_CONCURRENCY);
   }
 }

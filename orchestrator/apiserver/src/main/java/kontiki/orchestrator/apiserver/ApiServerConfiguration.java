@@ -5,11 +5,15 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import kontiki.orchestrator.api.catalog.ResourceCatalog;
+import kontiki.orchestrator.apiserver.admission.AdmissionSettings;
+import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer.TokenPolicy;
 import kontiki.orchestrator.apiserver.authorization.WebhookAuthorizer;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
+import kontiki.pki.transport.TlsParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,14 +28,14 @@ import org.jspecify.annotations.Nullable;
  * @param services the service CIDRs, at most one per IP family
  * @param accounts the service account token settings
  * @param authorization the authorizers, in evaluation order
+ * @param served the built-in resources that clients can access
  */
 public record ApiServerConfiguration(
     Store store,
     ReloadableConfig<EncryptionSettings> encryption,
     List<InetSocketAddress> listen,
     @Nullable String advertised,
-    Path certificate,
-    Path privateKey,
+    ServingTls tls,
     List<Path> clientCaFiles,
     List<Path> nodeCaFiles,
     ServiceAccounts accounts,
@@ -40,29 +44,33 @@ public record ApiServerConfiguration(
     @Nullable Kubelets kubelets,
     @Nullable FrontProxy frontProxy,
     ReloadableConfig<List<AuthorizerConfig>> authorization,
-    AuthnAuditLimitSettings access) {
+    AuthnAuditLimitSettings access,
+    AdmissionSettings admission,
+    ResourceCatalog served) {
+  /** The serving certificate, and the TLS versions and cipher suites that clients may use. */
+  public record ServingTls(Path certificate, Path privateKey, TlsParameters parameters) {}
+
   /**
    * Datastore connection settings.
    *
+   * @param tls null if the endpoints are http:// URLs
    * @param historyRetention the minimum time to retain old revisions; zero disables compaction by
    *     this server
    */
-  public record Store(
-      List<URI> endpoints,
-      Path caFile,
-      Path certificate,
-      Path privateKey,
-      Duration historyRetention) {}
+  public record Store(List<URI> endpoints, @Nullable StoreTls tls, Duration historyRetention) {}
+
+  /** TLS settings for connections to the datastore. */
+  public record StoreTls(Path caFile, Path certificate, Path privateKey) {}
 
   /**
    * Service account token settings.
    *
    * @param jwksUri the URI of the public key set; null to use this server's own JWKS endpoint
-   * @param verifyingKeys files with public or private keys
+   * @param verifyingKeys files with public keys, private keys or certificates
    * @param signingKey null if this server does not issue tokens
    */
   public record ServiceAccounts(
-      String issuer,
+      TokenPolicy policy,
       @Nullable String jwksUri,
       List<Path> verifyingKeys,
       @Nullable Path signingKey) {}

@@ -85,11 +85,13 @@ final class RegistryComponents {
     this.authorizer =
         new ReloadableAuthorizer(
             access.authorizerChain(configuration.authorization().initial(), policy, rbac));
-    this.admission = access.admission(authorizer, rbac, this::registry, webhookClient, clock);
+    this.admission =
+        new AdmissionChainFactory(access, configuration.admission())
+            .create(authorizer, rbac, this::registry, webhookClient, clock);
     this.compactor = new StorageCompactor(storage, feed, configuration.store().historyRetention());
     this.registry =
         new ResourceRegistry(
-            catalog,
+            configuration.served(),
             resources,
             new ObjectReader(storage, feed),
             new ObjectWriter(storage, admission, HeapGuard.ofThisProcess(), clock, random),

@@ -14,6 +14,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.authentication.RequestHeaderAuthenticator;
+import kontiki.orchestrator.apiserver.authentication.ServiceAccountKeyFile;
 import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
@@ -28,7 +29,7 @@ final class ServerCredentials {
   private final @Nullable TlsIdentity nodes;
   private final @Nullable TlsIdentity frontProxy;
   private final @Nullable TlsIdentity proxies;
-  private final String issuer;
+  private final ServiceAccountTokenIssuer.TokenPolicy tokenPolicy;
   private final @Nullable PrivateKey signingKey;
   private final List<PublicKey> verifyingKeys;
 
@@ -43,9 +44,10 @@ final class ServerCredentials {
       trusted.add(proxy.ca());
     }
     this.proxies = proxy == null ? null : TlsIdentity.trusting(proxy.ca());
+    ApiServerConfiguration.ServingTls tls = configuration.tls();
     this.server =
-        TlsIdentity.load(
-            configuration.certificate(), configuration.privateKey(), trusted.toArray(Path[]::new));
+        TlsIdentity.load(tls.certificate(), tls.privateKey(), trusted.toArray(Path[]::new))
+            .restrictedTo(tls.parameters());
     this.clients = TlsIdentity.trusting(configuration.clientCaFiles().toArray(Path[]::new));
     this.nodes =
         configuration.nodeCaFiles().isEmpty()
@@ -57,7 +59,7 @@ final class ServerCredentials {
             ? null
             : TlsIdentity.load(
                 proxyConfig.certificate(), proxyConfig.privateKey(), proxyConfig.caFile());
-    this.issuer = configuration.accounts().issuer();
+    this.tokenPolicy = configuration.accounts().policy();
     this.signingKey = signingKey;
     this.verifyingKeys = verifyingKeys;
   }
@@ -72,10 +74,11 @@ final class ServerCredentials {
         signing == null ? null : Pem.privateKey(read(signing), signing.toString());
     List<PublicKey> verifying = new ArrayList<>();
     for (Path file : accounts.verifyingKeys()) {
-      verifying.add(Pem.publicKey(read(file), file.toString()));
+      verifying.addAll(ServiceAccountKeyFile.publicKeys(read(file), file.toString()));
     }
     ServerCredentials identities = new ServerCredentials(configuration, signingKey, verifying);
-    requireValid(configuration.certificate(), identities.server.certificateChain().getFirst());
+    requireValid(
+        configuration.tls().certificate(), identities.server.certificateChain().getFirst());
     identities.requireNamedProxies(configuration.access().authentication());
     return identities;
   }
@@ -172,6 +175,6 @@ final class ServerCredentials {
   /** Creates the signer and verifier of service account tokens. */
   ServiceAccountTokenIssuer tokens(
       InstantSource clock, ServiceAccountTokenIssuer.BoundObjectLookup lookup) {
-    return new ServiceAccountTokenIssuer(issuer, signingKey, verifyingKeys, clock, lookup);
+    return new ServiceAccountTokenIssuer(tokenPolicy, signingKey, verifyingKeys, clock, lookup);
   }
 }

@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.List;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
+import kontiki.orchestrator.apiserver.admission.AdmissionSettings;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
@@ -58,14 +59,15 @@ class AdmissionOrderTest {
     try (WebhookClient callouts =
         new WebhookClient(new ServiceResolver(rules.resourceNamed("services")))) {
       AdmissionChain admission =
-          rules.admission(
-              Authorizer.alwaysAllow(),
-              rules.rbac(),
-              () -> {
-                throw new IllegalStateException("this test does not run admission");
-              },
-              callouts,
-              InstantSource.system());
+          new AdmissionChainFactory(rules, AdmissionSettings.DEFAULT)
+              .create(
+                  Authorizer.alwaysAllow(),
+                  rules.rbac(),
+                  () -> {
+                    throw new IllegalStateException("this test does not run admission");
+                  },
+                  callouts,
+                  InstantSource.system());
       assertThat(
               admission.plugins().stream()
                   .map(plugin -> plugin.getClass().getSimpleName())

@@ -13,6 +13,8 @@ import kontiki.orchestrator.apiserver.authentication.ClaimMapping.Claim;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class ApiServerCommandFlagsTest {
@@ -100,6 +102,28 @@ class ApiServerCommandFlagsTest {
             "service IP family \"fd00:10:96::/112\" must match public address family \"10.0.0.5\"");
     assertThatThrownBy(() -> parse("--advertise-address=fd00::5"))
         .hasMessageContaining("must match public address family");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --enable-admission-plugins=PodNodeSelector | PodNodeSelector is not implemented
+          --disable-admission-plugins=PodSecurty | unknown admission plugin "PodSecurty"
+          --enable-admission-plugins=Priority --disable-admission-plugins=Priority | both list
+          --admission-control=Priority --disable-admission-plugins=PodSecurity | cannot be combined
+          --runtime-config=batch/v1beta1=true | batch/v1beta1 is not served
+          --runtime-config=bach/v1=false | bach/v1 is not served
+          --runtime-config=batch/v1=no | must be true or false
+          --runtime-config=api/all=false | the core API cannot be disabled
+          --tls-min-version=1.3 | --tls-min-version
+          --tls-cipher-suites=AES | --tls-cipher-suites
+          --etcd-servers=http://127.0.0.1:1 | either https:// or http://
+          --max-requests-inflight=-1 | must not be negative
+          """)
+  void refusesWhatItCannotApply(String flags, String message) {
+    assertThatThrownBy(() -> parse(flags.split(" ", -1))).hasMessageContaining(message);
   }
 
   @Test

@@ -23,6 +23,8 @@ class ApiServerCommandTest {
           TestClient client = new TestClient(server)) {
         assertThat(client.text("/livez")).isEqualTo("ok");
         assertThat(client.text("/readyz")).contains("[-]etcd failed");
+        // envtest sends its first request as soon as /healthz succeeds.
+        assertThat(client.text("/healthz")).contains("[-]poststarthook/bootstrap failed");
       }
     }
   }

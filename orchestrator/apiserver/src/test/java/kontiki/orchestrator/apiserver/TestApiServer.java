@@ -7,15 +7,19 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationMode;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizerConfig;
+import kontiki.orchestrator.apiserver.admission.AdmissionSettings;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration;
 import kontiki.orchestrator.apiserver.authentication.AnonymousAccess;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.Proxy;
 import kontiki.orchestrator.apiserver.authentication.RequestHeaderAuthenticator;
+import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer.TokenPolicy;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
 import kontiki.orchestrator.apiserver.options.EncryptionOptions;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
@@ -24,6 +28,7 @@ import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.transport.TlsParameters;
 import kontiki.pki.transport.TransportLimits;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -36,6 +41,9 @@ public final class TestApiServer implements AutoCloseable {
 
   /** An address from the documentation range, advertised to pods. The tests run no pods. */
   private static final String ADVERTISED = "192.0.2.1";
+
+  private static final List<String> ISSUERS =
+      List.of("https://kubernetes.default.svc.cluster.local");
 
   private static final String SERVICES = "10.96.0.0/16";
 
@@ -169,6 +177,28 @@ public final class TestApiServer implements AutoCloseable {
     return new TestApiServer(ApiServer.start(configuration, storage), pki, directory);
   }
 
+  /** Starts a server from a command line. The flags are added to those that it needs. */
+  static TestApiServer withFlags(Path directory, PkiDirectory pki, Storage storage, String... flags)
+      throws IOException {
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "--etcd-servers=http://127.0.0.1:1",
+                "--bind-address=127.0.0.1",
+                "--secure-port=0",
+                "--advertise-address=" + ADVERTISED,
+                "--tls-cert-file=" + pki.certificate(CertificateSet.API_SERVER, "apiserver"),
+                "--tls-private-key-file=" + pki.key(CertificateSet.API_SERVER, "apiserver"),
+                "--client-ca-file=" + pki.authority(CertificateSet.API_SERVER),
+                "--service-account-key-file=" + pki.serviceAccountKey(),
+                "--service-account-signing-key-file=" + pki.serviceAccountKey()));
+    all.addAll(List.of(flags));
+    ApiServerCommand command =
+        CommandLine.populateCommand(new ApiServerCommand(), all.toArray(String[]::new));
+    return new TestApiServer(ApiServer.start(command.configuration(), storage), pki, directory)
+        .ready();
+  }
+
   /** Starts a server the way the command does, without waiting for it to be ready. */
   static TestApiServer withStoreAt(Path directory, PkiDirectory pki, URI store)
       throws IOException, InterruptedException {
@@ -195,12 +225,14 @@ public final class TestApiServer implements AutoCloseable {
         encryption,
         List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
         ADVERTISED,
-        pki.certificate(CertificateSet.API_SERVER, "apiserver"),
-        pki.key(CertificateSet.API_SERVER, "apiserver"),
+        new ApiServerConfiguration.ServingTls(
+            pki.certificate(CertificateSet.API_SERVER, "apiserver"),
+            pki.key(CertificateSet.API_SERVER, "apiserver"),
+            TlsParameters.DEFAULT),
         List.of(pki.authority(CertificateSet.API_SERVER)),
         List.of(pki.authority(CertificateSet.API_SERVER_NODE)),
         new ApiServerConfiguration.ServiceAccounts(
-            "https://kubernetes.default.svc.cluster.local",
+            new TokenPolicy(ISSUERS, ISSUERS, true),
             null,
             List.of(pki.serviceAccountPublicKey()),
             pki.serviceAccountKey()),
@@ -215,15 +247,18 @@ public final class TestApiServer implements AutoCloseable {
             pki.certificate(CertificateSet.API_SERVER, "front-proxy"),
             pki.key(CertificateSet.API_SERVER, "front-proxy")),
         authorization,
-        access);
+        access,
+        AdmissionSettings.DEFAULT,
+        ResourceCatalog.builtin());
   }
 
   static ApiServerConfiguration.Store store(PkiDirectory pki, List<URI> endpoints) {
     return new ApiServerConfiguration.Store(
         endpoints,
-        pki.authority(CertificateSet.STORE_CLIENT),
-        pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"),
-        pki.key(CertificateSet.STORE_CLIENT, "apiserver"),
+        new ApiServerConfiguration.StoreTls(
+            pki.authority(CertificateSet.STORE_CLIENT),
+            pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"),
+            pki.key(CertificateSet.STORE_CLIENT, "apiserver")),
         Duration.ofMinutes(5));
   }
 

@@ -26,10 +26,9 @@ public final class HealthFlags {
 
   @Option(
       names = "--secure-port",
-      defaultValue = "0",
       paramLabel = "PORT",
       description = "The port for /healthz, /livez and /readyz (default: 0, disabled).")
-  private int port;
+  private @Nullable Integer port;
 
   @Option(
       names = "--tls-cert-file",
@@ -54,7 +53,23 @@ public final class HealthFlags {
 
   /** Returns the port, or 0 if the server is disabled. */
   public int port() {
-    return port;
+    return port == null ? 0 : port;
+  }
+
+  InetSocketAddress address(int defaultPort) {
+    return new InetSocketAddress(address, port == null ? defaultPort : port);
+  }
+
+  @Nullable Path certificate() {
+    return certificate;
+  }
+
+  @Nullable Path key() {
+    return key;
+  }
+
+  @Nullable Path clientCa() {
+    return clientCa;
   }
 
   /** Starts a server with only the health endpoints. Returns empty if no port is set. */
@@ -71,12 +86,12 @@ public final class HealthFlags {
    */
   public Optional<TlsServer> serve(Health health, Map<String, HttpHandler> extraHandlers)
       throws IOException {
-    if (port == 0) {
+    if (port() == 0) {
       return Optional.empty();
     }
     return Optional.of(
         TlsServer.builder()
-            .listen(new InetSocketAddress(address, port))
+            .listen(address(0))
             .identity(
                 TlsIdentity.load(
                     requireFlag(certificate, "--tls-cert-file"),
@@ -86,15 +101,14 @@ public final class HealthFlags {
             .start());
   }
 
-  private static Path requireFlag(@Nullable Path file, String flag) {
+  static Path requireFlag(@Nullable Path file, String flag) {
     if (file == null) {
       throw new IllegalArgumentException("--secure-port needs " + flag);
     }
     return file;
   }
 
-  private static void handle(
-      HttpExchange exchange, Health health, Map<String, HttpHandler> extraHandlers)
+  static void handle(HttpExchange exchange, Health health, Map<String, HttpHandler> extraHandlers)
       throws Exception {
     Optional<Health.Answer> response =
         health.answer(exchange.path(), exchange.query("verbose").isPresent());

@@ -52,6 +52,12 @@ public final class LeaderElectionFlags {
   private String namespace = "kube-system";
 
   @Option(
+      names = "--leader-elect-resource-name",
+      paramLabel = "NAME",
+      description = "The name of the Lease object (default: the component's name in Kubernetes).")
+  private @Nullable String name;
+
+  @Option(
       names = "--leader-elect-identity",
       paramLabel = "NAME",
       description = {
@@ -64,12 +70,12 @@ public final class LeaderElectionFlags {
   /** Called by picocli. */
   public LeaderElectionFlags() {}
 
-  /** Returns the settings from the flags, for the lease with the given name. */
+  /** Returns the settings from the flags, with the given default name for the lease. */
   public ElectedProcess.Settings settings(String leaseName) {
     return new ElectedProcess.Settings(
         elect,
         namespace,
-        leaseName,
+        name == null ? leaseName : name,
         Optional.ofNullable(identity),
         new LeaderElector.Timing(lease, renew, retry));
   }

@@ -16,6 +16,7 @@ import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElectionFlags;
+import kontiki.orchestrator.client.SecureServingFlags;
 import kontiki.orchestrator.controllers.autoscaling.AutoscalerOptions;
 import kontiki.orchestrator.controllers.certificates.CsrSigningFlags;
 import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
@@ -45,6 +46,8 @@ import picocli.CommandLine.Option;
       "      --root-ca-file ca.crt --cluster-cidr 10.244.0.0/16"
     })
 public final class ControllersCommand implements Callable<Integer> {
+  private static final int KUBERNETES_PORT = 10_257;
+
   /** Maximum number of concurrent pod creations and deletions, across all owners. */
   private static final int MAX_CONCURRENT_POD_REQUESTS = 32;
 
@@ -115,6 +118,7 @@ public final class ControllersCommand implements Callable<Integer> {
   @Mixin private CsrSigningFlags signing = new CsrSigningFlags();
   @Mixin private LeaderElectionFlags election = new LeaderElectionFlags();
   @Mixin private HealthFlags health = new HealthFlags();
+  @Mixin private SecureServingFlags serving = new SecureServingFlags();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -149,7 +153,7 @@ public final class ControllersCommand implements Callable<Integer> {
     ControllerSet controllers = new ControllerSet(context, options);
     ElectedProcess process =
         new ElectedProcess(client, election.settings("kube-controller-manager"), controllers);
-    health.serve(process.health());
+    serving.serve(health, process.health(), "kube-controller-manager", KUBERNETES_PORT);
     process.run();
     return 0;
   }

@@ -10,6 +10,7 @@ import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElectionFlags;
+import kontiki.orchestrator.client.SecureServingFlags;
 import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,8 @@ import picocli.CommandLine.Spec;
       "  kontiki scheduler --config scheduler.yaml"
     })
 public final class SchedulerCommand implements Callable<Integer> {
+  private static final int KUBERNETES_PORT = 10_259;
+
   @Option(
       names = "--kubeconfig",
       paramLabel = "FILE",
@@ -57,6 +60,7 @@ public final class SchedulerCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private LeaderElectionFlags election = new LeaderElectionFlags();
   @Mixin private HealthFlags health = new HealthFlags();
+  @Mixin private SecureServingFlags serving = new SecureServingFlags();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -78,7 +82,7 @@ public final class SchedulerCommand implements Callable<Integer> {
     ElectedProcess.Settings electionSettings =
         settings.election().orElseGet(() -> election.settings(SchedulerConfiguration.COMPONENT));
     ElectedProcess process = new ElectedProcess(client, electionSettings, loops);
-    health.serve(process.health());
+    serving.serve(health, process.health(), SchedulerConfiguration.COMPONENT, KUBERNETES_PORT);
     process.run();
     return 0;
   }

@@ -3,6 +3,7 @@ package kontiki.node.host.configuration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -11,11 +12,15 @@ import kontiki.kvstore.server.EtcdFlagCheck;
 import kontiki.kvstore.server.EtcdMemberStartException;
 import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.flags.KubernetesFlagPreprocessor;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
 import kontiki.orchestrator.apiserver.audit.AuditPolicy;
+import kontiki.orchestrator.apiserver.options.AdmissionOptions;
 import kontiki.orchestrator.apiserver.options.AuditOptions;
 import kontiki.orchestrator.apiserver.options.AuthenticationOptions;
 import kontiki.orchestrator.apiserver.options.AuthorizationOptions;
+import kontiki.orchestrator.apiserver.options.RuntimeConfigOptions;
+import kontiki.orchestrator.apiserver.options.ServingOptions;
 import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,6 +73,8 @@ public final class ComponentFlagValidator {
    */
   public static List<String> check(ConfigurableComponent component, List<String> flags) {
     CommandLine parser = component.parser();
+    List<String> warnings = new ArrayList<>();
+    KubernetesFlagPreprocessor.install(parser, warnings::add);
     try {
       ParseResult parsed =
           parser.parseArgs(flags.stream().map(flag -> "--" + flag).toArray(String[]::new));
@@ -78,9 +85,7 @@ public final class ComponentFlagValidator {
       if (component == ConfigurableComponent.SCHEDULER && parsed.hasMatchedOption("--config")) {
         var _ = SchedulerConfiguration.load(parsed.matchedOption("--config").getValue());
       }
-      return parser.getCommand() instanceof EtcdCommand etcd
-          ? EtcdFlagCheck.check(etcd)
-          : List.of();
+      return parser.getCommand() instanceof EtcdCommand etcd ? EtcdFlagCheck.check(etcd) : warnings;
     } catch (UnmatchedArgumentException unknown) {
       String name = "--" + ComponentArguments.name(unknown.getUnmatched().getFirst());
       throw new IllegalArgumentException(
@@ -117,6 +122,15 @@ public final class ComponentFlagValidator {
       }
       case AuthorizationOptions options -> {
         var _ = options.authorizers();
+      }
+      case AdmissionOptions options -> {
+        var _ = options.settings();
+      }
+      case RuntimeConfigOptions options -> {
+        var _ = options.served();
+      }
+      case ServingOptions options -> {
+        var _ = options.tlsParameters();
       }
       case KubeletConfigFlags options -> {
         options.read(options.loadFiles());

@@ -32,7 +32,7 @@ public enum ConfigurableComponent {
               "|",
               "help|version|cleanup|name|data-dir|root-dir|config-(file|dir)|(node-)?kubeconfig",
               "listen-(client|peer|client-http)-urls|advertise-.*|initial-(advertise-.*|cluster.*)",
-              "discovery(-srv|-endpoints)?",
+              "discovery(-srv|-endpoints)?|cert-dir|auth(entic|oriz)ation-kubeconfig",
               "(peer-)?(cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls)",
               "etcd-(servers|cafile|certfile|keyfile)|bind-address|(secure-)?port|tls-.*-file",
               "(node-|requestheader-)?client-ca-file|root-ca-file|node-(cert|key|ca)-file",

@@ -34,13 +34,25 @@ public final class ComponentLauncher {
   /** Returns the command line that runs this executable with {@code arguments}. */
   static List<String> command(
       JvmOptions options, ClusterDataDirLayout layout, List<String> arguments) {
+    List<String> command =
+        new ArrayList<>(executable(List.of(options.text(layout.temporary()).split(" "))));
+    command.addAll(arguments);
+    return command;
+  }
+
+  /**
+   * Returns the command line that starts this executable.
+   *
+   * @param jvmOptions used only if there is no launcher script
+   */
+  public static List<String> executable(List<String> jvmOptions) {
     List<String> command = new ArrayList<>();
     String script = System.getenv(SCRIPT_VARIABLE);
     if (script != null && !script.isEmpty()) {
       command.add(script);
     } else {
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      command.addAll(List.of(options.text(layout.temporary()).split(" ")));
+      command.addAll(jvmOptions);
       command.addAll(
           List.of(
               "--enable-native-access=ALL-UNNAMED",
@@ -49,7 +61,6 @@ public final class ComponentLauncher {
               System.getProperty("java.class.path"),
               "kontiki.node.host.Main"));
     }
-    command.addAll(arguments);
     return command;
   }
 

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
@@ -23,8 +24,11 @@ public final class CertificateSigningAdmission implements AdmissionPlugin {
   private static final String CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client";
 
   private final Authorizer authorizer;
+  private final Set<String> plugins;
 
-  public CertificateSigningAdmission(Authorizer authorizer) {
+  /** Makes only the checks of those of the three plugins that are in {@code plugins}. */
+  public CertificateSigningAdmission(Authorizer authorizer, Set<String> plugins) {
+    this.plugins = plugins;
     this.authorizer = authorizer;
   }
 
@@ -39,7 +43,10 @@ public final class CertificateSigningAdmission implements AdmissionPlugin {
     String signer = String.valueOf((old == null ? object : old).stringAt("spec", "signerName"));
     switch (call.subresource()) {
       case "" -> {
-        if (old == null && signer.equals(CLIENT_SIGNER) && requestsMastersGroup(call, object)) {
+        if (plugins.contains("CertificateSubjectRestriction")
+            && old == null
+            && signer.equals(CLIENT_SIGNER)
+            && requestsMastersGroup(call, object)) {
           throw call.forbidden(
               "use of "
                   + CLIENT_SIGNER
@@ -48,9 +55,15 @@ public final class CertificateSigningAdmission implements AdmissionPlugin {
                   + " group is not allowed");
         }
       }
-      case "approval" -> requireSignerPermission(call, "approve", signer);
+      case "approval" -> {
+        if (plugins.contains("CertificateApproval")) {
+          requireSignerPermission(call, "approve", signer);
+        }
+      }
       case "status" -> {
-        if (old != null && !Objects.equals(old.get("status"), object.get("status"))) {
+        if (plugins.contains("CertificateSigning")
+            && old != null
+            && !Objects.equals(old.get("status"), object.get("status"))) {
           requireSignerPermission(call, "sign", signer);
         }
       }

@@ -1,17 +1,17 @@
 package kontiki.orchestrator.apiserver.admission;
 
-import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * Adds tolerations that keep a pod on a not-ready or unreachable node for five minutes. Also
- * applies to updates, so that a pod can be replaced with its original manifest.
+ * Adds tolerations that keep a pod on a not-ready or unreachable node for a while. Also applies to
+ * updates, so that a pod can be replaced with its original manifest.
  */
 public final class DefaultTolerationSeconds implements AdmissionPlugin {
-  static final long SECONDS = 300;
+  private final AdmissionSettings settings;
 
-  private static final List<String> TAINTS =
-      List.of("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable");
+  public DefaultTolerationSeconds(AdmissionSettings settings) {
+    this.settings = settings;
+  }
 
   @Override
   public void admit(AdmissionRequest request) {
@@ -20,16 +20,19 @@ public final class DefaultTolerationSeconds implements AdmissionPlugin {
       return;
     }
     JsonObject spec = pod.ensureObject("spec");
-    for (String taint : TAINTS) {
-      if (spec.objects("tolerations").stream().noneMatch(each -> tolerates(each, taint))) {
-        spec.ensureList("tolerations")
-            .add(
-                new JsonObject()
-                    .put("key", taint)
-                    .put("operator", "Exists")
-                    .put("effect", "NoExecute")
-                    .put("tolerationSeconds", SECONDS));
-      }
+    addToleration(spec, "node.kubernetes.io/not-ready", settings.notReadySeconds());
+    addToleration(spec, "node.kubernetes.io/unreachable", settings.unreachableSeconds());
+  }
+
+  private static void addToleration(JsonObject spec, String taint, long seconds) {
+    if (spec.objects("tolerations").stream().noneMatch(each -> tolerates(each, taint))) {
+      spec.ensureList("tolerations")
+          .add(
+              new JsonObject()
+                  .put("key", taint)
+                  .put("operator", "Exists")
+                  .put("effect", "NoExecute")
+                  .put("tolerationSeconds", seconds));
     }
   }
 

@@ -84,7 +84,17 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
     }
   }
 
-  private final String issuer;
+  /**
+   * The claims that tokens get and must have.
+   *
+   * @param issuers the accepted issuers; new tokens get the first
+   * @param audiences the audiences of the API server
+   * @param extendExpiration whether a pod's default token is valid for longer than requested
+   */
+  public record TokenPolicy(
+      List<String> issuers, List<String> audiences, boolean extendExpiration) {}
+
+  private final TokenPolicy policy;
   private final @Nullable PrivateKey signingKey;
   private final @Nullable String signingKeyId;
   private final List<PublicKey> verifyingKeys;
@@ -95,12 +105,12 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
    * @param signingKey null if this server does not issue tokens
    */
   public ServiceAccountTokenIssuer(
-      String issuer,
+      TokenPolicy policy,
       @Nullable PrivateKey signingKey,
       List<PublicKey> verifyingKeys,
       InstantSource clock,
       BoundObjectLookup lookup) {
-    this.issuer = issuer;
+    this.policy = policy;
     this.signingKey = signingKey;
     this.signingKeyId = keyId(signingKey, verifyingKeys);
     this.verifyingKeys = List.copyOf(verifyingKeys);
@@ -109,7 +119,12 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
   }
 
   public String issuer() {
-    return issuer;
+    return policy.issuers().getFirst();
+  }
+
+  /** Returns the audiences of the API server, which are the default for new tokens. */
+  public List<String> audiences() {
+    return policy.audiences();
   }
 
   /** Returns the verification keys as a JSON Web Key Set. */
@@ -193,7 +208,7 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
     }
     JWTClaimsSet claims =
         new JWTClaimsSet.Builder()
-            .issuer(issuer)
+            .issuer(issuer())
             .subject(
                 ApiUserInfo.SERVICE_ACCOUNT_PREFIX
                     + requested.namespace()
@@ -225,10 +240,11 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
 
   /** Returns whether the request is for a pod's default API server token. */
   private boolean isExtended(TokenSpec requested) {
-    return requested.binding() != null
+    return policy.extendExpiration()
+        && requested.binding() != null
         && requested.binding().kind().equals("Pod")
         && requested.expirationSeconds() == WARN_ONLY_EXPIRATION_SECONDS
-        && requested.audiences().equals(List.of(issuer));
+        && policy.audiences().containsAll(requested.audiences());
   }
 
   @Override
@@ -239,10 +255,10 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
         return Optional.empty();
       }
       JWTClaimsSet claims = parsed.getJWTClaimsSet();
-      List<String> requested = audiences.isEmpty() ? List.of(issuer) : audiences;
+      List<String> requested = audiences.isEmpty() ? policy.audiences() : audiences;
       List<String> matchedAudiences = new ArrayList<>(requested);
       matchedAudiences.retainAll(claims.getAudience());
-      if (!issuer.equals(claims.getIssuer())
+      if (policy.issuers().stream().noneMatch(issuer -> issuer.equals(claims.getIssuer()))
           || matchedAudiences.isEmpty()
           || !isWithinValidity(claims)) {
         return Optional.empty();

@@ -11,18 +11,27 @@ import org.jspecify.annotations.Nullable;
 /** The API server's liveness and readiness checks. Thread-safe once all checks have been added. */
 public final class ApiServerHealthChecks {
   /** A check, which supplies a one-line reason if it fails and null if it passes. */
-  private record Check(boolean liveness, Supplier<@Nullable String> problem) {}
+  private record Check(Set<String> endpoints, Supplier<@Nullable String> problem) {}
 
   private final Map<String, Check> checks = new LinkedHashMap<>();
 
   public ApiServerHealthChecks addReadinessCheck(String name, Supplier<@Nullable String> problem) {
-    checks.put(name, new Check(false, problem));
+    checks.put(name, new Check(Set.of("readyz"), problem));
+    return this;
+  }
+
+  /**
+   * Adds a readiness check that /healthz includes too. Tools such as envtest start to send requests
+   * as soon as /healthz succeeds.
+   */
+  public ApiServerHealthChecks addStartupCheck(String name, Supplier<@Nullable String> problem) {
+    checks.put(name, new Check(Set.of("readyz", "healthz"), problem));
     return this;
   }
 
   /** Adds a liveness check, which also counts toward readiness. */
   public ApiServerHealthChecks addLivenessCheck(String name, Supplier<@Nullable String> problem) {
-    checks.put(name, new Check(true, problem));
+    checks.put(name, new Check(Set.of("readyz", "healthz", "livez"), problem));
     return this;
   }
 
@@ -32,19 +41,19 @@ public final class ApiServerHealthChecks {
   /**
    * Runs the checks.
    *
-   * @param readiness true for all checks, false for liveness checks only
+   * @param endpoint livez, healthz or readyz
    * @param only the name of a single check, or empty for all
    * @return null if there is no such check
    */
   public @Nullable Report report(
-      String endpoint, boolean readiness, String only, Set<String> excluded, boolean verbose) {
+      String endpoint, String only, Set<String> excluded, boolean verbose) {
     List<String> lines = new ArrayList<>();
     boolean ok = true;
     boolean found = only.isEmpty();
     for (Map.Entry<String, Check> each : checks.entrySet()) {
       String name = each.getKey();
       boolean selected =
-          only.isEmpty() ? readiness || each.getValue().liveness() : only.equals(name);
+          only.isEmpty() ? each.getValue().endpoints().contains(endpoint) : only.equals(name);
       if (!selected) {
         continue;
       }

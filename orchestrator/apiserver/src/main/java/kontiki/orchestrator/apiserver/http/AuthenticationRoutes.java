@@ -62,7 +62,7 @@ record AuthenticationRoutes(
     }
     List<String> audiences = spec.strings("audiences");
     if (audiences.isEmpty()) {
-      audiences = List.of(tokens.issuer());
+      audiences = tokens.audiences();
       spec.put("audiences", JsonArray.copyOf(audiences));
     }
     spec.put("expirationSeconds", seconds);

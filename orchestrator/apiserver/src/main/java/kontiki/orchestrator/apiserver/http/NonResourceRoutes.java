@@ -83,7 +83,6 @@ public final class NonResourceRoutes implements RequestDispatcher.PathRoute {
     ApiServerHealthChecks.Report report =
         health.report(
             endpoint,
-            endpoint.equals("readyz"),
             only,
             Set.copyOf(request.query().all("exclude")),
             request.query().has("verbose"));

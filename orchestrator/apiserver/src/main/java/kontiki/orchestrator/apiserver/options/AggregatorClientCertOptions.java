@@ -24,18 +24,18 @@ public final class AggregatorClientCertOptions {
    * Returns the configuration, or null if neither flag is set.
    *
    * @param trustedProxy provides the CA that aggregated API servers use to verify the certificate
+   * @param clientCaFile that CA, if no proxy is trusted
    */
-  public @Nullable FrontProxy configuration(@Nullable Proxy trustedProxy) {
+  public @Nullable FrontProxy configuration(@Nullable Proxy trustedProxy, Path clientCaFile) {
     if (certificate == null && privateKey == null) {
       return null;
     }
-    if (certificate == null || privateKey == null || trustedProxy == null) {
+    if (certificate == null || privateKey == null) {
       throw new IllegalArgumentException(
-          "--proxy-client-cert-file, --proxy-client-key-file and --requestheader-client-ca-file"
-              + " must be specified together");
+          "--proxy-client-cert-file and --proxy-client-key-file must be specified together");
     }
     return new FrontProxy(
-        trustedProxy.ca(),
+        trustedProxy == null ? clientCaFile : trustedProxy.ca(),
         ApiServerFlagParser.file("--proxy-client-cert-file", certificate),
         ApiServerFlagParser.file("--proxy-client-key-file", privateKey));
   }

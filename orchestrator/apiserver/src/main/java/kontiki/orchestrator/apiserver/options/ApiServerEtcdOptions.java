@@ -4,38 +4,41 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.Store;
+import kontiki.orchestrator.apiserver.ApiServerConfiguration.StoreTls;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Flags for connecting to the datastore. */
 public final class ApiServerEtcdOptions {
+  private static final String TLS_FLAGS = "--etcd-cafile, --etcd-certfile and --etcd-keyfile";
+
   @Option(
       names = "--etcd-servers",
       required = true,
       split = ",",
       paramLabel = "URL",
-      description = "Comma-separated etcd endpoints, each as https://HOST:PORT.")
+      description =
+          "Comma-separated etcd endpoints, each as https://HOST:PORT. An http:// URL connects"
+              + " without encryption or authentication.")
   private List<String> servers = List.of();
 
   @Option(
       names = "--etcd-cafile",
-      required = true,
       paramLabel = "FILE",
-      description = "CA of the etcd serving certificates.")
-  private Path caFile = Path.of("");
+      description = "CA of the etcd serving certificates. Required for https://.")
+  private @Nullable Path caFile;
 
   @Option(
       names = "--etcd-certfile",
-      required = true,
       paramLabel = "FILE",
-      description = "Client certificate for connecting to etcd.")
-  private Path certificate = Path.of("");
+      description = "Client certificate for connecting to etcd. Required for https://.")
+  private @Nullable Path certificate;
 
   @Option(
       names = "--etcd-keyfile",
-      required = true,
       paramLabel = "FILE",
       description = "Private key of the etcd client certificate.")
-  private Path key = Path.of("");
+  private @Nullable Path key;
 
   @Option(
       names = "--etcd-compaction-interval",
@@ -48,17 +51,36 @@ public final class ApiServerEtcdOptions {
   private String compactionInterval = "5m";
 
   public Store store() {
+    List<URI> endpoints = servers.stream().map(ApiServerEtcdOptions::endpoint).toList();
     return new Store(
-        servers.stream().map(ApiServerEtcdOptions::endpoint).toList(),
+        endpoints,
+        tls(endpoints),
+        ApiServerFlagParser.duration("--etcd-compaction-interval", compactionInterval));
+  }
+
+  private @Nullable StoreTls tls(List<URI> endpoints) {
+    if (endpoints.stream().map(URI::getScheme).distinct().count() > 1) {
+      throw new IllegalArgumentException("--etcd-servers: use either https:// or http:// for all");
+    }
+    if (endpoints.getFirst().getScheme().equals("http")) {
+      if (caFile != null || certificate != null || key != null) {
+        throw new IllegalArgumentException(
+            "--etcd-servers: http:// does not use " + TLS_FLAGS + ": use https://, or remove them");
+      }
+      return null;
+    }
+    if (caFile == null || certificate == null || key == null) {
+      throw new IllegalArgumentException("--etcd-servers: https:// requires " + TLS_FLAGS);
+    }
+    return new StoreTls(
         ApiServerFlagParser.file("--etcd-cafile", caFile),
         ApiServerFlagParser.file("--etcd-certfile", certificate),
-        ApiServerFlagParser.file("--etcd-keyfile", key),
-        ApiServerFlagParser.duration("--etcd-compaction-interval", compactionInterval));
+        ApiServerFlagParser.file("--etcd-keyfile", key));
   }
 
   private static URI endpoint(String text) {
     URI uri = ApiServerFlagParser.uri("--etcd-servers", text);
-    if ("https".equals(uri.getScheme()) && uri.getHost() != null && uri.getPort() > 0) {
+    if (text.matches("https?://.*") && uri.getHost() != null && uri.getPort() > 0) {
       return uri;
     }
     throw new IllegalArgumentException(

@@ -1,17 +1,32 @@
 package kontiki.orchestrator.apiserver.options;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.orchestrator.apiserver.ApiServerConfiguration.ServingTls;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.SelfSignedCertificates;
+import kontiki.pki.ca.internal.files.PkiFiles;
+import kontiki.pki.transport.TlsParameters;
+import kontiki.pki.transport.internal.tls.KubernetesTlsFlags;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Flags for the listen addresses, the serving certificate and the client CAs. */
 public final class ServingOptions {
   private static final int PORT_MAX = 65_535;
+  private static final List<String> SELF_SIGNED_HOSTS =
+      List.of(
+          "localhost", "127.0.0.1", "kubernetes", "kubernetes.default", "kubernetes.default.svc");
 
   @Option(
       names = "--bind-address",
@@ -36,17 +51,36 @@ public final class ServingOptions {
 
   @Option(
       names = "--tls-cert-file",
-      required = true,
       paramLabel = "FILE",
-      description = "Serving certificate.")
-  private Path certificate = Path.of("");
+      description = "Serving certificate. Required unless --cert-dir is set.")
+  private @Nullable Path certificate;
 
   @Option(
       names = "--tls-private-key-file",
-      required = true,
       paramLabel = "FILE",
       description = "Private key of the serving certificate.")
-  private Path privateKey = Path.of("");
+  private @Nullable Path privateKey;
+
+  @Option(
+      names = "--cert-dir",
+      paramLabel = "DIR",
+      description =
+          "Directory with apiserver.crt and apiserver.key, used if --tls-cert-file is not set. A"
+              + " self-signed pair is generated if both are missing.")
+  private @Nullable Path certificateDirectory;
+
+  @Option(
+      names = "--tls-min-version",
+      paramLabel = "VERSION",
+      description = KubernetesTlsFlags.MIN_VERSION_HELP)
+  private String tlsMinVersion = "";
+
+  @Option(
+      names = "--tls-cipher-suites",
+      split = ",",
+      paramLabel = "NAME",
+      description = KubernetesTlsFlags.CIPHER_SUITES_HELP)
+  private List<String> cipherSuites = List.of();
 
   @Option(
       names = "--client-ca-file",
@@ -98,12 +132,55 @@ public final class ServingOptions {
     return advertiseAddress;
   }
 
-  public Path certificate() {
-    return ApiServerFlagParser.file("--tls-cert-file", certificate);
+  /** Returns the serving certificate, which may have to be generated in --cert-dir first. */
+  public ServingTls tls() {
+    TlsParameters parameters = tlsParameters();
+    if (certificate != null && privateKey != null) {
+      return new ServingTls(
+          ApiServerFlagParser.file("--tls-cert-file", certificate),
+          ApiServerFlagParser.file("--tls-private-key-file", privateKey),
+          parameters);
+    }
+    if (certificate != null || privateKey != null || certificateDirectory == null) {
+      throw new IllegalArgumentException(
+          "no serving certificate: set both --tls-cert-file and --tls-private-key-file, or only"
+              + " --cert-dir");
+    }
+    Path chain = certificateDirectory.resolve("apiserver.crt");
+    Path key = certificateDirectory.resolve("apiserver.key");
+    if (!Files.exists(chain) && !Files.exists(key)) {
+      generate(chain, key);
+    }
+    return new ServingTls(
+        ApiServerFlagParser.file("--cert-dir", chain),
+        ApiServerFlagParser.file("--cert-dir", key),
+        parameters);
   }
 
-  public Path privateKey() {
-    return ApiServerFlagParser.file("--tls-private-key-file", privateKey);
+  public TlsParameters tlsParameters() {
+    return KubernetesTlsFlags.parse(tlsMinVersion, cipherSuites);
+  }
+
+  private void generate(Path chain, Path key) {
+    Set<String> hosts = new LinkedHashSet<>(SELF_SIGNED_HOSTS);
+    listenAddresses().stream()
+        .map(InetSocketAddress::getAddress)
+        .filter(address -> !address.isAnyLocalAddress())
+        .forEach(address -> hosts.add(IpAddresses.text(address)));
+    if (advertiseAddress != null) {
+      hosts.add(advertiseAddress);
+    }
+    try {
+      SelfSignedCertificates.ensureLongLived(
+          CertificateSet.API_SERVER,
+          chain,
+          key,
+          List.copyOf(hosts),
+          InstantSource.system().instant());
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "--cert-dir: cannot write a certificate: " + PkiFiles.errorMessage(e), e);
+    }
   }
 
   public List<Path> clientCaFiles() {

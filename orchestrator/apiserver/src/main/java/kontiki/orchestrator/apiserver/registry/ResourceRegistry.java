@@ -93,7 +93,7 @@ public final class ResourceRegistry {
 
   /** Returns whether a resource is built in, and so cannot be replaced by a CRD. */
   public boolean isBuiltin(ResourceType type) {
-    return builtin.types().stream()
+    return ResourceCatalog.builtin().types().stream()
         .anyMatch(each -> each.groupResource().equals(type.groupResource()));
   }
 

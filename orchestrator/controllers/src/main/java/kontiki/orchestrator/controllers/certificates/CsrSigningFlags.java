@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.DurationFlag;
 import kontiki.pki.ca.RequestSigner;
@@ -16,6 +17,20 @@ public final class CsrSigningFlags {
   private static final String KUBELET_CLIENT = "--cluster-signing-kubelet-client";
   private static final String KUBELET_SERVING = "--cluster-signing-kubelet-serving";
   private static final String NODE_TO_NODE = "--cluster-signing-node-to-node";
+  private static final String ALL = "--cluster-signing";
+
+  @Option(
+      names = ALL + "-cert-file",
+      paramLabel = "FILE",
+      description =
+          "CA certificate for all three client and kubelet signers, instead of one for each.")
+  private @Nullable Path sharedCertificate;
+
+  @Option(
+      names = ALL + "-key-file",
+      paramLabel = "FILE",
+      description = "Private key of --cluster-signing-cert-file.")
+  private @Nullable Path sharedKey;
 
   @Option(
       names = CLIENT + "-cert-file",
@@ -85,6 +100,17 @@ public final class CsrSigningFlags {
         KUBELET_SERVING,
         kubeletServingCertificate,
         kubeletServingKey);
+    if (!cas.isEmpty() && (sharedCertificate != null || sharedKey != null)) {
+      throw new IllegalArgumentException(
+          ALL
+              + "-cert-file and "
+              + ALL
+              + "-key-file cannot be combined with the files of a single client or kubelet signer");
+    }
+    for (CsrSigner signer :
+        List.of(CsrSigner.CLIENT, CsrSigner.KUBELET_CLIENT, CsrSigner.KUBELET_SERVING)) {
+      add(cas, signer, ALL, sharedCertificate, sharedKey);
+    }
     add(cas, CsrSigner.NODE_TO_NODE, NODE_TO_NODE, nodeToNodeCertificate, nodeToNodeKey);
     return new CsrSigningOptions(cas, maxDuration);
   }

@@ -1,0 +1,174 @@
+package kontiki.orchestrator.apiserver;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import kontiki.orchestrator.apiserver.admission.AdmissionChain;
+import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
+import kontiki.orchestrator.apiserver.admission.AdmissionPlugin;
+import kontiki.orchestrator.apiserver.admission.AdmissionSettings;
+import kontiki.orchestrator.apiserver.admission.AlwaysPullImages;
+import kontiki.orchestrator.apiserver.admission.CertificateSigningAdmission;
+import kontiki.orchestrator.apiserver.admission.CreateOnUpdateAdmission;
+import kontiki.orchestrator.apiserver.admission.CsiTokenAudiences;
+import kontiki.orchestrator.apiserver.admission.DefaultClassAdmission;
+import kontiki.orchestrator.apiserver.admission.DefaultTolerationSeconds;
+import kontiki.orchestrator.apiserver.admission.DenyServiceExternalIps;
+import kontiki.orchestrator.apiserver.admission.LimitRanger;
+import kontiki.orchestrator.apiserver.admission.NamespaceLifecycle;
+import kontiki.orchestrator.apiserver.admission.NodeDeclaredFeatureValidator;
+import kontiki.orchestrator.apiserver.admission.NodeRestriction;
+import kontiki.orchestrator.apiserver.admission.OwnerReferencesPermissionEnforcement;
+import kontiki.orchestrator.apiserver.admission.PodTopologyLabels;
+import kontiki.orchestrator.apiserver.admission.PriorityAdmission;
+import kontiki.orchestrator.apiserver.admission.PrivilegedContainerValidator;
+import kontiki.orchestrator.apiserver.admission.PvcResizeAdmission;
+import kontiki.orchestrator.apiserver.admission.RbacEscalationAdmission;
+import kontiki.orchestrator.apiserver.admission.RuntimeClassAdmission;
+import kontiki.orchestrator.apiserver.admission.ServiceAccountAdmission;
+import kontiki.orchestrator.apiserver.admission.StorageObjectInUseProtection;
+import kontiki.orchestrator.apiserver.admission.TaintNodesByCondition;
+import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
+import kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityAdmission;
+import kontiki.orchestrator.apiserver.admission.policy.MutatingPolicyAdmission;
+import kontiki.orchestrator.apiserver.admission.policy.PolicyParamResolver;
+import kontiki.orchestrator.apiserver.admission.policy.ValidatingPolicyAdmission;
+import kontiki.orchestrator.apiserver.admission.quota.ResourceQuotaAdmission;
+import kontiki.orchestrator.apiserver.admission.webhook.MutatingWebhookAdmission;
+import kontiki.orchestrator.apiserver.admission.webhook.ValidatingWebhookAdmission;
+import kontiki.orchestrator.apiserver.authorization.Authorizer;
+import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
+import kontiki.orchestrator.apiserver.cache.WatchCache;
+import kontiki.orchestrator.apiserver.health.ServerVersion;
+import kontiki.orchestrator.apiserver.outbound.WebhookClient;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+
+/** Builds the admission chain from the enabled plugins, in Kubernetes' order. Single use. */
+final class AdmissionChainFactory {
+  private final AccessControlFactory resources;
+  private final AdmissionSettings settings;
+  private final List<AdmissionPlugin> plugins = new ArrayList<>();
+
+  AdmissionChainFactory(AccessControlFactory resources, AdmissionSettings settings) {
+    this.resources = resources;
+    this.settings = settings;
+  }
+
+  /** Builds the chain, with ResourceQuota last to charge the final object. */
+  AdmissionChain create(
+      Authorizer authorizer,
+      RbacAuthorizer rbac,
+      Supplier<ResourceRegistry> registry,
+      WebhookClient webhookClient,
+      InstantSource clock) {
+    if (!settings.allowPrivileged()) {
+      plugins.add(new PrivilegedContainerValidator());
+    }
+    add("NamespaceLifecycle", new NamespaceLifecycle(lookup("namespaces")));
+    add("LimitRanger", new LimitRanger(resources.resourceNamed("limitranges")));
+    add("ServiceAccount", new ServiceAccountAdmission(lookup("serviceaccounts")));
+    addPermissionChecks(authorizer, rbac);
+    addObjectPlugins(authorizer, registry);
+    addPoliciesAndWebhooks(authorizer, registry, webhookClient);
+    add(
+        "ResourceQuota",
+        new ResourceQuotaAdmission(
+            resources.resourceNamed("resourcequotas"), resources.storage(), clock));
+    return new AdmissionChain(plugins);
+  }
+
+  private void addPermissionChecks(Authorizer authorizer, RbacAuthorizer rbac) {
+    CsiTokenAudiences audiences =
+        new CsiTokenAudiences(
+            lookup("persistentvolumeclaims"),
+            lookup("persistentvolumes"),
+            lookup("csidrivers.storage.k8s.io"));
+    add(
+        "NodeRestriction",
+        new NodeRestriction(lookup("nodes"), lookup("pods"), audiences, authorizer));
+    // These are part of authorization, so no flag disables them.
+    plugins.add(new CreateOnUpdateAdmission(authorizer));
+    plugins.add(
+        new RbacEscalationAdmission(
+            authorizer,
+            rbac,
+            lookup("roles.rbac.authorization.k8s.io"),
+            lookup("clusterroles.rbac.authorization.k8s.io")));
+  }
+
+  private void addObjectPlugins(Authorizer authorizer, Supplier<ResourceRegistry> registry) {
+    AdmissionObjectLookup storageClasses = lookup("storageclasses.storage.k8s.io");
+    add("TaintNodesByCondition", new TaintNodesByCondition());
+    add("AlwaysPullImages", new AlwaysPullImages());
+    add(
+        "PodSecurity",
+        new PodSecurityAdmission(
+            lookup("namespaces"),
+            resources.resourceNamed("pods"),
+            Integer.parseInt(ServerVersion.MINOR)));
+    add(
+        "Priority",
+        new PriorityAdmission(resources.resourceNamed("priorityclasses.scheduling.k8s.io")));
+    add("DefaultTolerationSeconds", new DefaultTolerationSeconds(settings));
+    add("DefaultStorageClass", DefaultClassAdmission.ofStorage(storageClasses.resource()));
+    add("StorageObjectInUseProtection", new StorageObjectInUseProtection());
+    add(
+        "OwnerReferencesPermissionEnforcement",
+        new OwnerReferencesPermissionEnforcement(authorizer, () -> registry.get().catalog()));
+    add("PersistentVolumeClaimResize", new PvcResizeAdmission(storageClasses));
+    add("RuntimeClass", new RuntimeClassAdmission(lookup("runtimeclasses.node.k8s.io")));
+    plugins.add(new CertificateSigningAdmission(authorizer, settings.plugins()));
+    add(
+        "DefaultIngressClass",
+        DefaultClassAdmission.ofIngress(
+            resources.resourceNamed("ingressclasses.networking.k8s.io")));
+    add("DenyServiceExternalIPs", new DenyServiceExternalIps());
+    add("PodTopologyLabels", new PodTopologyLabels(lookup("nodes")));
+    add("NodeDeclaredFeatureValidator", new NodeDeclaredFeatureValidator(lookup("nodes")));
+  }
+
+  private void addPoliciesAndWebhooks(
+      Authorizer authorizer, Supplier<ResourceRegistry> registry, WebhookClient webhookClient) {
+    AdmissionMatcher matcher =
+        new AdmissionMatcher(lookup("namespaces"), () -> registry.get().catalog(), authorizer);
+    PolicyParamResolver params = new PolicyParamResolver(registry, resources.storage());
+    add(
+        "MutatingAdmissionPolicy",
+        new MutatingPolicyAdmission(
+            cache("mutatingadmissionpolicies"),
+            cache("mutatingadmissionpolicybindings"),
+            matcher,
+            params));
+    add(
+        "MutatingAdmissionWebhook",
+        new MutatingWebhookAdmission(
+            cache("mutatingwebhookconfigurations"), matcher, webhookClient));
+    add(
+        "ValidatingAdmissionPolicy",
+        new ValidatingPolicyAdmission(
+            cache("validatingadmissionpolicies"),
+            cache("validatingadmissionpolicybindings"),
+            matcher,
+            params));
+    add(
+        "ValidatingAdmissionWebhook",
+        new ValidatingWebhookAdmission(
+            cache("validatingwebhookconfigurations"), matcher, webhookClient));
+  }
+
+  private void add(String name, AdmissionPlugin plugin) {
+    if (settings.plugins().contains(name)) {
+      plugins.add(plugin);
+    }
+  }
+
+  /** Returns the cache of an admissionregistration.k8s.io resource. */
+  private WatchCache cache(String plural) {
+    return resources.resourceNamed(plural + ".admissionregistration.k8s.io").cache();
+  }
+
+  private AdmissionObjectLookup lookup(String groupResource) {
+    return new AdmissionObjectLookup(resources.resourceNamed(groupResource), resources.storage());
+  }
+}

@@ -1,0 +1,61 @@
+package kontiki.orchestrator.apiserver.admission;
+
+import java.util.Set;
+
+/**
+ * The configuration of admission.
+ *
+ * @param plugins the Kubernetes names of the enabled plugins
+ * @param allowPrivileged whether pods and pod templates may have privileged containers
+ * @param notReadySeconds the default toleration of a not-ready node
+ * @param unreachableSeconds the default toleration of an unreachable node
+ */
+public record AdmissionSettings(
+    Set<String> plugins, boolean allowPrivileged, long notReadySeconds, long unreachableSeconds) {
+  /**
+   * The plugins that Kubernetes enables by default, and NodeRestriction. ClusterTrustBundleAttest
+   * has nothing to check, because its resource is not served.
+   */
+  public static final Set<String> DEFAULT_PLUGINS =
+      Set.of(
+          "CertificateApproval",
+          "CertificateSigning",
+          "CertificateSubjectRestriction",
+          "ClusterTrustBundleAttest",
+          "DefaultIngressClass",
+          "DefaultStorageClass",
+          "DefaultTolerationSeconds",
+          "LimitRanger",
+          "MutatingAdmissionPolicy",
+          "MutatingAdmissionWebhook",
+          "NamespaceLifecycle",
+          "NodeDeclaredFeatureValidator",
+          "NodeRestriction",
+          "PersistentVolumeClaimResize",
+          "PodSecurity",
+          "PodTopologyLabels",
+          "Priority",
+          "ResourceQuota",
+          "RuntimeClass",
+          "ServiceAccount",
+          "StorageObjectInUseProtection",
+          "TaintNodesByCondition",
+          "ValidatingAdmissionPolicy",
+          "ValidatingAdmissionWebhook");
+
+  /** The plugins that can be enabled in addition. */
+  public static final Set<String> OPTIONAL_PLUGINS =
+      Set.of(
+          "AlwaysAdmit",
+          "AlwaysPullImages",
+          "DenyServiceExternalIPs",
+          "OwnerReferencesPermissionEnforcement");
+
+  /** The settings when no flags are given. */
+  public static final AdmissionSettings DEFAULT =
+      new AdmissionSettings(DEFAULT_PLUGINS, true, 300, 300);
+
+  public AdmissionSettings {
+    plugins = Set.copyOf(plugins);
+  }
+}

@@ -1,0 +1,23 @@
+package kontiki.orchestrator.apiserver.admission;
+
+import java.util.List;
+import kontiki.orchestrator.api.tree.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rejects new addresses in a Service's {@code externalIPs}. Existing ones may stay or be removed.
+ */
+public final class DenyServiceExternalIps implements AdmissionPlugin {
+  @Override
+  public void validate(AdmissionRequest request) {
+    if (request.isMainResource("", "services")
+        && !externalIps(request.old()).containsAll(externalIps(request.object()))) {
+      throw request.call().forbidden("Use of external IPs is denied by admission control");
+    }
+  }
+
+  private static List<String> externalIps(@Nullable JsonObject service) {
+    JsonObject spec = service == null ? null : service.object("spec");
+    return spec == null ? List.of() : spec.strings("externalIPs");
+  }
+}

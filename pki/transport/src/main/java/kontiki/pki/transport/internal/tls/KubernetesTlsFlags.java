@@ -1,0 +1,70 @@
+package kontiki.pki.transport.internal.tls;
+
+import java.util.ArrayList;
+import java.util.List;
+import kontiki.pki.transport.TlsParameters;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Interprets Kubernetes' {@code --tls-min-version} and {@code --tls-cipher-suites}. Stateless. */
+public final class KubernetesTlsFlags {
+  public static final String MIN_VERSION_HELP = "VersionTLS12 (default) or VersionTLS13.";
+  public static final String CIPHER_SUITES_HELP =
+      "Cipher suites to allow with TLS 1.2. Default: ECDHE with AES-GCM or ChaCha20-Poly1305.";
+
+  private static final Logger LOG = LoggerFactory.getLogger(KubernetesTlsFlags.class);
+
+  private KubernetesTlsFlags() {}
+
+  /**
+   * Returns parameters that never allow more than the flags do. An empty value means the default.
+   *
+   * @throws IllegalArgumentException if a value is invalid, naming the flag
+   */
+  public static TlsParameters parse(String minVersion, List<String> cipherSuites) {
+    boolean allowsTls12 = allowsTls12(minVersion);
+    List<String> suites = suites(cipherSuites.stream().filter(name -> !name.isEmpty()).toList());
+    if (allowsTls12 && !suites.isEmpty()) {
+      return new TlsParameters(TlsParameters.DEFAULT.protocols(), suites);
+    }
+    if (allowsTls12) {
+      LOG.warn("--tls-cipher-suites has no supported TLS 1.2 suite, so clients need TLS 1.3");
+    }
+    return new TlsParameters(List.of(TlsParameters.TLS_1_3), suites);
+  }
+
+  private static boolean allowsTls12(String minVersion) {
+    return switch (minVersion) {
+      case "", "VersionTLS12" -> true;
+      case "VersionTLS13" -> false;
+      case "VersionTLS10", "VersionTLS11" -> {
+        LOG.warn("--tls-min-version={}: versions before TLS 1.2 stay disabled", minVersion);
+        yield true;
+      }
+      default ->
+          throw new IllegalArgumentException(
+              "--tls-min-version: \"" + minVersion + "\" is not VersionTLS12 or VersionTLS13");
+    };
+  }
+
+  private static List<String> suites(List<String> names) {
+    List<String> supported = TlsParameters.DEFAULT.cipherSuites();
+    if (names.isEmpty()) {
+      return supported;
+    }
+    List<String> wanted = new ArrayList<>();
+    for (String name : names) {
+      // Go also accepts the ChaCha20 suites without their suffix.
+      String suite = name.replaceFirst("_POLY1305$", "_POLY1305_SHA256");
+      if (supported.contains(suite)) {
+        wanted.add(suite);
+      } else if (suite.matches("TLS_[A-Z_]+_WITH_\\w+")) {
+        LOG.warn("--tls-cipher-suites: {} is not supported and stays disabled", name);
+      } else if (!suite.matches("TLS_(AES|CHACHA20)_\\w+")) {
+        throw new IllegalArgumentException(
+            "--tls-cipher-suites: \"" + name + "\" is not a cipher suite: use one of " + supported);
+      }
+    }
+    return supported.stream().filter(wanted::contains).toList();
+  }
+}
