@@ -40,7 +40,7 @@ public record KubeletConfig(
   public static final Duration RESYNC_PERIOD = Duration.ofSeconds(30);
 
   /** The Kubernetes version that this kubelet implements. */
-  public static final String VERSION = "v1.33.0";
+  public static final String VERSION = "v1.36.0";
 
   /** How often the node lease is renewed. The lease duration is four times this. */
   public static final Duration LEASE_RENEW_INTERVAL = Duration.ofSeconds(10);

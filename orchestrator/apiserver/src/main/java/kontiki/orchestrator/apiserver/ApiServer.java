@@ -72,7 +72,7 @@ public final class ApiServer implements AutoCloseable {
           flowObjects.maintain();
           extensions.maintain();
         };
-    this.flowLoop = new FlowControlLoop(handlers.flowControl, maintenance);
+    this.flowLoop = new FlowControlLoop(handlers.flowControl, maintenance, flowObjects::hasChanges);
     InetSocketAddress first = configuration.listen().getFirst();
     String advertised =
         configuration.advertised() == null

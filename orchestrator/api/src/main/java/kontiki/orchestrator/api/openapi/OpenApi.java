@@ -149,11 +149,11 @@ public final class OpenApi {
         .put("x-kubernetes-group-version-kind", operation.kind());
   }
 
-  /** Adds the path parameters: namespace and name. */
+  /** Adds the path parameters: namespace, name and the path of a proxy request. */
   private static void addPathParameters(JsonObject paths, boolean v3) {
     for (String path : paths.keys()) {
       JsonArray parameters = new JsonArray();
-      for (String name : new String[] {"namespace", "name"}) {
+      for (String name : new String[] {"namespace", "name", "path"}) {
         if (path.contains("{" + name + "}")) {
           JsonObject parameter =
               JsonObject.of(
@@ -175,6 +175,7 @@ public final class OpenApi {
   /** Builds {@code /openapi/v2}, a single document for all resources in the catalog. */
   public static JsonObject v2(ResourceCatalog catalog, String release) {
     OpenApiSchemaBuilder schemas = new OpenApiSchemaBuilder(catalog, false);
+    JsonObject shared = new JsonObject();
     JsonObject paths = new JsonObject();
     for (String group : catalog.groups()) {
       for (String version : catalog.versions(group)) {
@@ -182,7 +183,9 @@ public final class OpenApi {
             OpenApiOperationBuilder.of(catalog, group, version, schemas)) {
           paths
               .ensureObject(operation.path())
-              .put(operation.method(), v2(operation, OpenApiOperationBuilder.tag(group, version)));
+              .put(
+                  operation.method(),
+                  v2(operation, OpenApiOperationBuilder.tag(group, version), shared));
         }
       }
     }
@@ -192,11 +195,16 @@ public final class OpenApi {
         .put("info", JsonObject.of("title", "Kubernetes", "version", release))
         .put("paths", paths)
         .put("definitions", schemas.all())
+        .put("parameters", shared)
         .put("securityDefinitions", JsonObject.of("BearerToken", bearer()))
         .put("security", List.of(JsonObject.of("BearerToken", List.of())));
   }
 
-  private static JsonObject v2(OpenApiOperation operation, String tag) {
+  /**
+   * @param shared receives the parameters that the operation refers to by name. Those that kubectl
+   *     looks for, such as fieldValidation, are not among them, because it follows no references.
+   */
+  private static JsonObject v2(OpenApiOperation operation, String tag, JsonObject shared) {
     JsonObject document = baseOperation(operation, tag);
     document.put(
         "consumes", operation.method().equals("patch") ? operation.consumes() : List.of("*/*"));
@@ -214,13 +222,19 @@ public final class OpenApi {
       parameters.add(parameter.put("schema", body));
     }
     for (Parameter parameter : operation.parameters()) {
-      parameters.add(
+      JsonObject definition =
           new JsonObject()
               .put("name", parameter.name())
               .put("in", "query")
               .put("description", parameter.description())
               .put("type", parameter.type())
-              .put("uniqueItems", true));
+              .put("uniqueItems", true);
+      if (OpenApiOperationBuilder.isShared(parameter)) {
+        shared.put(parameter.name(), definition);
+        parameters.add(JsonObject.of("$ref", "#/parameters/" + parameter.name()));
+      } else {
+        parameters.add(definition);
+      }
     }
     document.put("parameters", parameters);
     JsonObject response = operation.response();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An OpenAPI operation: one HTTP method on one path.
  *
- * @param method get, put, post, delete or patch
+ * @param method the HTTP method, in lower case
  * @param id the unique operationId
  * @param action the verb, published as x-kubernetes-action
  * @param consumes the media types of the request body

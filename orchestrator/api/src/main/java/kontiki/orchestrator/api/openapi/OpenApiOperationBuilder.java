@@ -3,6 +3,7 @@ package kontiki.orchestrator.api.openapi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.catalog.Subresource;
@@ -140,9 +141,48 @@ final class OpenApiOperationBuilder {
     if (type.allows("delete")) {
       add(type, item, "delete", "delete", "delete", DELETE, options, status);
     }
-    for (Subresource subresource : type.subresources()) {
-      addSubresource(type, subresource, item + "/" + subresource.name());
+    if (type.builtin() && type.allows("watch")) {
+      addWatchPaths(type, collection);
     }
+    for (Subresource subresource : type.subresources()) {
+      String path = item + "/" + subresource.name();
+      String suffix = capitalize(subresource.name());
+      addSubresource(type, subresource, path, suffix);
+      if (subresource.name().equals("proxy")) {
+        addSubresource(type, subresource, path + "/{path}", suffix + "WithPath");
+      }
+    }
+  }
+
+  /** Adds the deprecated paths that have {@code watch} after the version. */
+  private void addWatchPaths(ResourceType type, String collection) {
+    addWatch(type, collection, "watchlist", "List");
+    addWatch(type, collection + "/{name}", "watch", "");
+    if (type.namespaced()) {
+      addWatch(type, type.path(null), "watchlist", "ListForAllNamespaces");
+    }
+  }
+
+  private void addWatch(ResourceType type, String path, String action, String suffix) {
+    String version = new GroupVersion(type.group(), type.version()).path();
+    operations.add(
+        new OpenApiOperation(
+            version + "/watch" + path.substring(version.length()),
+            "get",
+            id("watch", type, suffix),
+            action,
+            "watch objects of kind %s. Deprecated: use the 'watch' parameter of a list."
+                .formatted(type.kind()),
+            kind(type.group(), type.version(), type.kind()),
+            union(LIST, PRETTY),
+            MEDIA_TYPES,
+            null,
+            schemas.reference(BuiltinSchemas.struct("meta/v1", "WatchEvent"))));
+  }
+
+  /** Returns whether a parameter has the same definition in every operation that takes it. */
+  static boolean isShared(Parameter parameter) {
+    return LIST.contains(parameter) || PRETTY.contains(parameter);
   }
 
   private void addItemOperations(ResourceType type, String path, JsonObject object) {
@@ -158,12 +198,16 @@ final class OpenApiOperationBuilder {
     }
   }
 
-  private void addSubresource(ResourceType type, Subresource subresource, String path) {
+  private void addSubresource(
+      ResourceType type, Subresource subresource, String path, String suffix) {
     JsonObject object = subresourceSchema(type, subresource);
     boolean connects = object == null;
     JsonObject kind = kind(subresource.group(), subresource.version(), subresource.kind());
-    String suffix = capitalize(subresource.name());
-    for (String verb : subresource.verbs()) {
+    List<String> verbs = new ArrayList<>(subresource.verbs());
+    if (subresource.name().equals("proxy")) {
+      verbs.addAll(List.of("head", "options"));
+    }
+    for (String verb : verbs) {
       String method =
           switch (verb) {
             case "create" -> "post";
@@ -178,13 +222,14 @@ final class OpenApiOperationBuilder {
               ? null
               : method.equals("patch") ? schemas.reference(OpenApiTypeNames.PATCH) : object;
       String prefix =
-          switch (method) {
-            case "get" -> connects ? "connectGet" : "read";
-            case "post" -> connects ? "connectPost" : "create";
-            case "put" -> connects ? "connectPut" : "replace";
-            case "patch" -> connects ? "connectPatch" : "patch";
-            default -> connects ? "connectDelete" : "delete";
-          };
+          connects
+              ? "connect" + capitalize(method)
+              : switch (method) {
+                case "get" -> "read";
+                case "post" -> "create";
+                case "put" -> "replace";
+                default -> method;
+              };
       operations.add(
           new OpenApiOperation(
               path,
@@ -259,7 +304,7 @@ final class OpenApiOperationBuilder {
 
   /** Builds an operationId in upstream's format: {@code createCoreV1NamespacedPodBinding}. */
   private static String id(String prefix, ResourceType type, String suffix) {
-    boolean allNamespaces = suffix.equals("ForAllNamespaces");
+    boolean allNamespaces = suffix.endsWith("ForAllNamespaces");
     return prefix
         + groupName(type.group())
         + capitalize(type.version())

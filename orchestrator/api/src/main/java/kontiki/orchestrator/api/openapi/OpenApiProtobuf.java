@@ -56,6 +56,7 @@ public final class OpenApiProtobuf {
               "info", new ProtoField(2, Encoding.MESSAGE, "Info"),
               "paths", new ProtoField(8, Encoding.MESSAGE, "Paths"),
               "definitions", new ProtoField(9, Encoding.NAMED, "Schema"),
+              "parameters", new ProtoField(10, Encoding.NAMED, "Parameter"),
               "security", new ProtoField(12, Encoding.MESSAGES, "SecurityRequirement"),
               "securityDefinitions", new ProtoField(13, Encoding.NAMED, "SecurityDefinitionsItem")),
           "Info",
@@ -70,6 +71,8 @@ public final class OpenApiProtobuf {
               "put", new ProtoField(3, Encoding.MESSAGE, "Operation"),
               "post", new ProtoField(4, Encoding.MESSAGE, "Operation"),
               "delete", new ProtoField(5, Encoding.MESSAGE, "Operation"),
+              "options", new ProtoField(6, Encoding.MESSAGE, "Operation"),
+              "head", new ProtoField(7, Encoding.MESSAGE, "Operation"),
               "patch", new ProtoField(8, Encoding.MESSAGE, "Operation"),
               "parameters", new ProtoField(9, Encoding.MESSAGES, "ParametersItem")),
           "Operation",
@@ -144,7 +147,14 @@ public final class OpenApiProtobuf {
   private void message(String name, JsonObject value) {
     switch (name) {
       case "Paths" -> writeNamedValues(2, "PathItem", value);
-      case "ParametersItem" -> writeNested(1, () -> parameter(value));
+      case "Parameter" -> parameter(value);
+      case "ParametersItem" -> {
+        if (value.has("$ref")) {
+          writeNested(2, () -> strings(1, List.of(value.string("$ref", ""))));
+        } else {
+          writeNested(1, () -> parameter(value));
+        }
+      }
       case "ResponseValue" -> writeNested(1, () -> writeFields("Response", value));
       case "SecurityDefinitionsItem" -> writeNested(2, () -> writeFields("ApiKeySecurity", value));
       case "SecurityRequirement" -> writeNamedValues(1, "StringArray", value);

@@ -144,7 +144,11 @@ final class OpenApiSchemaBuilder {
     }
     type.flat()
         .forEach((name, field) -> {
-          properties.append(name, property(field, docs.field(type.name(), name)));
+          JsonObject property = property(field, docs.field(type.name(), name));
+          if (v3) {
+            EnumValues.addTo(property, type, name);
+          }
+          properties.append(name, property);
           if (docs.required(type.name(), name)) {
             required.append(name);
           }
@@ -229,6 +233,8 @@ final class OpenApiSchemaBuilder {
     }
     if (!list && merge.atomic()) {
       property.put("x-kubernetes-map-type", "atomic");
+    } else if (!list && merge != Merge.PLAIN && merge.patchStrategies().isEmpty()) {
+      property.put("x-kubernetes-map-type", "granular");
     }
     JsonFields.putUnlessNull(property, "x-kubernetes-patch-merge-key", merge.patchKey());
     if (!merge.patchStrategies().isEmpty()) {

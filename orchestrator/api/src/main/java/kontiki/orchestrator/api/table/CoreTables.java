@@ -58,7 +58,7 @@ final class CoreTables {
     all.put(
         "ComponentStatus",
         TableLayout.of(CoreTables::component, "Name", "Status", "Message", "Error"));
-    all.put("ConfigMap", TableLayout.of(CoreTables::configMap, "Name", "#Data", "Age"));
+    all.put("ConfigMap", TableLayout.of(CoreTables::configMap, "Name", "Data", "Age"));
     all.put(
         "Secret",
         TableLayout.of(
@@ -69,11 +69,12 @@ final class CoreTables {
                     .age(object),
             "Name",
             "Type",
-            "#Data",
+            "Data",
             "Age"));
     all.put(
         "ServiceAccount",
         TableLayout.of((object, row) -> row.name(object).age(object), "Name", "Age"));
+    all.put("LimitRange", Tables.CREATED_AT);
     all.put("ResourceQuota", TableLayout.of(CoreTables::quota, "Name", "Request", "Limit", "Age"));
     all.put(
         "Lease.coordination.k8s.io",

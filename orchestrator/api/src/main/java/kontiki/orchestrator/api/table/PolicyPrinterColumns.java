@@ -34,7 +34,7 @@ final class PolicyPrinterColumns {
             "Targets",
             "MinPods",
             "MaxPods",
-            "#Replicas",
+            "Replicas",
             "Age"));
     all.put(
         "Scale.autoscaling",
@@ -54,9 +54,9 @@ final class PolicyPrinterColumns {
             PolicyPrinterColumns::priorityClass,
             "Name",
             "#Value",
-            "Global-Default",
+            "?Global-Default",
             "Age",
-            "-PreemptionPolicy"));
+            "PreemptionPolicy"));
     all.put(
         "RuntimeClass.node.k8s.io",
         TableLayout.of(
@@ -123,7 +123,7 @@ final class PolicyPrinterColumns {
             PolicyPrinterColumns::flowSchema,
             "Name",
             "PriorityLevel",
-            "#MatchingPrecedence",
+            "MatchingPrecedence",
             "DistinguisherMethod",
             "Age",
             "MissingPL"));
@@ -160,7 +160,7 @@ final class PolicyPrinterColumns {
                 + TableCells.text(object, "spec", "scaleTargetRef", "name"))
         .add(targets(object))
         .add(orUnset(object.at("spec", "minReplicas")))
-        .add(orUnset(object.at("spec", "maxReplicas")))
+        .add(TableCells.integer(object, 0, "spec", "maxReplicas"))
         .add(TableCells.integer(object, 0, "status", "currentReplicas"))
         .age(object);
   }
@@ -230,7 +230,7 @@ final class PolicyPrinterColumns {
   private static void priorityClass(JsonObject object, TableLayout.Row row) {
     row.name(object)
         .add(object.integer("value", 0))
-        .add(String.valueOf(object.bool("globalDefault")))
+        .add(object.bool("globalDefault"))
         .age(object)
         .add(object.string("preemptionPolicy", "PreemptLowerPriority"));
   }
@@ -268,7 +268,7 @@ final class PolicyPrinterColumns {
     row.age(object);
   }
 
-  private static String orNone(@Nullable Object value) {
-    return value == null ? "<none>" : String.valueOf(value);
+  private static Object orNone(@Nullable Object value) {
+    return value == null ? "<none>" : value;
   }
 }

@@ -11,15 +11,9 @@ final class RbacAndExtensionTables {
   private RbacAndExtensionTables() {}
 
   static void addTo(Map<String, TableLayout> all) {
-    TableLayout role =
-        TableLayout.of(
-            (object, row) ->
-                row.name(object).add(TableCells.text(object, "metadata", "creationTimestamp")),
-            "Name",
-            "Created At");
-    all.put("Role.rbac.authorization.k8s.io", role);
-    all.put("ClusterRole.rbac.authorization.k8s.io", role);
-    all.put("CustomResourceDefinition.apiextensions.k8s.io", role);
+    all.put("Role.rbac.authorization.k8s.io", Tables.CREATED_AT);
+    all.put("ClusterRole.rbac.authorization.k8s.io", Tables.CREATED_AT);
+    all.put("CustomResourceDefinition.apiextensions.k8s.io", Tables.CREATED_AT);
     TableLayout binding =
         TableLayout.of(
             RbacAndExtensionTables::binding,
@@ -100,13 +94,27 @@ final class RbacAndExtensionTables {
 
   private static void apiService(JsonObject object, TableLayout.Row row) {
     JsonObject service = object.objectAt("spec", "service");
-    String available = TableCells.condition(object, "Available");
     row.name(object)
         .add(
             service == null
                 ? "Local"
                 : service.string("namespace", "") + "/" + service.string("name", ""))
-        .add(available.isEmpty() ? "Unknown" : available)
+        .add(availability(object))
         .age(object);
+  }
+
+  private static String availability(JsonObject object) {
+    JsonObject status = object.object("status");
+    for (JsonObject condition :
+        status == null ? List.<JsonObject>of() : status.objects("conditions")) {
+      if (condition.string("type", "").equals("Available")) {
+        String available = condition.string("status", "");
+        String reason = condition.string("reason", "");
+        return available.equals("True") || reason.isEmpty()
+            ? available
+            : available + " (" + reason + ")";
+      }
+    }
+    return "Unknown";
   }
 }

@@ -59,7 +59,7 @@ final class ServicePrinterColumns {
             "Age"));
     all.put(
         "IPAddress.networking.k8s.io",
-        TableLayout.of(ServicePrinterColumns::ipAddress, "Name", "ParentRef", "Age"));
+        TableLayout.of(ServicePrinterColumns::ipAddress, "Name", "ParentRef"));
     all.put(
         "ServiceCIDR.networking.k8s.io",
         TableLayout.of(
@@ -209,6 +209,7 @@ final class ServicePrinterColumns {
         + parameters.string("name", "");
   }
 
+  /** As in Kubernetes, the row ends with an age that has no column. */
   private static void ipAddress(JsonObject object, TableLayout.Row row) {
     JsonObject parent = object.objectAt("spec", "parentRef");
     if (parent == null) {

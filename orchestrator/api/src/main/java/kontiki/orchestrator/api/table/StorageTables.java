@@ -66,7 +66,7 @@ final class StorageTables {
     all.put(
         "VolumeAttachment.storage.k8s.io",
         TableLayout.of(
-            StorageTables::attachment, "Name", "Attacher", "PV", "Node", "Attached", "Age"));
+            StorageTables::attachment, "Name", "@Attacher", "PV", "Node", "?Attached", "Age"));
     all.put(
         "CSINode.storage.k8s.io",
         TableLayout.of(StorageTables::csiNode, "Name", "#Drivers", "Age"));
@@ -75,23 +75,14 @@ final class StorageTables {
         TableLayout.of(
             StorageTables::csiDriver,
             "Name",
-            "AttachRequired",
-            "PodInfoOnMount",
-            "StorageCapacity",
+            "?AttachRequired",
+            "?PodInfoOnMount",
+            "?StorageCapacity",
             "TokenRequests",
-            "RequiresRepublish",
+            "?RequiresRepublish",
             "Modes",
             "Age"));
-    all.put(
-        "CSIStorageCapacity.storage.k8s.io",
-        TableLayout.of(
-            (object, row) ->
-                row.name(object)
-                    .add(object.string("storageClassName", ""))
-                    .add(object.string("capacity", "<unset>")),
-            "Name",
-            "StorageClassName",
-            "Capacity"));
+    all.put("CSIStorageCapacity.storage.k8s.io", Tables.CREATED_AT);
     all.put(
         "VolumeAttributesClass.storage.k8s.io",
         TableLayout.of(
@@ -172,7 +163,7 @@ final class StorageTables {
         .add(object.string("provisioner", ""))
         .add(object.string("reclaimPolicy", "Delete"))
         .add(object.string("volumeBindingMode", "Immediate"))
-        .add(String.valueOf(object.bool("allowVolumeExpansion")))
+        .add(object.bool("allowVolumeExpansion"))
         .age(object);
   }
 
@@ -181,7 +172,7 @@ final class StorageTables {
         .add(TableCells.text(object, "spec", "attacher"))
         .add(TableCells.text(object, "spec", "source", "persistentVolumeName"))
         .add(TableCells.text(object, "spec", "nodeName"))
-        .add(String.valueOf(Boolean.TRUE.equals(object.at("status", "attached"))))
+        .add(Boolean.TRUE.equals(object.at("status", "attached")))
         .age(object);
   }
 
@@ -196,14 +187,14 @@ final class StorageTables {
     List<String> modes = driverSpec.strings("volumeLifecycleModes");
     List<JsonObject> tokens = driverSpec.objects("tokenRequests");
     row.name(object)
-        .add(String.valueOf(!Boolean.FALSE.equals(driverSpec.get("attachRequired"))))
-        .add(String.valueOf(driverSpec.bool("podInfoOnMount")))
-        .add(String.valueOf(driverSpec.bool("storageCapacity")))
+        .add(!Boolean.FALSE.equals(driverSpec.get("attachRequired")))
+        .add(driverSpec.bool("podInfoOnMount"))
+        .add(driverSpec.bool("storageCapacity"))
         .add(
             tokens.isEmpty()
                 ? "<unset>"
                 : TableCells.join(tokens, token -> token.string("audience", "")))
-        .add(String.valueOf(driverSpec.bool("requiresRepublish")))
+        .add(driverSpec.bool("requiresRepublish"))
         .orNone(String.join(",", modes))
         .age(object);
   }

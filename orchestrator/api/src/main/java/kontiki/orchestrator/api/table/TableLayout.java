@@ -17,7 +17,7 @@ public record TableLayout(List<Column> columns, Printer printer) {
   /**
    * A column definition.
    *
-   * @param type the OpenAPI type of the cells: string, integer or boolean
+   * @param type the OpenAPI type of the cells: string, integer, boolean or date
    * @param format {@code name} for the column that holds the object's name, otherwise empty
    * @param priority 0 to always show the column, 1 to show it only in wide output
    */
@@ -86,22 +86,23 @@ public record TableLayout(List<Column> columns, Printer printer) {
       "CreationTimestamp is a timestamp representing the server time when this object was created.";
 
   /**
-   * Creates a layout from column names. The prefix {@code #} marks an integer column, and {@code -}
-   * marks a column that is shown only in wide output.
+   * Creates a layout from column names. The prefix {@code #} marks an integer column, {@code ?} a
+   * boolean one, {@code @} one that holds an object's name, and {@code -} a column that is shown
+   * only in wide output.
    */
   static TableLayout of(Printer printer, String... names) {
     List<Column> columns = new ArrayList<>();
     for (String columnSpec : names) {
-      boolean wide = columnSpec.startsWith("-");
-      boolean integer = columnSpec.startsWith("#");
-      String name = wide || integer ? columnSpec.substring(1) : columnSpec;
-      columns.add(
-          new Column(
-              name,
-              integer ? "integer" : "string",
-              name.equals("Name") && !wide ? "name" : "",
-              description(name),
-              wide ? 1 : 0));
+      char prefix = columnSpec.charAt(0);
+      String name = Character.isLetter(prefix) ? columnSpec : columnSpec.substring(1);
+      String type =
+          switch (prefix) {
+            case '#' -> "integer";
+            case '?' -> "boolean";
+            default -> name.equals("Created At") ? "date" : "string";
+          };
+      String format = name.equals("Name") || prefix == '@' ? "name" : "";
+      columns.add(new Column(name, type, format, description(name), prefix == '-' ? 1 : 0));
     }
     return new TableLayout(List.copyOf(columns), printer);
   }
@@ -121,11 +122,11 @@ public record TableLayout(List<Column> columns, Printer printer) {
     return out;
   }
 
-  /** Returns the cells of the object's row. */
+  /** Returns the cells of the object's row. Clients ignore cells beyond the last column. */
   public JsonArray cells(JsonObject object, Instant now) {
     Row row = new Row(now);
     printer.print(object, row);
-    if (row.cells.size() != columns.size()) {
+    if (row.cells.size() < columns.size()) {
       throw new IllegalStateException(
           "row has %s cells, but the table has %s columns"
               .formatted(row.cells.size(), columns.size()));

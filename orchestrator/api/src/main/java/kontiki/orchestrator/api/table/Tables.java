@@ -9,6 +9,14 @@ public final class Tables {
   public static final TableLayout DEFAULT =
       TableLayout.of((object, row) -> row.name(object).age(object), "Name", "Age");
 
+  /** The layout with the name and the creation time. */
+  static final TableLayout CREATED_AT =
+      TableLayout.of(
+          (object, row) ->
+              row.name(object).add(TableCells.text(object, "metadata", "creationTimestamp")),
+          "Name",
+          "Created At");
+
   private static final Map<String, TableLayout> LAYOUTS = layouts();
 
   private Tables() {}

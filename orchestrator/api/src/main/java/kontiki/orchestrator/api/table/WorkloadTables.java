@@ -78,7 +78,7 @@ final class WorkloadTables {
             "Name",
             "Schedule",
             "Timezone",
-            "Suspend",
+            "?Suspend",
             "#Active",
             "Last Schedule",
             "Age",

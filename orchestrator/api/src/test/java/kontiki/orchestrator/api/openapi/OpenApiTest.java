@@ -9,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
+import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,9 @@ class OpenApiTest {
             "readAppsV1NamespacedDeploymentScale",
             "listCoreV1PodForAllNamespaces",
             "connectGetCoreV1NamespacedPodExec",
+            "connectHeadCoreV1NodeProxyWithPath",
+            "watchCoreV1PodListForAllNamespaces",
+            "watchAppsV1NamespacedDeployment",
             "listRbacAuthorizationV1ClusterRole");
   }
 
@@ -127,5 +131,39 @@ class OpenApiTest {
   void encodesWholeDocumentAsProtobuf() {
     byte[] bytes = OpenApiProtobuf.encode(OpenApi.v2(CATALOG, "v1.36.0"));
     assertThat(bytes.length).isBetween(200_000, 8_000_000);
+  }
+
+  @Test
+  void everyEnumBelongsToAField() {
+    EnumValues.BY_FIELD
+        .keySet()
+        .forEach(key -> {
+          String[] words = key.split("[ .]");
+          assertThat(BuiltinSchemas.struct(words[0], words[1]).flat())
+              .as(key)
+              .containsKey(words[2]);
+        });
+  }
+
+  @Test
+  void publishesEnumsAndMapTypes() {
+    JsonObject schemas =
+        OpenApi.v3(CATALOG, new GroupVersion("", "v1"), "v1.36.0")
+            .objectAt("components", "schemas");
+    JsonObject volume = schemas.objectAt("io.k8s.api.core.v1.PersistentVolumeSpec", "properties");
+    assertThat(volume.object("volumeMode").strings("enum")).containsExactly("Block", "Filesystem");
+    assertThat(volume.objectAt("accessModes", "items").strings("enum")).contains("ReadWriteOnce");
+    assertThat(volume.stringAt("claimRef", "x-kubernetes-map-type")).isEqualTo("granular");
+  }
+
+  @Test
+  void v2SharesListParametersButNotFieldValidation() {
+    JsonObject v2 = OpenApi.v2(CATALOG, "v1.36.0");
+    JsonObject pods = v2.objectAt("paths", "/api/v1/namespaces/{namespace}/pods");
+    assertThat(pods.object("get").objects("parameters"))
+        .contains(JsonObject.of("$ref", "#/parameters/limit"));
+    assertThat(v2.stringAt("parameters", "limit", "type")).isEqualTo("integer");
+    assertThat(pods.object("post").objects("parameters"))
+        .anyMatch(one -> "fieldValidation".equals(one.string("name")));
   }
 }

@@ -137,6 +137,11 @@ class TablesTest {
             + " b'",
         "resource.k8s.io|{'kind':'ResourceClaim','status':{'allocation':{},'reservedFor':[{}]}}"
             + "|'allocated,reserved'",
+        "apiregistration.k8s.io|{'kind':'APIService','status':{'conditions':[{'type':'Available','status':'False','reason':'ServiceNotFound'}]}}|'False"
+            + " (ServiceNotFound)'",
+        "storage.k8s.io|{'kind':'CSIDriver'}|,true,false,false,",
+        "scheduling.k8s.io|{'kind':'PriorityClass','value':7}|,7,false,",
+        "flowcontrol.apiserver.k8s.io|{'kind':'PriorityLevelConfiguration','spec':{'limited':{'nominalConcurrencyShares':3}}}|,3,",
         "|{'kind':'ComponentStatus','conditions':[{'type':'Healthy','status':'True','message':'ok'}]}"
             + "|'Healthy','ok',''"
       })
@@ -153,7 +158,7 @@ class TablesTest {
           TableLayout layout = Tables.of(type.group(), type.kind());
           assertThat(layout.cells(new JsonObject(), NOW))
               .as(type.kind())
-              .hasSameSizeAs(layout.columns());
+              .hasSize(layout.columns().size() + cellsWithoutColumn(type.kind()));
         });
   }
 
@@ -165,7 +170,32 @@ class TablesTest {
       int slash = version.indexOf('/');
       TableLayout layout =
           Tables.of(slash < 0 ? "" : version.substring(0, slash), object.string("kind", ""));
-      assertThat(layout.cells(object, NOW)).as(golden.name()).hasSameSizeAs(layout.columns());
+      assertThat(layout.cells(object, NOW))
+          .as(golden.name())
+          .hasSize(layout.columns().size() + cellsWithoutColumn(object.string("kind", "")));
     }
+  }
+
+  private static int cellsWithoutColumn(String kind) {
+    return kind.equals("IPAddress") ? 1 : 0;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', ConfigMap, Data, string, '', 0",
+    "'', Event, Name, string, name, 1",
+    "'', LimitRange, Created At, date, '', 0",
+    "batch, CronJob, Suspend, boolean, '', 0",
+    "batch, CronJob, Active, integer, '', 0",
+    "scheduling.k8s.io, PriorityClass, PreemptionPolicy, string, '', 0",
+    "storage.k8s.io, VolumeAttachment, Attacher, string, name, 0"
+  })
+  void columnsMatchKubernetes(
+      String group, String kind, String name, String type, String format, int priority) {
+    assertThat(Tables.of(group, kind).columns())
+        .filteredOn(column -> column.name().equals(name))
+        .singleElement()
+        .extracting("type", "format", "priority")
+        .containsExactly(type, format, priority);
   }
 }

@@ -26,8 +26,42 @@ public final class ApiServiceRegistrar {
   /** Marks the APIServices that this class creates and deletes. */
   private static final String AUTOMANAGED_LABEL = "kube-aggregator.kubernetes.io/automanaged";
 
-  private static final long CORE_PRIORITY = 18_000;
-  private static final long GROUP_PRIORITY = 17_000;
+  /** The priorities of the built-in groups, by the first word of their names. */
+  private static final Map<String, Long> GROUP_PRIORITIES =
+      Map.ofEntries(
+          Map.entry("", 18_000L),
+          Map.entry("apps", 17_800L),
+          Map.entry("events", 17_750L),
+          Map.entry("authentication", 17_700L),
+          Map.entry("authorization", 17_600L),
+          Map.entry("autoscaling", 17_500L),
+          Map.entry("batch", 17_400L),
+          Map.entry("certificates", 17_300L),
+          Map.entry("networking", 17_200L),
+          Map.entry("policy", 17_100L),
+          Map.entry("rbac", 17_000L),
+          Map.entry("storage", 16_800L),
+          Map.entry("admissionregistration", 16_700L),
+          Map.entry("apiextensions", 16_700L),
+          Map.entry("scheduling", 16_600L),
+          Map.entry("coordination", 16_500L),
+          Map.entry("node", 16_300L),
+          Map.entry("discovery", 16_200L),
+          Map.entry("resource", 16_200L),
+          Map.entry("flowcontrol", 16_100L));
+
+  /** The built-in versions whose priority is not {@link #VERSION_PRIORITY}, by APIService name. */
+  private static final Map<String, Long> VERSION_PRIORITIES =
+      Map.of(
+          "v1.",
+          1L,
+          "v2.autoscaling",
+          30L,
+          "v1.flowcontrol.apiserver.k8s.io",
+          21L,
+          "v1.resource.k8s.io",
+          21L);
+
   private static final long CUSTOM_PRIORITY = 1_000;
   private static final long VERSION_PRIORITY = 15;
   private static final long CUSTOM_VERSION_PRIORITY = 100;
@@ -50,6 +84,8 @@ public final class ApiServiceRegistrar {
         missing.put(version + "." + group, new GroupVersion(group, version));
       }
     }
+    // As in Kubernetes, the group of APIServices has no APIService.
+    missing.remove("v1.apiregistration.k8s.io");
     for (CachedObject each : existing) {
       boolean wanted = missing.remove(each.name()) != null;
       if (!wanted && each.labels().has(AUTOMANAGED_LABEL)) {
@@ -67,7 +103,9 @@ public final class ApiServiceRegistrar {
         served.resources(version.group(), version.version()).stream()
             .anyMatch(type -> !type.builtin());
     long priority =
-        custom ? CUSTOM_PRIORITY : version.group().isEmpty() ? CORE_PRIORITY : GROUP_PRIORITY;
+        custom
+            ? CUSTOM_PRIORITY
+            : GROUP_PRIORITIES.getOrDefault(version.group().split("\\.", -1)[0], CUSTOM_PRIORITY);
     JsonObject labels = JsonObject.of(AUTOMANAGED_LABEL, custom ? "true" : "onstart");
     JsonObject service =
         JsonObject.of(
@@ -77,7 +115,11 @@ public final class ApiServiceRegistrar {
                     .put("group", version.group())
                     .put("version", version.version())
                     .put("groupPriorityMinimum", priority)
-                    .put("versionPriority", custom ? CUSTOM_VERSION_PRIORITY : VERSION_PRIORITY));
+                    .put(
+                        "versionPriority",
+                        custom
+                            ? CUSTOM_VERSION_PRIORITY
+                            : VERSION_PRIORITIES.getOrDefault(name, VERSION_PRIORITY)));
     registry.createIfAbsent(ResourceCall.internal(resource, "", name), service);
     updateStatus(name, Condition.LOCAL);
   }

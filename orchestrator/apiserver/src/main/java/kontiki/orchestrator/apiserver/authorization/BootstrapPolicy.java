@@ -104,7 +104,9 @@ public final class BootstrapPolicy {
     return key;
   }
 
-  private String bind(String namespace, String name, List<String> subjects) {
+  private String bind(String namespace, String nameAndRole, List<String> subjects) {
+    List<String> names = List.of(nameAndRole.split("="));
+    String name = names.getFirst();
     String kind = namespace.isEmpty() ? "ClusterRoleBinding" : "RoleBinding";
     String key = kind + "/" + namespace + "/" + name;
     JsonArray all = new JsonArray();
@@ -115,9 +117,12 @@ public final class BootstrapPolicy {
     binding.put(
         "roleRef",
         JsonObject.of(
-            "apiGroup", GROUP,
-            "kind", namespace.isEmpty() ? "ClusterRole" : "Role",
-            "name", name));
+            "apiGroup",
+            GROUP,
+            "kind",
+            namespace.isEmpty() ? "ClusterRole" : "Role",
+            "name",
+            names.getLast()));
     JsonFields.putUnlessEmpty(binding, "subjects", all);
     objects.put(key, binding);
     return key;

@@ -60,8 +60,12 @@ public final class SystemObjectsInitializer {
   public void run() throws InterruptedException {
     inParallel(NAMESPACES, this::ensureNamespace);
     inParallel(policy.objects(), this::ensureRbacObject);
-    ensurePriorityClass("system-cluster-critical", CLUSTER_CRITICAL, "cluster");
-    ensurePriorityClass("system-node-critical", NODE_CRITICAL, "node");
+    ensurePriorityClass(
+        "system-cluster-critical",
+        CLUSTER_CRITICAL,
+        "must run in the cluster, but can be moved to another node if necessary");
+    ensurePriorityClass(
+        "system-node-critical", NODE_CRITICAL, "must not be moved from their current node");
     allocations.repair(registry.reader().latest(registry.resource("services"), "").objects());
     network.ensureDefaultServiceCidr();
     ensureKubernetesService();
@@ -163,18 +167,14 @@ public final class SystemObjectsInitializer {
     return existing;
   }
 
-  private void ensurePriorityClass(String name, long value, String scope) {
+  private void ensurePriorityClass(String name, long value, String requirement) {
     create(
         "priorityclasses.scheduling.k8s.io",
         "",
         new JsonObject()
             .put("metadata", named(name))
             .put("value", value)
-            .put(
-                "description",
-                "Used for system critical pods that must not be moved from their current "
-                    + scope
-                    + "."));
+            .put("description", "Used for system critical pods that " + requirement + "."));
   }
 
   private void ensureKubernetesService() {

@@ -30,6 +30,7 @@ public final class FlowControlDefaultsEnsurer {
   private final ResourceRegistry registry;
   private final FlowControlDefaults policy;
   private final InstantSource clock;
+  private volatile long maintainedChanges = -1;
 
   public FlowControlDefaultsEnsurer(
       ResourceRegistry registry, FlowControlDefaults policy, InstantSource clock) {
@@ -38,7 +39,18 @@ public final class FlowControlDefaultsEnsurer {
     this.clock = clock;
   }
 
+  /** Returns whether flow control objects have changed since the last maintenance began. */
+  public boolean hasChanges() {
+    return maintainedChanges >= 0 && maintainedChanges != changes();
+  }
+
+  private long changes() {
+    return registry.resource("prioritylevelconfigurations" + GROUP).cache().changes()
+        + registry.resource("flowschemas" + GROUP).cache().changes();
+  }
+
   public void maintain() {
+    maintainedChanges = changes();
     StoredResource levels = registry.resource("prioritylevelconfigurations" + GROUP);
     StoredResource schemas = registry.resource("flowschemas" + GROUP);
     policy.levels().forEach(initial -> maintain(levels, initial));

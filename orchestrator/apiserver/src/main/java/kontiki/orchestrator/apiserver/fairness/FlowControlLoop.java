@@ -1,6 +1,7 @@
 package kontiki.orchestrator.apiserver.fairness;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 import org.slf4j.Logger;
@@ -14,12 +15,15 @@ public final class FlowControlLoop implements AutoCloseable {
 
   private final FlowControl control;
   private final Runnable maintenance;
+  private final BooleanSupplier due;
   private final Thread thread = Thread.ofVirtual().name("flow-control").unstarted(this::run);
 
   /**
    * @param maintenance ensures that the default objects exist with the right spec
+   * @param due whether to run the maintenance before its interval has passed
    */
-  public FlowControlLoop(FlowControl control, Runnable maintenance) {
+  public FlowControlLoop(FlowControl control, Runnable maintenance, BooleanSupplier due) {
+    this.due = due;
     this.control = control;
     this.maintenance = maintenance;
   }
@@ -35,7 +39,8 @@ public final class FlowControlLoop implements AutoCloseable {
       while (true) {
         Thread.sleep(FlowControl.SAMPLE_MILLIS);
         control.tick();
-        if (System.nanoTime() - lastMaintenanceNanos >= MAINTENANCE_INTERVAL_NANOS) {
+        if (due.getAsBoolean()
+            || System.nanoTime() - lastMaintenanceNanos >= MAINTENANCE_INTERVAL_NANOS) {
           lastMaintenanceNanos = System.nanoTime();
           maintain();
         }

@@ -5,22 +5,38 @@ import kontiki.orchestrator.api.tree.JsonObject;
 /** The {@code /version} response: the Kubernetes API version and the build information. */
 public final class ServerVersion {
   public static final String MAJOR = "1";
-  public static final String MINOR = "33";
-  public static final String GIT_VERSION = "v1.33.0+kontiki";
+  public static final String MINOR = "36";
+  public static final String GIT_VERSION = "v1.36.0+kontiki";
 
   private ServerVersion() {}
 
   public static JsonObject document() {
     return JsonObject.of(
-        "major", MAJOR,
-        "minor", MINOR,
-        "gitVersion", GIT_VERSION,
-        "gitCommit", "",
-        "gitTreeState", "clean",
-        "buildDate", "1970-01-01T00:00:00Z",
-        "goVersion", "none",
-        "compiler", "javac",
+        "major",
+        MAJOR,
+        "minor",
+        MINOR,
+        "emulationMajor",
+        MAJOR,
+        "emulationMinor",
+        MINOR,
+        "minCompatibilityMajor",
+        MAJOR,
+        "minCompatibilityMinor",
+        String.valueOf(Integer.parseInt(MINOR) - 1),
+        "gitVersion",
+        GIT_VERSION,
+        "gitCommit",
+        "",
+        "gitTreeState",
+        "clean",
+        "buildDate",
+        "1970-01-01T00:00:00Z",
+        "goVersion",
+        "none",
+        "compiler",
+        "javac",
         "platform",
-            "linux/" + (System.getProperty("os.arch", "").equals("aarch64") ? "arm64" : "amd64"));
+        "linux/" + (System.getProperty("os.arch", "").equals("aarch64") ? "arm64" : "amd64"));
   }
 }

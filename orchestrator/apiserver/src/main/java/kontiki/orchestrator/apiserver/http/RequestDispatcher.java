@@ -1,7 +1,9 @@
 package kontiki.orchestrator.apiserver.http;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /** Routes an authorized request to its handler. Thread-safe. */
@@ -14,6 +16,8 @@ public final class RequestDispatcher {
      */
     boolean serve(ApiRequest request) throws IOException, InterruptedException;
   }
+
+  private static final Pattern API_VERSION_PATH = Pattern.compile("/(api|apis/[^/]+)/[^/]+/?");
 
   private final List<PathRoute> extraRoutes;
   private final PathRoute paths;
@@ -37,7 +41,16 @@ public final class RequestDispatcher {
     if (request.info().resourceRequest()) {
       resources.serve(request);
     } else if (!paths.serve(request)) {
+      notFound(request);
+    }
+  }
+
+  /** Responds with a Status for an unknown API version, and with plain text for other paths. */
+  private static void notFound(ApiRequest request) {
+    if (API_VERSION_PATH.matcher(request.info().path()).matches()) {
       throw ApiErrors.noSuchPath();
     }
+    request.respond(
+        404, "text/plain; charset=utf-8", "404 page not found\n".getBytes(StandardCharsets.UTF_8));
   }
 }
