@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GarbageCollector extends Controller {
   private static final String KINDS = "kinds";
+  private static final String CRDS = "customresourcedefinitions.apiextensions.k8s.io";
   private static final Duration DISCOVERY_PERIOD = Duration.ofSeconds(30);
 
   /**
@@ -47,6 +48,7 @@ public final class GarbageCollector extends Controller {
   static final int MAX_OWNER_LOOKUPS = 100;
 
   private final OwnerGraph graph = new OwnerGraph();
+  private final WorkQueue<String> discovery = new WorkQueue<>(clock);
   private final MetadataInformers metadataInformers;
   private final Consumer<Informer<PartialObjectMetadata>> informerStarter;
 
@@ -64,10 +66,9 @@ public final class GarbageCollector extends Controller {
       Function<ResourceRef, ResourceHandler<HasMetadata>> observer) {
     super("garbage-collector", context);
     this.informerStarter = informerStarter;
-    WorkQueue<String> refresh = new WorkQueue<>(clock);
-    addLoop(new WorkLoop<>("garbage-collector-kinds", refresh, _ -> refresh()));
+    addLoop(new WorkLoop<>("garbage-collector-kinds", discovery, _ -> refresh()));
     addLoop(this::reconcile);
-    refresh.add(KINDS);
+    discovery.add(KINDS);
     Set<String> watched = new LinkedHashSet<>();
     for (Informer<? extends HasMetadata> informer : cluster.informers().all()) {
       if (informer == cluster.tokenSecrets || informer == cluster.bootstrapTokens) {
@@ -86,9 +87,16 @@ public final class GarbageCollector extends Controller {
     for (Discovery.Served one : served) {
       found.putIfAbsent(one.ref().apiVersion() + "/" + one.ref().kind(), one.ref());
     }
+    Set<String> before = kinds.keySet();
     kinds = Map.copyOf(found);
+    // An owner of a new kind may have been deleted before its informer could see it.
+    graph.dependentsOfOwners(owner -> !before.contains(kindOf(owner))).forEach(queue::add);
     metadataInformers.refresh(served).forEach(informerStarter);
     return DISCOVERY_PERIOD;
+  }
+
+  private static String kindOf(OwnerReference owner) {
+    return owner.getApiVersion() + "/" + owner.getKind();
   }
 
   private final class Handler implements ResourceHandler<HasMetadata> {
@@ -117,6 +125,9 @@ public final class GarbageCollector extends Controller {
     }
 
     private void put(HasMetadata object) {
+      if (ref.qualifiedName().equals(CRDS)) {
+        discovery.add(KINDS);
+      }
       OwnerGraph.Item item = OwnerGraph.Item.of(ref, object);
       Optional<OwnerGraph.Item> old = graph.put(item);
       boolean same =
@@ -192,7 +203,7 @@ public final class GarbageCollector extends Controller {
           ? OwnerState.WAITING_FOR_DEPENDENTS
           : OwnerState.SOLID;
     }
-    ResourceRef ref = kinds.get(reference.getApiVersion() + "/" + reference.getKind());
+    ResourceRef ref = kinds.get(kindOf(reference));
     if (ref == null || (ref.namespaced() && item.namespace() == null)) {
       // An unknown kind may be discovered later, and a namespaced owner of a cluster-scoped object
       // cannot be looked up. Never delete in either case.

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import kontiki.orchestrator.client.ResourceRef;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,15 @@ final class OwnerGraph {
 
   synchronized Optional<Item> get(String uid) {
     return Optional.ofNullable(items.get(uid));
+  }
+
+  /** Returns the sorted UIDs of the objects that have a matching owner reference. */
+  synchronized List<String> dependentsOfOwners(Predicate<OwnerReference> matches) {
+    return items.values().stream()
+        .filter(item -> item.owners().stream().anyMatch(matches))
+        .map(Item::uid)
+        .sorted()
+        .toList();
   }
 
   /** Returns the dependents of an owner, excluding those in other namespaces. */
