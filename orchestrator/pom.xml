@@ -13,4 +13,12 @@
     <module>scheduler</module>
     <module>cli</module>
   </modules>
+  <profiles>
+    <!-- The JUnit extension is not part of the executable, so the quick build skips it. -->
+    <profile>
+      <id>junit</id>
+      <activation><property><name>!quick</name></property></activation>
+      <modules><module>junit</module></modules>
+    </profile>
+  </profiles>
 </project>

@@ -58,7 +58,8 @@ public final class ControllerSet implements ElectedProcess.Loops {
     this(context, options, Informer::start);
   }
 
-  ControllerSet(
+  /** Creates all controllers, and passes the informers that they add later to the starter. */
+  public ControllerSet(
       ControllerContext context,
       ControllerOptions options,
       Consumer<Informer<PartialObjectMetadata>> informerStarter) {

@@ -13,13 +13,13 @@ import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link Scheduler}: one thread for scheduling, and virtual threads for binding. */
-final class SchedulerLoops implements ElectedProcess.Loops {
+public final class SchedulerLoops implements ElectedProcess.Loops {
   private final SchedulerInformers informers;
   private final Scheduler scheduler;
   private final ExecutorService binder = Executors.newVirtualThreadPerTaskExecutor();
   private volatile @Nullable Thread thread;
 
-  SchedulerLoops(ApiClient client, SchedulerConfiguration settings, Events events) {
+  public SchedulerLoops(ApiClient client, SchedulerConfiguration settings, Events events) {
     InstantSource clock = InstantSource.system();
     RandomGenerator random = RandomGenerator.getDefault();
     this.informers =

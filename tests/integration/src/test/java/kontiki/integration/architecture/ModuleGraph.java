@@ -64,6 +64,12 @@ final class ModuleGraph {
           module("orchestrator/controllers", CLIENT + "pki/ca"),
           module("orchestrator/scheduler", CLIENT),
           module("orchestrator/cli", PKI + CLIENT),
+          module(
+              "orchestrator/junit",
+              PKI
+                  + CLIENT
+                  + "orchestrator/apiserver orchestrator/cli orchestrator/controllers"
+                  + " orchestrator/scheduler"),
           module("node/cri", ""),
           module("node/csi", "node/cri"),
           module("node/kubelet", PKI + CLIENT + "node/cri node/csi"),

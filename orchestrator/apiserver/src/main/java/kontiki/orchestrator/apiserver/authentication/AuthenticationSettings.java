@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * The authentication methods in addition to client certificates and service account tokens.
  *
  * @param anonymous the paths that accept anonymous requests
- * @param tokens the static token file; null for none
+ * @param tokens the static tokens, such as those of a token file; null for none
  * @param bootstrapTokens whether new nodes may use bootstrap tokens
  * @param proxy null if there is no authenticating proxy
  * @param webhook verifies tokens that no other authenticator accepts; null for none
  */
 public record AuthenticationSettings(
     AnonymousAccess anonymous,
-    @Nullable TokenFileAuthenticator tokens,
+    @Nullable TokenAuthenticator tokens,
     boolean bootstrapTokens,
     @Nullable Proxy proxy,
     ReloadableConfig<List<Issuer>> issuers,

@@ -26,6 +26,8 @@ final class SimulatedNodes {
   /** The kubelet's lease renewal interval. */
   private static final Duration RENEW_INTERVAL = Duration.ofSeconds(10);
 
+  private static final String NAME_PREFIX = "simulated-";
+
   private static final String NODE =
       """
       {"kind": "Node", "apiVersion": "v1",
@@ -36,9 +38,7 @@ final class SimulatedNodes {
          "kubernetes.io/os": "linux",
          "topology.kubernetes.io/region": "simulated",
          "topology.kubernetes.io/zone": "%2$s"}},
-       "spec": {
-         "podCIDR": "%3$s", "podCIDRs": ["%3$s"],
-         "taints": [{"key": "kontiki.simulated", "effect": "NoSchedule"}]},
+       "spec": {"podCIDR": "%3$s", "podCIDRs": ["%3$s"]},
        "status": {
          "capacity": {"cpu": "32", "memory": "256Gi", "ephemeral-storage": "1Ti", "pods": "110"},
          "allocatable": {"cpu": "32", "memory": "256Gi", "ephemeral-storage": "1Ti", "pods": "110"},
@@ -75,17 +75,29 @@ final class SimulatedNodes {
   }
 
   static String name(int number) {
-    return String.format(Locale.ROOT, "simulated-%05d", number);
+    return NAME_PREFIX + String.format(Locale.ROOT, "%05d", number);
   }
 
-  /** Registers a node and creates its lease. Each zone gets a consecutive range of nodes. */
-  void register(int number) {
+  static boolean isSimulated(@Nullable String nodeName) {
+    return nodeName != null && nodeName.startsWith(NAME_PREFIX);
+  }
+
+  /**
+   * Registers a node and creates its lease. Each zone gets a consecutive range of nodes.
+   *
+   * @param tainted whether to keep away the pods that do not tolerate simulated nodes
+   */
+  void register(int number, boolean tainted) {
     String name = name(number);
     String zone = "zone-" + (long) number * zones / count;
     String podCidr = "100." + (64 + number / 256) + "." + number % 256 + ".0/24";
     String now = Timestamps.seconds(clock.instant());
-    api.send(
-        "create node", "POST", NODES, Json.parseObject(NODE.formatted(name, zone, podCidr, now)));
+    JsonObject node = Json.parseObject(NODE.formatted(name, zone, podCidr, now));
+    if (tainted) {
+      JsonObject taint = JsonObject.of("key", "kontiki.simulated", "effect", "NoSchedule");
+      node.ensureObject("spec").ensureList("taints").append(taint);
+    }
+    api.send("create node", "POST", NODES, node);
     leases.set(
         number,
         api.send(

@@ -52,7 +52,7 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     this.out = out;
     InstantSource clock = InstantSource.system();
     this.nodes = new SimulatedNodes(api, clock, options.nodes, options.zones);
-    this.pods = new SimulatedPods(client, api, executor, clock);
+    this.pods = new SimulatedPods(client, api, executor, clock, "kontiki.simulated");
   }
 
   void run() throws InterruptedException {
@@ -98,7 +98,7 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
             SimulationApiClient.forEachParallel(
                 options.nodes,
                 number -> {
-                  nodes.register(number);
+                  nodes.register(number, true);
                   registered.incrementAndGet();
                 }));
     await("nodes", options.nodes, registered::get, start, creation);

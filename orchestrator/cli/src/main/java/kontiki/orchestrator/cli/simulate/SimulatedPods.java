@@ -28,7 +28,7 @@ import kontiki.orchestrator.client.ApiTransport;
  */
 final class SimulatedPods {
   private static final String WATCH =
-      "/api/v1/pods?watch=true&allowWatchBookmarks=true&labelSelector=kontiki.simulated";
+      "/api/v1/pods?watch=true&allowWatchBookmarks=true&labelSelector=";
 
   /** Requests the existing pods first, then a bookmark, then the changes. */
   private static final String INITIAL_EVENTS =
@@ -36,23 +36,6 @@ final class SimulatedPods {
 
   private static final Duration REWATCH_DELAY = Duration.ofMillis(500);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
-  private static final String RUNNING =
-      """
-      {"metadata": {"uid": "%1$s"},
-       "status": {
-         "phase": "Running", "startTime": "%2$s",
-         "podIP": "%3$s", "podIPs": [{"ip": "%3$s"}],
-         "conditions": [
-           {"type": "PodReadyToStartContainers", "status": "True", "lastTransitionTime": "%2$s"},
-           {"type": "Initialized", "status": "True", "lastTransitionTime": "%2$s"},
-           {"type": "Ready", "status": "True", "lastTransitionTime": "%2$s"},
-           {"type": "ContainersReady", "status": "True", "lastTransitionTime": "%2$s"},
-           {"type": "PodScheduled", "status": "True", "lastTransitionTime": "%2$s"}],
-         "containerStatuses": [
-           {"name": "main", "image": "kontiki.invalid/never-runs:1", "imageID": "",
-            "containerID": "simulated://%1$s", "ready": true, "started": true, "restartCount": 0,
-            "state": {"running": {"startedAt": "%2$s"}}}]}}
-      """;
 
   /** The lifecycle stage of a pod. */
   private enum Stage {
@@ -66,6 +49,7 @@ final class SimulatedPods {
   private final SimulationApiClient api;
   private final Executor executor;
   private final InstantSource clock;
+  private final String labelSelector;
   private final Map<String, Stage> stages = new ConcurrentHashMap<>();
   private final AtomicInteger bound = new AtomicInteger();
   private final AtomicInteger running = new AtomicInteger();
@@ -73,7 +57,16 @@ final class SimulatedPods {
   private final AtomicInteger addresses = new AtomicInteger();
   private String version = "";
 
-  SimulatedPods(ApiClient client, SimulationApiClient api, Executor executor, InstantSource clock) {
+  /**
+   * @param labelSelector the pods to watch, URL-encoded; empty for all
+   */
+  SimulatedPods(
+      ApiClient client,
+      SimulationApiClient api,
+      Executor executor,
+      InstantSource clock,
+      String labelSelector) {
+    this.labelSelector = labelSelector;
     this.client = client;
     this.api = api;
     this.executor = executor;
@@ -117,7 +110,7 @@ final class SimulatedPods {
 
   private void watch() throws IOException {
     String from = version.isEmpty() ? INITIAL_EVENTS : "&resourceVersion=" + version;
-    try (ApiTransport.Answer response = client.raw(ApiRequest.get(WATCH + from))) {
+    try (ApiTransport.Answer response = client.raw(ApiRequest.get(WATCH + labelSelector + from))) {
       if (response.status() >= 300) {
         throw ApiClient.refusal(response.status(), response.body().readAllBytes());
       }
@@ -150,7 +143,7 @@ final class SimulatedPods {
       stages.remove(uid);
       return;
     }
-    boolean isBound = pod.stringAt("spec", "nodeName") != null;
+    boolean isBound = SimulatedNodes.isSimulated(pod.stringAt("spec", "nodeName"));
     if (isBound && before == Stage.WAITING) {
       bound.incrementAndGet();
     }
@@ -164,18 +157,18 @@ final class SimulatedPods {
       executor.execute(() -> remove(uid, path));
     } else if (isBound && !terminating && before == Stage.WAITING) {
       stages.put(uid, Stage.BOUND);
-      executor.execute(() -> reportRunning(uid, path));
+      executor.execute(() -> reportRunning(uid, path, pod));
     } else {
       stages.putIfAbsent(uid, before);
     }
   }
 
-  private void reportRunning(String uid, String path) {
+  private void reportRunning(String uid, String path, JsonObject pod) {
     String now = clock.instant().truncatedTo(ChronoUnit.SECONDS).toString();
     int number = addresses.incrementAndGet();
     String address =
         "100." + (64 + (number >> 16 & 63)) + "." + (number >> 8 & 255) + "." + (number & 255);
-    JsonObject status = Json.parseObject(RUNNING.formatted(uid, now, address));
+    JsonObject status = SimulatedPodStatus.running(pod, now, address);
     boolean reported =
         retryWhileInStage(
             uid,

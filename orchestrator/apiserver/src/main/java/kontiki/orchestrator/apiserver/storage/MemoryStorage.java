@@ -7,14 +7,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory storage that keeps every version of every key and notifies watchers on the writer's
- * thread. It is the reference for the other implementations.
+ * An in-memory storage for tests and for the JUnit extension. It keeps all versions since the last
+ * compaction, ignores TTLs, and notifies watchers on the writer's thread. Thread-safe.
  */
 public final class MemoryStorage implements Storage {
-  private final TreeMap<Long, Event> log = new TreeMap<>();
+  private final TreeMap<String, Entry> latest = new TreeMap<>();
+  private final TreeMap<Long, Write> log = new TreeMap<>();
   private final List<MemoryWatch> watches = new ArrayList<>();
   private long revision = 1;
   private long compacted;
+
+  /** A change, and the entry that it replaced, which is null if it created the key. */
+  private record Write(Event event, @Nullable Entry previous) {}
 
   private final class MemoryWatch implements Watch {
     private final String prefix;
@@ -39,27 +43,28 @@ public final class MemoryStorage implements Storage {
     }
   }
 
-  private TreeMap<String, Entry> stateAt(long at) {
-    TreeMap<String, Entry> state = new TreeMap<>();
-    for (Event event : log.headMap(at, true).values()) {
-      byte[] value = event.value();
-      if (value == null) {
-        state.remove(event.key());
-      } else {
-        state.put(event.key(), new Entry(event.key(), value, event.revision()));
+  /** Returns the entries with a prefix as they were at a revision, by undoing later writes. */
+  private TreeMap<String, Entry> stateAt(long at, String prefix) {
+    TreeMap<String, Entry> state =
+        new TreeMap<>(latest.subMap(prefix, prefix + Character.MAX_VALUE));
+    for (Write write : log.tailMap(at, false).descendingMap().values()) {
+      String key = write.event().key();
+      if (key.startsWith(prefix)) {
+        state.compute(key, (_, _) -> write.previous());
       }
     }
     return state;
   }
 
   private WriteResult write(String key, byte @Nullable [] value, long expected) {
-    Entry current = stateAt(revision).get(key);
+    Entry current = latest.get(key);
     if ((current == null ? 0 : current.revision()) != expected) {
       return new WriteResult.Conflict(current);
     }
     revision++;
     Event event = new Event(key, value, revision);
-    log.put(revision, event);
+    log.put(revision, new Write(event, current));
+    latest.compute(key, (_, _) -> value == null ? null : new Entry(key, value, revision));
     List.copyOf(watches).forEach(watch -> watch.deliver(event));
     return new WriteResult.Written(revision);
   }
@@ -82,7 +87,7 @@ public final class MemoryStorage implements Storage {
 
   @Override
   public synchronized GetResult get(String key) {
-    return new GetResult(stateAt(revision).get(key), revision);
+    return new GetResult(latest.get(key), revision);
   }
 
   @Override
@@ -95,11 +100,10 @@ public final class MemoryStorage implements Storage {
     }
     long readAt = at == 0 ? revision : at;
     List<Entry> all =
-        stateAt(readAt)
+        stateAt(readAt, prefix)
             .tailMap(startAfter.isEmpty() ? prefix : startAfter, startAfter.isEmpty())
             .values()
             .stream()
-            .filter(entry -> entry.key().startsWith(prefix))
             .filter(entry -> last.isEmpty() || entry.key().compareTo(last) <= 0)
             .toList();
     List<Entry> page = limit == 0 || all.size() <= limit ? all : all.subList(0, limit);
@@ -119,7 +123,8 @@ public final class MemoryStorage implements Storage {
       listener.ended(new WatchEnd.Compacted(compacted));
       return watch;
     }
-    List.copyOf(log.tailMap(afterRevision, false).values()).forEach(watch::deliver);
+    List.copyOf(log.tailMap(afterRevision, false).values())
+        .forEach(write -> watch.deliver(write.event()));
     watches.add(watch);
     return watch;
   }
@@ -127,6 +132,7 @@ public final class MemoryStorage implements Storage {
   @Override
   public synchronized void compact(long at) {
     compacted = Math.max(compacted, at);
+    log.headMap(compacted).clear();
   }
 
   @Override

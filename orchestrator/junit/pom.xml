@@ -1,0 +1,106 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>kontiki</groupId><artifactId>orchestrator</artifactId><version>0.1.0</version></parent>
+  <artifactId>orchestrator-junit</artifactId>
+  <name>Orchestrator: JUnit extension</name>
+  <dependencies>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-cli</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-controllers</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <!-- Users of the extension provide their own version of JUnit. -->
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-testkit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <!-- Shades the control plane and its libraries, so that they cannot conflict with the user's fabric8,
+           Jackson and Netty. The prefix differs from that of kvstore-junit, so a project can use both. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals><goal>shade</goal></goals>
+            <configuration>
+              <dependencyReducedPomLocation>${project.build.directory}/reduced-pom.xml</dependencyReducedPomLocation>
+              <artifactSet>
+                <excludes>
+                  <exclude>org.slf4j:*</exclude>
+                  <exclude>org.jspecify:*</exclude>
+                </excludes>
+              </artifactSet>
+              <relocations>
+                <relocation><pattern>com.fasterxml.</pattern><shadedPattern>kontiki.shaded.com.fasterxml.</shadedPattern></relocation>
+                <relocation><pattern>com.google.</pattern><shadedPattern>kontiki.shaded.com.google.</shadedPattern></relocation>
+                <relocation><pattern>com.nimbusds.</pattern><shadedPattern>kontiki.shaded.com.nimbusds.</shadedPattern></relocation>
+                <relocation><pattern>de.siegmar.</pattern><shadedPattern>kontiki.shaded.de.siegmar.</shadedPattern></relocation>
+                <relocation><pattern>dev.cel.</pattern><shadedPattern>kontiki.shaded.dev.cel.</shadedPattern></relocation>
+                <relocation><pattern>io.fabric8.</pattern><shadedPattern>kontiki.shaded.io.fabric8.</shadedPattern></relocation>
+                <relocation><pattern>io.grpc.</pattern><shadedPattern>kontiki.shaded.io.grpc.</shadedPattern></relocation>
+                <relocation><pattern>io.netty.</pattern><shadedPattern>kontiki.shaded.io.netty.</shadedPattern></relocation>
+                <relocation><pattern>io.perfmark.</pattern><shadedPattern>kontiki.shaded.io.perfmark.</shadedPattern></relocation>
+                <relocation><pattern>io.prometheus.</pattern><shadedPattern>kontiki.shaded.io.prometheus.</shadedPattern></relocation>
+                <relocation><pattern>org.HdrHistogram.</pattern><shadedPattern>kontiki.shaded.org.HdrHistogram.</shadedPattern></relocation>
+                <relocation><pattern>org.antlr.</pattern><shadedPattern>kontiki.shaded.org.antlr.</shadedPattern></relocation>
+                <relocation><pattern>org.bouncycastle.</pattern><shadedPattern>kontiki.shaded.org.bouncycastle.</shadedPattern></relocation>
+                <relocation><pattern>org.snakeyaml.</pattern><shadedPattern>kontiki.shaded.org.snakeyaml.</shadedPattern></relocation>
+                <relocation><pattern>org.threeten.</pattern><shadedPattern>kontiki.shaded.org.threeten.</shadedPattern></relocation>
+                <relocation><pattern>picocli.</pattern><shadedPattern>kontiki.shaded.picocli.</shadedPattern></relocation>
+                <relocation><pattern>tools.jackson.</pattern><shadedPattern>kontiki.shaded.tools.jackson.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.kvstore.</pattern><shadedPattern>kontiki.shaded.kontiki.kvstore.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.pki.</pattern><shadedPattern>kontiki.shaded.kontiki.pki.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.orchestrator.api.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.api.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.orchestrator.apiserver.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.apiserver.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.orchestrator.cli.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.cli.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.orchestrator.client.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.client.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.orchestrator.controllers.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.controllers.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.orchestrator.scheduler.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.scheduler.</shadedPattern></relocation>
+              </relocations>
+              <filters>
+                <!-- Large and unused. -->
+                <filter>
+                  <artifact>org.bouncycastle:*</artifact>
+                  <excludes>
+                    <exclude>org/bouncycastle/pqc/**</exclude>
+                    <exclude>org/bouncycastle/oer/**</exclude>
+                  </excludes>
+                </filter>
+                <!-- The user's libraries would find these files. Without native code, Netty uses NIO and the JDK's TLS. -->
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.DSA</exclude>
+                    <exclude>META-INF/*.RSA</exclude>
+                    <exclude>META-INF/*.idx</exclude>
+                    <exclude>META-INF/*.properties</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/native/**</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>module-info.class</exclude>
+                    <exclude>**/*.proto</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+              </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,65 @@
+package kontiki.orchestrator.junit;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import kontiki.orchestrator.cli.simulate.SimulatedKubelets;
+import kontiki.orchestrator.client.ApiClient;
+
+/** Starts the components of one cluster, and stops them in reverse order. Thread-safe. */
+final class RunningCluster implements AutoCloseable {
+  final ClusterFiles files;
+  final EmbeddedApiServer server;
+  final AdminClient client;
+  final TestNamespaces namespaces;
+  private final Deque<Runnable> stopActions;
+
+  private RunningCluster(ClusterFiles files, ClusterSettings settings, Deque<Runnable> stopActions)
+      throws IOException, InterruptedException {
+    this.files = files;
+    this.stopActions = stopActions;
+    files.issueCertificates();
+    this.server = new EmbeddedApiServer(files);
+    stopActions.push(server::close);
+    ApiClient api = server.connect("kontiki-junit");
+    stopActions.push(api::close);
+    this.client = new AdminClient(api);
+    this.namespaces = new TestNamespaces(client);
+    // This request opens the connection while the server creates its bootstrap objects.
+    api.get("/livez");
+    server.awaitReady(Polling.TIMEOUT);
+    new CrdInstaller(client).install(settings.crds());
+    if (settings.nodes() > 0) {
+      SimulatedKubelets kubelets = new SimulatedKubelets(api, settings.nodes());
+      stopActions.push(kubelets::close);
+      kubelets.start();
+    }
+    if (settings.controllers()) {
+      EmbeddedControllers controllers = new EmbeddedControllers(server, files);
+      stopActions.push(controllers::close);
+      controllers.start(Polling.TIMEOUT);
+    }
+  }
+
+  /** Returns a cluster that is ready. After a failure, nothing is left running. */
+  static RunningCluster start(ClusterSettings settings) throws IOException, InterruptedException {
+    ClassPreloader.start();
+    ClusterFiles files = ClusterFiles.create();
+    Deque<Runnable> stopActions = new ArrayDeque<>();
+    try {
+      return new RunningCluster(files, settings, stopActions);
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      try (files) {
+        stopActions.forEach(Runnable::run);
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (files) {
+      stopActions.forEach(Runnable::run);
+    }
+  }
+}

@@ -1,0 +1,152 @@
+package kontiki.orchestrator.junit;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what a running cluster offers. */
+@Tag("long")
+class KontikiClusterTest {
+  private static final Path CRDS = Path.of("src/test/resources/crds");
+  private static final String WEBSITE =
+      "{apiVersion: example.com/v1, kind: %s, metadata: {name: shop}, spec: {replicas: %d}}";
+
+  @RegisterExtension
+  static final KontikiCluster cluster = KontikiCluster.create().withNodes(2).withCrds(CRDS);
+
+  private KubernetesClient client;
+
+  @BeforeEach
+  void connect() {
+    client = Clients.connect(cluster.kubeconfig());
+  }
+
+  @AfterEach
+  void disconnect() {
+    client.close();
+  }
+
+  private HasMetadata create(String yaml) {
+    return client.resource("---\n" + yaml).create();
+  }
+
+  @Test
+  void kubeconfigSelectsNamespaceOfTest() {
+    assertThat(client.getNamespace())
+        .isEqualTo(cluster.namespace())
+        .matches("test-kubeconfig-selects-namespace-of-test-\\d+");
+    assertThat(cluster.kubeconfigFile()).hasContent(cluster.kubeconfig());
+    assertThat(client.getMasterUrl().getPort()).isEqualTo(cluster.endpoint().getPort());
+  }
+
+  @Test
+  void validatesCustomResources() {
+    assertThatThrownBy(() -> create(WEBSITE.formatted("Website", 6)))
+        .hasMessageContaining("at most 5 replicas");
+  }
+
+  @Test
+  void collectsGarbageOfCrdThatWasJustInstalled(@TempDir Path directory) throws IOException {
+    String crd = Files.readString(CRDS.resolve("websites.yaml")).replace("ebsite", "ebshop");
+    cluster.installCrds(Files.writeString(directory.resolve("webshops.yaml"), crd));
+    HasMetadata owner = create(WEBSITE.formatted("Webshop", 1));
+    create(
+        """
+        apiVersion: v1
+        kind: ConfigMap
+        metadata:
+          name: page
+          ownerReferences: [{apiVersion: example.com/v1, kind: Webshop, name: shop, uid: %s}]
+        """
+            .formatted(owner.getMetadata().getUid()));
+    client.resource(owner).delete();
+    // Less than the garbage collector's discovery period.
+    assertThat(
+            client.configMaps().withName("page").waitUntilCondition(Objects::isNull, 20, SECONDS))
+        .isNull();
+  }
+
+  @Test
+  void rejectsBadCrdFiles(@TempDir Path directory) throws IOException {
+    assertThatThrownBy(() -> cluster.installCrds(directory.resolve("missing.yaml")))
+        .isInstanceOf(UncheckedIOException.class)
+        .hasMessageContaining("missing.yaml");
+    Path file = Files.writeString(directory.resolve("a.yaml"), WEBSITE.formatted("Website", 1));
+    assertThatThrownBy(() -> cluster.installCrds(file))
+        .hasMessageEndingWith("contains no CustomResourceDefinition");
+    String crd = Files.readString(CRDS.resolve("websites.yaml"));
+    Files.writeString(file, crd.replace("name: websites.", "name: other."));
+    assertThatThrownBy(() -> cluster.installCrds(file))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("a.yaml", "metadata.name");
+  }
+
+  @Test
+  void usersHaveOnlyWhatRbacGrants() {
+    create(
+        """
+        apiVersion: rbac.authorization.k8s.io/v1
+        kind: RoleBinding
+        metadata: {name: admins}
+        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-admin}
+        subjects: [{apiGroup: rbac.authorization.k8s.io, kind: Group, name: team}]
+        """);
+    try (KubernetesClient member = Clients.connect(cluster.kubeconfigFor("jane", "team"));
+        KubernetesClient other = Clients.connect(cluster.kubeconfigFor("jane"))) {
+      assertThat(member.secrets().list().getItems()).isEmpty();
+      assertThatThrownBy(() -> member.nodes().list()).hasMessageContaining("forbidden");
+      assertThatThrownBy(() -> other.secrets().list())
+          .isInstanceOfSatisfying(
+              KubernetesClientException.class, e -> assertThat(e.getCode()).isEqualTo(403));
+    }
+  }
+
+  @Test
+  void simulatedNodesRunAndDeletePods() {
+    assertThat(client.nodes().list().getItems()).hasSize(2);
+    create(
+        """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: web}
+        spec:
+          initContainers: [{name: setup, image: a}, {name: sidecar, image: b, restartPolicy: Always}]
+          containers: [{name: web, image: c}]
+        """);
+    Pod pod = client.pods().withName("web").waitUntilReady(60, SECONDS);
+    assertThat(pod.getStatus().getInitContainerStatuses())
+        .extracting(status -> status.getState().getRunning() != null)
+        .containsExactly(false, true);
+    assertThat(pod.getStatus().getContainerStatuses())
+        .extracting(ContainerStatus::getImage)
+        .containsExactly("c");
+    client.pods().withName("web").delete();
+    assertThat(client.pods().withName("web").waitUntilCondition(Objects::isNull, 60, SECONDS))
+        .isNull();
+  }
+
+  @Test
+  void rejectsBadArguments() {
+    assertThatThrownBy(() -> cluster.withNodes(-1)).hasMessageContaining("must be from 0 to");
+    assertThatThrownBy(() -> cluster.kubeconfigFor("")).hasMessageContaining("must not be empty");
+    assertThatThrownBy(KontikiCluster.create()::kubeconfig)
+        .hasMessageContaining("@RegisterExtension");
+  }
+}
