@@ -82,6 +82,24 @@ class MainTest {
   }
 
   @Test
+  void envtestReplacesOnlyItsOwnScripts(@TempDir Path directory) throws IOException {
+    assertThat(run("envtest", directory.toString())).isZero();
+    assertThat(run("envtest", directory.toString())).isZero();
+    assertThat(out.toString().lines()).containsOnly(directory.toString());
+    assertThat(directory.resolve("kube-scheduler")).isExecutable();
+    Path binary = Files.writeString(directory.resolve("etcd"), "a real binary");
+    assertThat(run("envtest", directory.toString())).isEqualTo(1);
+    assertThat(err.toString()).contains(binary + " exists and was not written by this command");
+    assertThat(binary).hasContent("a real binary");
+  }
+
+  @Test
+  void refusesUnimplementedKubernetesFlagByName() {
+    assertThat(run("apiserver", "--authorization-policy-file=abac.json")).isEqualTo(2);
+    assertThat(err.toString()).contains("--authorization-policy-file is not supported: ABAC");
+  }
+
+  @Test
   void unknownOptionPrintsOneLine() {
     assertThat(run("completion", "--colour", "bash")).isEqualTo(2);
     assertThat(err.toString().strip().lines()).hasSize(1);

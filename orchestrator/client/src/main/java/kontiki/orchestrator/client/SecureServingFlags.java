@@ -17,6 +17,8 @@ import kontiki.pki.transport.TlsParameters;
 import kontiki.pki.transport.TlsServer;
 import kontiki.pki.transport.internal.tls.KubernetesTlsFlags;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /**
@@ -25,6 +27,7 @@ import picocli.CommandLine.Option;
  * authentication, so no request is ever delegated to the API server.
  */
 public final class SecureServingFlags {
+  private static final Logger LOG = LoggerFactory.getLogger(SecureServingFlags.class);
   private static final List<String> HEALTH_PATHS = List.of("/healthz", "/livez", "/readyz");
   private static final String DELEGATION_HELP =
       "Serve the health endpoints to any client, by default on the port that Kubernetes uses. The"
@@ -96,6 +99,9 @@ public final class SecureServingFlags {
       return Optional.empty();
     }
     boolean isOpen = delegates || openPaths != null;
+    if (isOpen) {
+      LOG.info("serving only the health endpoints, to any client, at {}", address);
+    }
     Path clientCa =
         isOpen
             ? null

@@ -2,8 +2,10 @@ package kontiki.orchestrator.controllers;
 
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.Informer;
@@ -51,6 +53,7 @@ import kontiki.orchestrator.controllers.storageprotection.StorageProtectionContr
 public final class ControllerSet implements ElectedProcess.Loops {
   private final InformerSet informers;
   private final List<Controller> controllers;
+  private final Set<String> disabled = new HashSet<>();
   private final int workers;
 
   /** Creates all controllers. Informers that they add later for further kinds start immediately. */
@@ -118,6 +121,14 @@ public final class ControllerSet implements ElectedProcess.Loops {
     this.controllers = List.copyOf(all);
   }
 
+  /** Keeps the named controllers from running. Call it before {@link #start}. */
+  void disable(Set<String> names) {
+    disabled.addAll(names);
+    controllers.stream()
+        .filter(controller -> names.contains(controller.name()))
+        .forEach(controller -> controller.loops().forEach(WorkLoop::close));
+  }
+
   public List<Controller> controllers() {
     return controllers;
   }
@@ -130,7 +141,9 @@ public final class ControllerSet implements ElectedProcess.Loops {
   @Override
   public void start() {
     for (Controller controller : controllers) {
-      controller.loops().forEach(loop -> loop.start(workers));
+      if (!disabled.contains(controller.name())) {
+        controller.loops().forEach(loop -> loop.start(workers));
+      }
     }
   }
 

@@ -60,10 +60,10 @@ public final class ControllersCommand implements Callable<Integer> {
 
   @Option(
       names = "--root-ca-file",
-      required = true,
       paramLabel = "FILE",
-      description = "CA bundle that pods use to verify the API server.")
-  private Path rootCa = Path.of("");
+      description =
+          "CA bundle that pods use to verify the API server (default: that of --kubeconfig).")
+  private @Nullable Path rootCa;
 
   @Option(
       names = "--service-account-private-key-file",
@@ -71,6 +71,7 @@ public final class ControllersCommand implements Callable<Integer> {
       description = "Key that signs tokens in Secrets of type kubernetes.io/service-account-token.")
   private @Nullable Path serviceAccountKey;
 
+  @Mixin private ControllerSelectionFlags selection = new ControllerSelectionFlags();
   @Mixin private NodeIpamFlags podCidrs = new NodeIpamFlags();
 
   @Option(
@@ -151,6 +152,7 @@ public final class ControllersCommand implements Callable<Integer> {
             random,
             ControllerApiCallBatch.bounded(MAX_CONCURRENT_POD_REQUESTS));
     ControllerSet controllers = new ControllerSet(context, options);
+    controllers.disable(selection.disabled());
     ElectedProcess process =
         new ElectedProcess(client, election.settings("kube-controller-manager"), controllers);
     serving.serve(health, process.health(), "kube-controller-manager", KUBERNETES_PORT);
@@ -159,6 +161,9 @@ public final class ControllersCommand implements Callable<Integer> {
   }
 
   private RootCaBundle rootCertificates() throws IOException {
+    if (rootCa == null) {
+      return new RootCaBundle(KubeConfig.load(kubeconfig).connection().authority().pem());
+    }
     try {
       return RootCaBundle.watching(rootCa);
     } catch (NoSuchFileException e) {

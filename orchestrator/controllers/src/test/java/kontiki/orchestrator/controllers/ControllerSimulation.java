@@ -12,6 +12,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -53,6 +55,7 @@ final class ControllerSimulation {
   final SimulatedNodes nodes;
   final List<String> events = new ArrayList<>();
   final RootCaBundle rootCertificates = new RootCaBundle("CA");
+  final Set<String> controllerNames = new TreeSet<>();
   private final CsrSigningOptions signing;
   private final Optional<LoadBalancerAddressPool> loadBalancerPool;
   private ControllerProcess process;
@@ -122,6 +125,7 @@ final class ControllerSimulation {
             1);
     ControllerSet set = new ControllerSet(context, options, informers::add);
     informers.addAll(cluster.informers().all());
+    set.controllers().forEach(controller -> controllerNames.add(controller.name()));
     set.controllers().forEach(controller -> loops.addAll(controller.loops()));
     return new ControllerProcess(informers, loops);
   }

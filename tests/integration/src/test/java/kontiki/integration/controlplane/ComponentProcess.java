@@ -39,7 +39,6 @@ final class ComponentProcess implements AutoCloseable {
   static ComponentProcess start(Path directory, String levels, List<String> arguments)
       throws IOException {
     String name = arguments.getFirst();
-    Path log = directory.resolve(name + ".log");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
@@ -53,6 +52,13 @@ final class ComponentProcess implements AutoCloseable {
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
             Main.class.getName()));
     command.addAll(arguments);
+    return launch(directory, name, levels, command);
+  }
+
+  /** Runs a complete command line. Its log is NAME.log in the directory. */
+  static ComponentProcess launch(Path directory, String name, String levels, List<String> command)
+      throws IOException {
+    Path log = directory.resolve(name + ".log");
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectErrorStream(true)

@@ -21,6 +21,7 @@ import kontiki.orchestrator.apiserver.options.AuthenticationOptions;
 import kontiki.orchestrator.apiserver.options.AuthorizationOptions;
 import kontiki.orchestrator.apiserver.options.RuntimeConfigOptions;
 import kontiki.orchestrator.apiserver.options.ServingOptions;
+import kontiki.orchestrator.controllers.ControllerSelectionFlags;
 import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -122,6 +123,9 @@ public final class ComponentFlagValidator {
       }
       case AuthorizationOptions options -> {
         var _ = options.authorizers();
+      }
+      case ControllerSelectionFlags options -> {
+        var _ = options.disabled();
       }
       case AdmissionOptions options -> {
         var _ = options.settings();
