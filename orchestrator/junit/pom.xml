@@ -41,6 +41,7 @@
                 </excludes>
               </artifactSet>
               <relocations>
+                <relocation><pattern>cel.parser.</pattern><shadedPattern>kontiki.shaded.cel.parser.</shadedPattern></relocation>
                 <relocation><pattern>com.fasterxml.</pattern><shadedPattern>kontiki.shaded.com.fasterxml.</shadedPattern></relocation>
                 <relocation><pattern>com.google.</pattern><shadedPattern>kontiki.shaded.com.google.</shadedPattern></relocation>
                 <relocation><pattern>com.nimbusds.</pattern><shadedPattern>kontiki.shaded.com.nimbusds.</shadedPattern></relocation>
@@ -88,7 +89,13 @@
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/native/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/proguard/**</exclude>
+                    <exclude>META-INF/services/java.*</exclude>
+                    <exclude>META-INF/services/reactor.*</exclude>
                     <exclude>META-INF/versions/**</exclude>
+                    <exclude>android/annotation/**</exclude>
+                    <exclude>javax/annotation/**</exclude>
+                    <exclude>org/codehaus/mojo/**</exclude>
                     <exclude>module-info.class</exclude>
                     <exclude>**/*.proto</exclude>
                   </excludes>
