@@ -25,7 +25,7 @@ public final class CtlConnectionOptions {
 
   /** Returns the namespace for objects that do not specify one. */
   public String namespace(KubeConfig config) {
-    return namespace == null ? config.connection().namespace() : namespace;
+    return namespace == null ? config.namespace() : namespace;
   }
 
   /** Returns whether the namespace was given by a flag rather than by the context. */

@@ -3,6 +3,9 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.orchestrator.client.KubeConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -20,27 +23,32 @@ public final class KubeconfigOptions {
 
   /** Loads the kubeconfig, or throws an IOException naming the file if it is missing or invalid. */
   public KubeConfig load() throws IOException {
-    Path file = file();
-    if (!Files.exists(file)) {
+    List<Path> files = files();
+    if (files.stream().noneMatch(Files::exists)) {
       throw new IOException(
           "kubeconfig "
-              + file
+              + files.stream().map(Path::toString).collect(Collectors.joining(", "))
               + " not found: start a cluster with 'kontiki up', or specify a file with"
               + " --kubeconfig");
     }
-    KubeConfig config = KubeConfig.load(file);
+    KubeConfig config = KubeConfig.loadAll(files);
     return context == null ? config : config.withCurrentContext(context);
   }
 
-  private Path file() {
+  private List<Path> files() {
     if (kubeconfig != null) {
-      return kubeconfig;
+      return List.of(kubeconfig);
     }
-    String fromEnvironment = System.getenv("KUBECONFIG");
-    if (fromEnvironment != null && !fromEnvironment.isEmpty()) {
-      return Path.of(fromEnvironment.split(":", 2)[0]);
+    List<Path> listed =
+        Stream.of(System.getenv().getOrDefault("KUBECONFIG", "").split(":"))
+            .filter(name -> !name.isEmpty())
+            .map(Path::of)
+            .toList();
+    if (!listed.isEmpty()) {
+      return listed;
     }
     String home = System.getenv("HOME");
-    return Path.of(home == null ? System.getProperty("user.home") : home, ".kube", "config");
+    return List.of(
+        Path.of(home == null ? System.getProperty("user.home") : home, ".kube", "config"));
   }
 }

@@ -63,7 +63,12 @@ public final class ApiClient implements AutoCloseable {
    * @param component the Kubernetes component name, such as {@code kube-scheduler}
    */
   public static ApiClient connect(KubeConfig config, String component) {
-    return new ApiClient(transport(config, component), RateLimiter.of(200, 400, 10_000));
+    return connect(config, ContextClient.of(config), component);
+  }
+
+  /** Creates a client that uses, and finally closes, a {@link ContextClient} of the kubeconfig. */
+  public static ApiClient connect(KubeConfig config, ContextClient context, String component) {
+    return new ApiClient(transport(config, context, component), RateLimiter.of(200, 400, 10_000));
   }
 
   /**
@@ -71,16 +76,19 @@ public final class ApiClient implements AutoCloseable {
    * relies on the server's API Priority and Fairness instead.
    */
   public static ApiClient unlimited(KubeConfig config, String component) {
-    return new ApiClient(transport(config, component));
+    return new ApiClient(transport(config, ContextClient.of(config), component));
   }
 
   /** Returns a transport to the kubeconfig's server, with failover if it lists several. */
-  private static ApiTransport transport(KubeConfig config, String component) {
-    HttpTransport transport = HttpTransport.of(config.connection(), component);
+  private static ApiTransport transport(
+      KubeConfig config, ContextClient context, String component) {
+    HttpTransport transport = new HttpTransport(context, component);
     KubeConfigServerList servers = config.servers();
-    return servers.get().isEmpty()
-        ? transport
-        : new FailoverTransport(servers, transport::withServer).start();
+    if (servers.get().isEmpty()) {
+      return transport;
+    }
+    transport.close(); // It is only the template for the transport to each server.
+    return new FailoverTransport(servers, transport::withServer).start();
   }
 
   public String server() {

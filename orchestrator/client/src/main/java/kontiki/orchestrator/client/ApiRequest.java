@@ -23,11 +23,21 @@ public record ApiRequest(
   /** The default time to wait for the response headers. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
-  public ApiRequest {
-    headers = Map.copyOf(headers);
+  /** Not compact, because javac would omit the body's annotation from the class file. */
+  public ApiRequest(
+      String method,
+      String path,
+      Map<String, String> headers,
+      byte @Nullable [] body,
+      Duration timeout) {
     if (!path.startsWith("/")) {
       throw new IllegalArgumentException("a request path must start with a slash: " + path);
     }
+    this.method = method;
+    this.path = path;
+    this.headers = Map.copyOf(headers);
+    this.body = body;
+    this.timeout = timeout;
   }
 
   /** Returns a GET request that accepts JSON. */

@@ -7,12 +7,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import kontiki.orchestrator.client.internal.kubeconfig.KubeconfigPaths;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.YamlFiles;
 import kontiki.pki.ca.internal.files.DurableFiles;
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A kubeconfig file with its clusters, users and contexts. Immutable: modifications return a new
- * instance. Unknown fields are preserved when the file is written. Supports certificate and token
- * authentication; exec credential plugins are rejected.
+ * instance. Unknown fields are preserved when the file is written. A user's {@code exec} field runs
+ * a program, so connect only with kubeconfigs that you trust.
  */
 public final class KubeConfig {
   private static final List<String> SECTIONS = List.of("clusters", "users", "contexts");
@@ -73,6 +73,47 @@ public final class KubeConfig {
     } catch (IllegalArgumentException e) {
       throw new IOException("kubeconfig " + file + ": " + e.getMessage(), e);
     }
+  }
+
+  /**
+   * Reads and merges files, as kubectl does for {@code KUBECONFIG}. The first file that has a
+   * cluster, user or context of some name, or a current context, provides it. Missing files are
+   * skipped.
+   *
+   * @throws IOException if a file cannot be read or is not a valid kubeconfig
+   */
+  public static KubeConfig loadAll(List<Path> files) throws IOException {
+    List<Path> existing = files.stream().filter(Files::exists).toList();
+    if (existing.size() == 1) {
+      return load(existing.getFirst());
+    }
+    KubeConfig merged = empty();
+    for (Path file : existing.reversed()) {
+      KubeConfig read = load(file);
+      try {
+        merged = merged.merge(read.withAbsolutePaths());
+      } catch (IllegalArgumentException e) {
+        throw new IOException("kubeconfig " + file + ": " + e.getMessage(), e);
+      }
+      if (!read.currentContext().isEmpty()) {
+        merged = merged.withCurrentContext(read.currentContext());
+      }
+    }
+    return merged;
+  }
+
+  private KubeConfig withAbsolutePaths() {
+    Map<String, Object> changed = new LinkedHashMap<>(document);
+    for (String section : List.of("clusters", "users")) {
+      List<Map<String, Object>> entries = entries(section);
+      for (Map<String, Object> entry : entries) {
+        entry.computeIfPresent(
+            BODY.get(section),
+            (kind, body) -> KubeconfigPaths.resolve(object(body, "a " + kind), directory));
+      }
+      changed.put(section, entries);
+    }
+    return new KubeConfig(changed, directory);
   }
 
   /**
@@ -219,96 +260,57 @@ public final class KubeConfig {
         target, yaml().getBytes(StandardCharsets.UTF_8), DurableFiles.OWNER_ONLY);
   }
 
-  /** Returns the connection settings of the current context. */
+  /** Returns the URL of the current context's API server. */
+  public URI server() {
+    return settings().connection().server();
+  }
+
+  /** Returns the default namespace of the current context. */
+  public String namespace() {
+    return settings().connection().namespace();
+  }
+
+  /** Returns the {@linkplain #connection(String) connection settings} of the current context. */
   public Connection connection() {
+    return settings().plainConnection();
+  }
+
+  /**
+   * Returns the connection settings of a context. They cannot express a credential plugin, a proxy
+   * or a TLS server name; {@link ApiClient} and {@link ContextClient} support those.
+   *
+   * @throws IllegalArgumentException if the context, its cluster or its user is missing, unusable
+   *     or has one of those settings; the message says which
+   */
+  public Connection connection(String context) {
+    return settings(context).plainConnection();
+  }
+
+  ContextSettings settings() {
     String current = currentContext();
     if (current.isEmpty()) {
       throw new IllegalArgumentException(
           "the kubeconfig has no current context; choose one of " + contexts());
     }
-    return connection(current);
+    return settings(current);
   }
 
-  /**
-   * Returns the connection settings of a context.
-   *
-   * @throws IllegalArgumentException if the context, its cluster or its user is missing or
-   *     unusable; the message says which
-   */
-  public Connection connection(String context) {
-    Map<String, Object> contextEntry = body("contexts", context);
-    if (contextEntry == null) {
+  private ContextSettings settings(String name) {
+    Map<String, Object> context = body("contexts", name);
+    if (context == null) {
       throw new IllegalArgumentException(
-          "the kubeconfig has no context " + context + ", only " + contexts());
+          "the kubeconfig has no context " + name + ", only " + contexts());
     }
-    String clusterName = String.valueOf(contextEntry.get("cluster"));
-    String userName = String.valueOf(contextEntry.get("user"));
-    Map<String, Object> cluster = body("clusters", clusterName);
-    Map<String, Object> user = body("users", userName);
+    Map<String, Object> cluster = body("clusters", String.valueOf(context.get("cluster")));
+    Map<String, Object> user = body("users", String.valueOf(context.get("user")));
     if (cluster == null || user == null) {
       throw new IllegalArgumentException(
-          "context " + context + " refers to a cluster or user that is not in the kubeconfig");
+          "context " + name + " refers to a cluster or user that is not in the kubeconfig");
     }
-    if (user.containsKey("exec") || user.containsKey("auth-provider")) {
-      throw new IllegalArgumentException(
-          "user "
-              + userName
-              + " needs a credential plugin, which is not supported; use a certificate or a token");
-    }
-    for (String unsupported : List.of("insecure-skip-tls-verify", "tls-server-name", "proxy-url")) {
-      Object value = cluster.get(unsupported);
-      if (value != null && !value.equals(false)) {
-        throw new IllegalArgumentException(
-            "cluster " + clusterName + " sets " + unsupported + ", which is not supported");
-      }
-    }
-    PemSource ca = pem(cluster, "certificate-authority");
-    if (ca == null) {
-      throw new IllegalArgumentException(
-          "cluster " + clusterName + " has no certificate-authority");
-    }
-    PemSource certificate = pem(user, "client-certificate");
-    PemSource key = pem(user, "client-key");
-    if ((certificate == null) != (key == null)) {
-      throw new IllegalArgumentException(
-          "user " + userName + " must set both client-certificate and client-key, or neither");
-    }
-    String tokenFile = string(user, "tokenFile");
-    String namespace = string(contextEntry, "namespace");
-    return new Connection(
-        server(cluster, clusterName),
-        ca,
-        certificate,
-        key,
-        string(user, "token"),
-        tokenFile == null ? null : directory.resolve(tokenFile),
-        namespace == null ? "default" : namespace);
-  }
-
-  private static URI server(Map<String, Object> cluster, String name) {
-    String server = string(cluster, "server");
-    if (server == null || !server.startsWith("https://")) {
-      throw new IllegalArgumentException(
-          "cluster " + name + " has server " + server + "; only https is supported");
-    }
-    return URI.create(server.endsWith("/") ? server.substring(0, server.length() - 1) : server);
-  }
-
-  private @Nullable PemSource pem(Map<String, Object> from, String field) {
-    String data = string(from, field + "-data");
-    if (data != null) {
-      try {
-        return PemSource.Inline.of(Base64.getMimeDecoder().decode(data));
-      } catch (IllegalArgumentException e) {
-        throw new IllegalArgumentException(field + "-data is not valid base64", e);
-      }
-    }
-    String path = string(from, field);
-    return path == null ? null : new PemSource.File(directory.resolve(path));
-  }
-
-  private static @Nullable String string(Map<String, Object> from, String field) {
-    return from.get(field) instanceof String text && !text.isEmpty() ? text : null;
+    return ContextSettings.of(
+        context,
+        KubeconfigPaths.resolve(cluster, directory),
+        KubeconfigPaths.resolve(user, directory));
   }
 
   private @Nullable Map<String, Object> body(String section, String name) {

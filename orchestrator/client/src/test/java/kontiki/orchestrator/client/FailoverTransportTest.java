@@ -101,7 +101,7 @@ class FailoverTransportTest {
   }
 
   private static FailoverTransport transportTo(KubeConfig config) {
-    HttpTransport first = HttpTransport.of(config.connection(), "test");
+    HttpTransport first = new HttpTransport(ContextClient.of(config), "test");
     return new FailoverTransport(config.servers(), first::withServer);
   }
 

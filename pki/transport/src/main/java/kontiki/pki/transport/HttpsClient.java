@@ -2,6 +2,7 @@ package kontiki.pki.transport;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,8 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import kontiki.pki.transport.internal.proxy.Tunnel;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +35,17 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
   private final TlsIdentity identity;
   private final boolean http2;
   private final @Nullable ServerProof server;
+  private final @Nullable Tunnel tunnel;
   private @Nullable HttpClient current;
   private @Nullable SSLContext context;
 
   private HttpsClient(TlsIdentity identity, boolean http2, @Nullable ServerProof server) {
+    this(identity, http2, server, null);
+  }
+
+  private HttpsClient(
+      TlsIdentity identity, boolean http2, @Nullable ServerProof server, @Nullable Tunnel tunnel) {
+    this.tunnel = tunnel;
     this.identity = identity;
     this.http2 = http2;
     this.server = server;
@@ -56,6 +66,24 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     return new HttpsClient(identity, true, server);
   }
 
+  /**
+   * Creates a client that sends all requests to one server, through a proxy or under another name.
+   *
+   * @param serverName the name for SNI, the Host header and certificate verification; null for the
+   *     server's host
+   * @param proxy an {@code http}, {@code https} or {@code socks5} URL, which may have a user name
+   *     and password; null to connect directly
+   * @throws IllegalArgumentException if the name or the proxy's URL is invalid
+   */
+  public static HttpsClient createTunneled(
+      TlsIdentity identity, URI server, @Nullable String serverName, @Nullable URI proxy) {
+    try {
+      return new HttpsClient(identity, true, null, Tunnel.open(server, serverName, proxy));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot listen on a loopback port: " + e.getMessage(), e);
+    }
+  }
+
   @Override
   public HttpResponse<InputStream> send(HttpRequest request)
       throws IOException, InterruptedException {
@@ -66,10 +94,14 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
   public <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body)
       throws IOException, InterruptedException {
     try {
-      return client(request.uri()).send(request, body);
+      return client(request.uri()).send(route(request), body);
     } catch (ConnectException | HttpTimeoutException unreachable) {
       throw unreachable;
     } catch (IOException failure) {
+      IOException dialFailure = tunnel == null ? null : tunnel.dialFailure();
+      if (dialFailure != null && failure instanceof SSLHandshakeException) {
+        throw dialFailure;
+      }
       // The server's alert does not say why it rejected the certificate, and a reset may arrive
       // first.
       Optional<String> expired = identity.expired();
@@ -84,7 +116,11 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
 
   public <T> CompletableFuture<HttpResponse<T>> sendAsync(
       HttpRequest request, HttpResponse.BodyHandler<T> body) {
-    return client(request.uri()).sendAsync(request, body);
+    return client(request.uri()).sendAsync(route(request), body);
+  }
+
+  private HttpRequest route(HttpRequest request) {
+    return tunnel == null ? request : tunnel.route(request);
   }
 
   @Override
@@ -95,9 +131,24 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     if (server == null || server.name() == null) {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
     }
+    if (tunnel != null) {
+      return upgradeConnected(tunnel.connect(tls), parameters, request);
+    }
     SSLSocket socket = (SSLSocket) tls.getSocketFactory().createSocket();
     socket.setSSLParameters(parameters);
     return UpgradedConnection.open(socket, CONNECT_TIMEOUT, request);
+  }
+
+  private static UpgradedConnection upgradeConnected(
+      SSLSocket socket, SSLParameters parameters, UpgradedConnection.Request request)
+      throws IOException {
+    try {
+      socket.setSSLParameters(parameters);
+      return UpgradedConnection.handshake(socket, CONNECT_TIMEOUT, request);
+    } catch (IOException | RuntimeException e) {
+      socket.close();
+      throw e;
+    }
   }
 
   private synchronized HttpClient client(URI uri) {
@@ -116,7 +167,7 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
               .version(http2 ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1)
               .connectTimeout(CONNECT_TIMEOUT)
               .followRedirects(HttpClient.Redirect.NEVER)
-              .proxy(HttpClient.Builder.NO_PROXY)
+              .proxy(tunnel == null ? HttpClient.Builder.NO_PROXY : tunnel.proxySelector())
               .build();
       current = client;
       context = latest;
@@ -140,6 +191,9 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     if (current != null) {
       current.shutdownNow();
       current = null;
+    }
+    if (tunnel != null) {
+      tunnel.close();
     }
   }
 }

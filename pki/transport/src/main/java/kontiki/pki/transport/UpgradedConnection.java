@@ -20,6 +20,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
+import kontiki.pki.transport.internal.proxy.HttpHead;
 
 /**
  * A client connection on which a protocol upgrade (SPDY/3.1, WebSocket) was requested: the server's
@@ -27,7 +28,6 @@ import java.util.Locale;
  * direction may be used by its own thread, and a third thread may close the connection.
  */
 public final class UpgradedConnection implements Closeable {
-  private static final int HEAD_MAX_BYTES = 64 * 1024;
   private static final int BODY_MAX_BYTES = 1024 * 1024;
   private static final int SWITCHING_PROTOCOLS = 101;
 
@@ -47,7 +47,7 @@ public final class UpgradedConnection implements Closeable {
     this.out = new BufferedOutputStream(socket.getOutputStream());
     out.write(request.text().getBytes(StandardCharsets.ISO_8859_1));
     out.flush();
-    this.head = readHead();
+    this.head = HttpHead.read(in);
     String[] lines = head.split("\r\n");
     String[] statusLine = lines[0].split(" ", 3);
     if (statusLine.length < 2
@@ -120,21 +120,6 @@ public final class UpgradedConnection implements Closeable {
       headers.forEach((name, value) -> text.append(name).append(": ").append(value).append("\r\n"));
       return text.append("\r\n").toString();
     }
-  }
-
-  private String readHead() throws IOException {
-    StringBuilder read = new StringBuilder();
-    while (read.length() < 4 || read.indexOf("\r\n\r\n", read.length() - 4) < 0) {
-      int next = in.read();
-      if (next < 0) {
-        throw new EOFException("the server has closed the connection");
-      }
-      if (read.length() == HEAD_MAX_BYTES) {
-        throw new IOException("the size of the response headers exceeds " + HEAD_MAX_BYTES);
-      }
-      read.append((char) next);
-    }
-    return read.toString();
   }
 
   public int status() {

@@ -32,7 +32,8 @@ public record DiscoveredCluster(String server, String caPem) {
             .objects("clusters");
     JsonObject cluster = clusters.isEmpty() ? null : clusters.getFirst().object("cluster");
     String server = cluster == null ? "" : cluster.string("server", "");
-    if (cluster == null || !server.matches(SCHEME + "[^/]+:[0-9]+")) {
+    // The address becomes part of a kubeconfig, so it must not be able to add fields.
+    if (cluster == null || !server.matches(SCHEME + "[\\w.:\\[\\]-]+:[0-9]+")) {
       throw new IllegalArgumentException("the kubeconfig has no server address");
     }
     String caPem =

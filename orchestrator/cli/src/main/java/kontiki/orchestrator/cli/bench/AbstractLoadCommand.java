@@ -28,9 +28,7 @@ public abstract class AbstractLoadCommand implements Callable<Integer> {
 
   final int writesNotConfirmed(KubeConfig config) {
     return notConfirmed(
-        "writes to "
-            + config.connection().server()
-            + ", in a temporary namespace that is deleted afterwards");
+        "writes to " + config.server() + ", in a temporary namespace that is deleted afterwards");
   }
 
   final void printLine(String format, Object... arguments) {

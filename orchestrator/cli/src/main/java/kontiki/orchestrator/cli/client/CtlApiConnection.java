@@ -14,11 +14,10 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
-import kontiki.orchestrator.client.Connection;
+import kontiki.orchestrator.client.ContextClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.TerminalWriter;
 import kontiki.pki.transport.Headers;
-import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.UpgradedConnection;
 import kontiki.pki.transport.streams.SpdyConnection;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +31,13 @@ public final class CtlApiConnection implements AutoCloseable {
   private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
   private final ApiClient client;
-  private final Connection connection;
+  private final ContextClient context;
   private final String namespace;
   private @Nullable ResourceDiscovery discovery;
-  private @Nullable HttpsClient upgradeClient;
 
   public CtlApiConnection(KubeConfig config, String namespace) {
-    this.connection = config.connection();
-    this.client = ApiClient.connect(config);
+    this.context = ContextClient.of(config);
+    this.client = ApiClient.connect(config, context, "kontiki");
     this.namespace = namespace;
   }
 
@@ -157,26 +155,19 @@ public final class CtlApiConnection implements AutoCloseable {
             .add("x-stream-protocol-version", protocol)
             .add("user-agent", "kontiki")
             .add("content-length", "0");
-    String token = connection.bearer();
-    if (token != null) {
-      headers.add("authorization", "Bearer " + token);
+    UpgradedConnection upgraded;
+    try (ContextClient current = context.withServer(URI.create(client.server()))) {
+      upgraded = current.upgrade("POST", path, headers);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
     }
-    URI uri = URI.create(client.server() + path);
-    UpgradedConnection upgraded =
-        upgradeClient().upgrade(new UpgradedConnection.Request("POST", uri, headers.build()));
     if (upgraded.isAgreed()) {
       return new SpdyConnection(upgraded);
     }
     try (upgraded) {
       throw ApiClient.refusal(upgraded.status(), upgraded.refusal());
     }
-  }
-
-  private synchronized HttpsClient upgradeClient() throws IOException {
-    if (upgradeClient == null) {
-      upgradeClient = HttpsClient.createHttp1(connection.identity());
-    }
-    return upgradeClient;
   }
 
   /** URL-encodes a query parameter or path segment. */

@@ -40,7 +40,7 @@ public final class SimulateNodesCommand extends AbstractLoadCommand {
     if (!yes) {
       return notConfirmed(
           "creates simulated nodes and pods on "
-              + config.connection().server()
+              + config.server()
               + " and deletes them afterwards");
     }
     try (ProgressReporter progress = newProgressReporter();

@@ -8,11 +8,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
-import kontiki.orchestrator.client.Connection;
+import kontiki.orchestrator.client.ContextClient;
 import kontiki.orchestrator.client.internal.flowcontrol.SharedConnectionGate;
-import kontiki.pki.ca.PkiException;
-import kontiki.pki.transport.HttpsClient;
-import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,74 +17,46 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class HttpTransport implements ApiTransport {
-  private final Connection connection;
-  private final TlsIdentity identity;
-  private final HttpsClient client;
+  private final ContextClient client;
   private final String userAgent;
   private final SharedConnectionGate connectionGate = new SharedConnectionGate();
 
-  private HttpTransport(Connection connection, TlsIdentity identity, String userAgent) {
-    this.connection = connection;
-    this.identity = identity;
-    this.userAgent = userAgent;
-    this.client = HttpsClient.create(identity);
-  }
-
   /**
-   * Creates a transport for a connection. Certificate files are reloaded when they change.
+   * Creates a transport, which closes the client when it is closed.
    *
    * @param userAgent the User-Agent, which identifies the client in the server's log and as a field
    *     manager
-   * @throws IllegalArgumentException if the certificates are unusable; the message says why
    */
-  public static HttpTransport of(Connection connection, String userAgent) {
-    try {
-      return new HttpTransport(connection, connection.identity(), userAgent);
-    } catch (IOException | PkiException e) {
-      throw new IllegalArgumentException(
-          "cannot use the kubeconfig's certificates: " + e.getMessage(), e);
-    }
+  public HttpTransport(ContextClient client, String userAgent) {
+    this.client = client;
+    this.userAgent = userAgent;
   }
 
   /** Returns a transport to another API server of the same cluster. */
   public HttpTransport withServer(URI server) {
-    Connection other =
-        new Connection(
-            server,
-            connection.authority(),
-            connection.certificate(),
-            connection.key(),
-            connection.token(),
-            connection.tokenFile(),
-            connection.namespace());
-    return new HttpTransport(other, identity, userAgent);
+    return new HttpTransport(client.withServer(server), userAgent);
   }
 
   @Override
   public String server() {
-    return connection.server().toString();
+    return client.server().toString();
   }
 
   @Override
   public Answer send(ApiRequest request) throws IOException, InterruptedException {
     HttpRequest.Builder builder =
-        HttpRequest.newBuilder(URI.create(connection.server() + request.path()))
+        HttpRequest.newBuilder(URI.create(client.server() + request.path()))
             .timeout(request.timeout())
             .header("User-Agent", userAgent);
     request.headers().forEach(builder::header);
-    String bearer = connection.bearer();
-    if (bearer != null) {
-      builder.header("Authorization", "Bearer " + bearer);
-    }
     byte[] body = request.body();
     builder.method(
         request.method(),
         body == null
             ? HttpRequest.BodyPublishers.noBody()
             : HttpRequest.BodyPublishers.ofByteArray(body));
-    HttpRequest httpRequest = builder.build();
     try {
-      return new StreamingResponse(connectionGate.send(() -> client.send(httpRequest)));
+      return new StreamingResponse(connectionGate.send(() -> client.send(builder)));
     } catch (HttpTimeoutException e) {
       throw new IOException("no response within " + request.timeout().toSeconds() + " s", e);
     }

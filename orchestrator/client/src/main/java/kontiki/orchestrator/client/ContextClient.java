@@ -1,0 +1,146 @@
+package kontiki.orchestrator.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import kontiki.orchestrator.client.internal.kubeconfig.ExecPlugin;
+import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.HttpsClient;
+import kontiki.pki.transport.TlsIdentity;
+import kontiki.pki.transport.UpgradedConnection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An HTTP client with the credentials, proxy and TLS settings of a kubeconfig context. It is the
+ * layer below {@link ApiClient}. Thread-safe.
+ */
+public final class ContextClient implements AutoCloseable {
+  private static final int UNAUTHORIZED = 401;
+
+  private final ContextSettings settings;
+  private final TlsIdentity identity;
+  private final @Nullable ExecPlugin plugin;
+  private final URI server;
+  private HttpsClient client;
+
+  /** The plugin's certificate that the client presents; empty if none. */
+  private String pluginCertificate = "";
+
+  private boolean closed;
+
+  private ContextClient(
+      ContextSettings settings, TlsIdentity identity, @Nullable ExecPlugin plugin, URI server) {
+    this.settings = settings;
+    this.identity = identity;
+    this.plugin = plugin;
+    this.server = server;
+    this.client = newClient(identity);
+  }
+
+  /**
+   * Creates a client for the current context. A credential plugin first runs for the first request.
+   *
+   * @throws IllegalArgumentException if the context is unusable; the message says why
+   */
+  public static ContextClient of(KubeConfig config) {
+    ContextSettings settings = config.settings();
+    Connection connection = settings.connection();
+    try {
+      return new ContextClient(
+          settings, connection.identity(), settings.newPlugin(), connection.server());
+    } catch (IOException | PkiException e) {
+      throw new IllegalArgumentException(
+          "cannot use the kubeconfig's certificates: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns a client with the same credentials for an API server of the same cluster. */
+  public ContextClient withServer(URI other) {
+    return new ContextClient(settings, identity, plugin, other);
+  }
+
+  /** Returns the URL of the API server, without a trailing slash. */
+  public URI server() {
+    return server;
+  }
+
+  /** Adds the credentials to a request for {@link #server}, and sends it. */
+  public HttpResponse<InputStream> send(HttpRequest.Builder request)
+      throws IOException, InterruptedException {
+    ExecPlugin.Credential credential = plugin == null ? null : plugin.credential();
+    String token = token(credential);
+    if (token != null) {
+      request.setHeader("Authorization", "Bearer " + token);
+    }
+    HttpResponse<InputStream> response = client(credential).send(request.build());
+    observe(response.statusCode(), credential);
+    return response;
+  }
+
+  /** Adds the credentials to the headers, and requests a protocol upgrade on a new connection. */
+  public UpgradedConnection upgrade(String method, String path, Headers.Builder headers)
+      throws IOException, InterruptedException {
+    ExecPlugin.Credential credential = plugin == null ? null : plugin.credential();
+    String token = token(credential);
+    if (token != null) {
+      headers.add("authorization", "Bearer " + token);
+    }
+    URI uri = URI.create(server + path);
+    UpgradedConnection upgraded =
+        client(credential).upgrade(new UpgradedConnection.Request(method, uri, headers.build()));
+    observe(upgraded.status(), credential);
+    return upgraded;
+  }
+
+  private @Nullable String token(ExecPlugin.@Nullable Credential credential) throws IOException {
+    if (credential == null) {
+      return settings.connection().bearer();
+    }
+    return credential.token().isEmpty() ? null : credential.token();
+  }
+
+  private void observe(int status, ExecPlugin.@Nullable Credential credential)
+      throws InterruptedException {
+    if (status == UNAUTHORIZED && plugin != null && credential != null) {
+      plugin.invalidate(credential);
+    }
+  }
+
+  /** As in client-go, a new certificate from the plugin closes the connections of the old one. */
+  private synchronized HttpsClient client(ExecPlugin.@Nullable Credential credential)
+      throws IOException {
+    if (credential != null && !closed && !credential.certificate().equals(pluginCertificate)) {
+      HttpsClient old = client;
+      client = newClient(credential.certificate().isEmpty() ? identity : identityOf(credential));
+      pluginCertificate = credential.certificate();
+      old.close();
+    }
+    return client;
+  }
+
+  private TlsIdentity identityOf(ExecPlugin.Credential credential) throws IOException {
+    try {
+      return TlsIdentity.ofPem(
+          credential.certificate(), credential.key(), settings.connection().authority().pem());
+    } catch (PkiException e) {
+      throw new IOException(
+          "the credential plugin's certificate is unusable: " + e.getMessage(), e);
+    }
+  }
+
+  private HttpsClient newClient(TlsIdentity with) {
+    return settings.serverName() == null && settings.proxy() == null
+        ? HttpsClient.create(with)
+        : HttpsClient.createTunneled(with, server, settings.serverName(), settings.proxy());
+  }
+
+  /** Aborts all requests in progress. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    client.close();
+  }
+}

@@ -1,0 +1,165 @@
+package kontiki.pki.transport.internal.proxy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.util.Base64;
+import java.util.Map;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens TCP connections to one server, directly or through a proxy. The proxy resolves the server's
+ * name. Immutable.
+ */
+public final class ProxyDialer {
+  private static final Map<String, Integer> DEFAULT_PORTS =
+      Map.of("http", 80, "https", 443, "socks5", 1080);
+  private static final int TIMEOUT_MILLIS = 10_000;
+
+  // RFC 1928 and RFC 1929.
+  private static final byte SOCKS_VERSION = 5;
+  private static final byte NO_AUTHENTICATION = 0;
+  private static final byte PASSWORD = 2;
+  private static final byte PASSWORD_VERSION = 1;
+  private static final byte CONNECT = 1;
+  private static final byte IPV4 = 1;
+  private static final byte DOMAIN_NAME = 3;
+  private static final int MAX_FIELD_BYTES = 255;
+
+  private final URI server;
+  private final @Nullable URI proxy;
+
+  /**
+   * @param proxy null to connect directly
+   * @throws IllegalArgumentException if the proxy's URL has no host or an unsupported scheme
+   */
+  public ProxyDialer(URI server, @Nullable URI proxy) {
+    if (proxy != null
+        && (proxy.getHost() == null
+            || !DEFAULT_PORTS.containsKey(String.valueOf(proxy.getScheme())))) {
+      throw new IllegalArgumentException(
+          "the proxy URL must be http://HOST, https://HOST or socks5://HOST");
+    }
+    this.server = server;
+    this.proxy = proxy;
+  }
+
+  static int port(URI url) {
+    return url.getPort() >= 0 ? url.getPort() : DEFAULT_PORTS.getOrDefault(url.getScheme(), 0);
+  }
+
+  /** Returns a socket whose next bytes go to the server. */
+  Socket dial() throws IOException {
+    URI first = proxy == null ? server : proxy;
+    boolean isTls = proxy != null && proxy.getScheme().equals("https");
+    Socket socket = isTls ? tlsSocket() : new Socket();
+    try {
+      socket.connect(new InetSocketAddress(first.getHost(), port(first)), TIMEOUT_MILLIS);
+      socket.setTcpNoDelay(true);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
+      if (proxy != null && proxy.getScheme().equals("socks5")) {
+        socksConnect(socket, proxy.getUserInfo());
+      } else if (proxy != null) {
+        httpConnect(socket, proxy.getUserInfo());
+      }
+      socket.setSoTimeout(0);
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      String hop = (proxy == null ? "" : "proxy ") + first.getHost() + ":" + port(first);
+      throw (IOException) new ConnectException(hop + ": " + reason(e)).initCause(e);
+    }
+  }
+
+  private static String reason(IOException e) {
+    return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+  }
+
+  /** The proxy is verified with the JDK's CAs, and never sees the client certificate. */
+  private static Socket tlsSocket() throws IOException {
+    SSLSocket socket = (SSLSocket) SSLSocketFactory.getDefault().createSocket();
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    socket.setSSLParameters(parameters);
+    return socket;
+  }
+
+  private void httpConnect(Socket socket, @Nullable String userInfo) throws IOException {
+    String target = server.getHost() + ":" + port(server);
+    String request = "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n";
+    if (userInfo != null) {
+      byte[] credentials = (userInfo.contains(":") ? userInfo : userInfo + ":").getBytes(UTF_8);
+      request +=
+          "Proxy-Authorization: Basic " + Base64.getEncoder().encodeToString(credentials) + "\r\n";
+    }
+    socket.getOutputStream().write((request + "\r\n").getBytes(UTF_8));
+    String status = HttpHead.read(socket.getInputStream()).lines().findFirst().orElse("");
+    if (!status.matches("HTTP/1\\.[01] 2\\d\\d( .*)?")) {
+      throw new IOException("CONNECT failed: " + status.replaceAll("[^ -~]", "?"));
+    }
+  }
+
+  private void socksConnect(Socket socket, @Nullable String userInfo) throws IOException {
+    DataInputStream in = new DataInputStream(socket.getInputStream());
+    socket
+        .getOutputStream()
+        .write(
+            userInfo == null
+                ? new byte[] {SOCKS_VERSION, 1, NO_AUTHENTICATION}
+                : new byte[] {SOCKS_VERSION, 2, NO_AUTHENTICATION, PASSWORD});
+    if (in.readByte() != SOCKS_VERSION) {
+      throw new IOException("not a SOCKS5 proxy");
+    }
+    byte method = in.readByte();
+    if (method == PASSWORD && userInfo != null) {
+      socksAuthenticate(socket, in, userInfo.split(":", 2));
+    } else if (method != NO_AUTHENTICATION) {
+      throw new IOException("authentication is required");
+    }
+    ByteArrayOutputStream request = new ByteArrayOutputStream();
+    request.writeBytes(new byte[] {SOCKS_VERSION, CONNECT, 0, DOMAIN_NAME});
+    writeField(request, server.getHost().replaceAll("[\\[\\]]", ""));
+    new DataOutputStream(request).writeShort(port(server));
+    request.writeTo(socket.getOutputStream());
+
+    byte[] reply = new byte[4];
+    in.readFully(reply);
+    if (reply[1] != 0) {
+      throw new IOException("CONNECT failed with SOCKS5 error " + reply[1]);
+    }
+    int addressBytes = reply[3] == DOMAIN_NAME ? in.readUnsignedByte() : reply[3] == IPV4 ? 4 : 16;
+    in.readFully(new byte[addressBytes + Short.BYTES]);
+  }
+
+  private static void socksAuthenticate(Socket socket, DataInputStream in, String[] userAndPassword)
+      throws IOException {
+    ByteArrayOutputStream request = new ByteArrayOutputStream();
+    request.write(PASSWORD_VERSION);
+    writeField(request, userAndPassword[0]);
+    writeField(request, userAndPassword.length > 1 ? userAndPassword[1] : "");
+    request.writeTo(socket.getOutputStream());
+    in.skipNBytes(1);
+    if (in.readByte() != 0) {
+      throw new IOException("wrong user name or password");
+    }
+  }
+
+  private static void writeField(ByteArrayOutputStream out, String text) throws IOException {
+    byte[] bytes = text.getBytes(UTF_8);
+    if (bytes.length > MAX_FIELD_BYTES) {
+      throw new IOException("SOCKS5 limits names and passwords to " + MAX_FIELD_BYTES + " bytes");
+    }
+    out.write(bytes.length);
+    out.writeBytes(bytes);
+  }
+}
