@@ -79,6 +79,14 @@ class DataLossTest {
         .doesNotContain("/w");
   }
 
+  /** The Java Operator SDK sends this version to create an object without overwriting one. */
+  @Test
+  void applyWithResourceVersionOnlyCreates() throws Exception {
+    String object = "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'resourceVersion':'1'}}";
+    apply(CONFIG_MAPS + "/once", "a", object).ok();
+    apply(CONFIG_MAPS + "/once", "a", object).rejected(409);
+  }
+
   @Test
   void rejectsApplyForAnotherNamespace() throws Exception {
     String object = "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'kube-system'}}";

@@ -125,7 +125,7 @@ public final class ObjectWriter {
     rejectIfInvalid(call, ObjectMetadataAccessor.name(stored), errors);
     admission.validate(new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, stored, null));
     ObjectPruningAndDefaulting.warnings(call, stored, null).forEach(call::warn);
-    if (hasResourceVersion && !call.options().dryRun()) {
+    if (hasResourceVersion && !call.options().dryRun() && !call.options().createOnUpdate()) {
       throw ApiErrors.badRequest("resourceVersion should not be set on objects to be created");
     }
     Runnable undo = strategy.allocate(stored, null, call.options().dryRun());
