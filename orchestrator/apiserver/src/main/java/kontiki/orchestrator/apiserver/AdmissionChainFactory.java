@@ -15,6 +15,7 @@ import kontiki.orchestrator.apiserver.admission.CsiTokenAudiences;
 import kontiki.orchestrator.apiserver.admission.DefaultClassAdmission;
 import kontiki.orchestrator.apiserver.admission.DefaultTolerationSeconds;
 import kontiki.orchestrator.apiserver.admission.DenyServiceExternalIps;
+import kontiki.orchestrator.apiserver.admission.DeviceAdminAccessAdmission;
 import kontiki.orchestrator.apiserver.admission.LimitRanger;
 import kontiki.orchestrator.apiserver.admission.NamespaceLifecycle;
 import kontiki.orchestrator.apiserver.admission.NodeDeclaredFeatureValidator;
@@ -89,6 +90,7 @@ final class AdmissionChainFactory {
         new NodeRestriction(lookup("nodes"), lookup("pods"), audiences, authorizer));
     // These are part of authorization, so no flag disables them.
     plugins.add(new CreateOnUpdateAdmission(authorizer));
+    plugins.add(new DeviceAdminAccessAdmission(lookup("namespaces")));
     plugins.add(
         new RbacEscalationAdmission(
             authorizer,

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class AdmissionOrderTest {
   /** Checks that Kubernetes performs in the registry, after admission. */
   private static final List<String> KONTIKI_ONLY =
-      List.of("CreateOnUpdateAdmission", "RbacEscalationAdmission");
+      List.of("CreateOnUpdateAdmission", "DeviceAdminAccessAdmission", "RbacEscalationAdmission");
 
   /**
    * The default plugins of 1.36, plus NodeRestriction as in kubeadm. Omits those for kinds that are

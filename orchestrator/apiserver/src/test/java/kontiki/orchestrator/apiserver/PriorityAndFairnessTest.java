@@ -165,7 +165,9 @@ class PriorityAndFairnessTest {
     String shares = "{'spec':{'limited':{'nominalConcurrencyShares':7}}}";
     try (TestApiServer first = TestApiServer.start(other, pki, storage);
         TestClient people = new TestClient(first)) {
-      people.patch(LEVELS + "/catch-all", "merge-patch", shares).ok();
+      assertThat(people.patch(LEVELS + "/catch-all", "merge-patch", shares).rejected(422))
+          .contains("must equal the fixed value");
+      people.delete(LEVELS + "/catch-all").ok();
       people.patch(LEVELS + "/system", "merge-patch", shares).ok();
       people.patch(LEVELS + "/node-high", "merge-patch", shares).ok();
       people

@@ -71,7 +71,7 @@ public final class Environment {
     return astOrThrow(compiler().check(astOrThrow(parsed, "Syntax error: ")), "");
   }
 
-  private static CelAbstractSyntaxTree astOrThrow(CelValidationResult result, String kind) {
+  static CelAbstractSyntaxTree astOrThrow(CelValidationResult result, String kind) {
     try {
       return result.getAst();
     } catch (CelValidationException invalid) {

@@ -12,7 +12,6 @@ import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
 import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.api.validation.FieldError.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PolicyScope {
   private static final String VARIABLES = "variables";
+  private static final List<String> RESERVED_WORDS =
+      List.of(
+          ("true false null in as break const continue else for function if import let loop"
+                  + " package namespace return var void while")
+              .split(" ", -1));
 
   private final Environment environment;
   private final Map<String, Expression> variables;
@@ -122,31 +126,41 @@ public final class PolicyScope {
    */
   public static List<FieldError> check(JsonObject spec, String path) {
     List<FieldError> errors = new ArrayList<>();
+    var _ = checked(spec, path, errors);
+    return errors;
+  }
+
+  /**
+   * Validates a policy's variables, and returns a scope in which to validate its other expressions.
+   * A variable hides an earlier one of the same name. One that does not compile has any type.
+   *
+   * @param path the field path of the spec
+   * @param errors receives the validation errors
+   */
+  public static PolicyScope checked(JsonObject spec, String path, List<FieldError> errors) {
     PolicyScope scope = baseScope(spec);
     List<JsonObject> all = spec.objects(VARIABLES);
     for (int i = 0; i < all.size(); i++) {
       String itemPath = path + "." + VARIABLES + "[" + i + "]";
       String name = all.get(i).string("name", "");
       String text = all.get(i).string("expression", "");
-      if (name.isEmpty()) {
+      if (name.isBlank()) {
         errors.add(FieldError.required(itemPath + ".name", "name is not specified"));
-      } else if (!name.matches("[A-Za-z_][A-Za-z0-9_]*")) {
-        String message = "name is not a valid CEL identifier";
-        errors.add(FieldError.invalid(itemPath + ".name", name, message));
-      } else if (scope.variables.containsKey(name)) {
-        errors.add(new FieldError(Type.DUPLICATE, itemPath + ".name", name, ""));
-      } else if (text.isBlank()) {
-        String message = "expression is not specified";
-        errors.add(FieldError.required(itemPath + ".expression", message));
-      } else {
-        try {
-          scope = scope.with(all.get(i));
-        } catch (CompilationException invalid) {
-          errors.add(FieldError.invalid(itemPath + ".expression", text, invalid.getMessage()));
-        }
+      } else if (!name.matches("[A-Za-z_][A-Za-z0-9_]*") || RESERVED_WORDS.contains(name)) {
+        errors.add(FieldError.invalid(itemPath + ".name", name, "must be a valid CEL identifier"));
+      }
+      if (text.isBlank()) {
+        errors.add(FieldError.required(itemPath + ".expression", "expression is not specified"));
+        continue;
+      }
+      try {
+        scope = scope.with(all.get(i));
+      } catch (CompilationException invalid) {
+        errors.add(FieldError.invalid(itemPath + ".expression", text, invalid.getMessage()));
+        scope = scope.with(JsonObject.of("name", name, "expression", "dyn(null)"));
       }
     }
-    return errors;
+    return scope;
   }
 
   /** Compiles an expression; see {@link Environment#compile}. */
@@ -225,6 +239,8 @@ public final class PolicyScope {
       }
       Object value = computed.get(name);
       if (value == null) {
+        // A variable that hides an earlier one can refer to itself.
+        computed.put(name, new EvaluationException("variable \"" + name + "\" refers to itself"));
         value = compute(name, expression);
         computed.put(name, value);
       }

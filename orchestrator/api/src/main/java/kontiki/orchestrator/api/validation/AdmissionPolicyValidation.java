@@ -2,6 +2,7 @@ package kontiki.orchestrator.api.validation;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import kontiki.orchestrator.api.cel.CompilationException;
 import kontiki.orchestrator.api.cel.PolicyScope;
@@ -18,6 +19,7 @@ final class AdmissionPolicyValidation {
       List.of("Forbidden", "Invalid", "RequestEntityTooLarge");
   private static final List<String> ACTIONS = List.of("Audit", "Deny", "Warn");
   private static final int MAX_AUDIT_ANNOTATIONS = 20;
+  private static final int MAX_VALUE_EXPRESSION = 5 * 1024;
 
   private AdmissionPolicyValidation() {}
 
@@ -34,9 +36,7 @@ final class AdmissionPolicyValidation {
       spec.required("validations", detail);
       spec.required("auditAnnotations", detail);
     }
-    if (scope != null) {
-      validations.forEach(validation -> validation(validation, scope));
-    }
+    validations.forEach(validation -> validation(validation, scope));
     if (annotations.size() > MAX_AUDIT_ANNOTATIONS) {
       spec.invalid(
           "auditAnnotations",
@@ -44,9 +44,19 @@ final class AdmissionPolicyValidation {
     }
     ValidatedObjectView.checkUnique(annotations, "key");
     for (ValidatedObjectView annotation : annotations) {
-      String key = policy.child("metadata").string("name") + "/" + annotation.string("key");
-      annotation.addInvalid("key", key, Names.qualifiedName(key));
-      if (scope != null) {
+      String name = policy.child("metadata").string("name");
+      String key = name + "/" + annotation.string("key");
+      if (name.isEmpty()) {
+        annotation.invalid("key", "requires metadata.name be non-empty");
+      } else {
+        annotation.addInvalid("key", key, Names.qualifiedName(key));
+      }
+      if (annotation.string("valueExpression").isBlank()) {
+        annotation.required("valueExpression", "valueExpression is not specified");
+      } else if (annotation.string("valueExpression").strip().length() > MAX_VALUE_EXPRESSION) {
+        annotation.required(
+            "valueExpression", "must not exceed " + MAX_VALUE_EXPRESSION + " bytes in length");
+      } else {
         check(annotation, "valueExpression", scope, "string", "null");
       }
     }
@@ -57,13 +67,10 @@ final class AdmissionPolicyValidation {
     part.errors().addAll(scope.check(part.string(name), part.path(name), types));
   }
 
-  /** Validates a policy's common fields. Returns its CEL scope, or null for invalid variables. */
-  private static @Nullable PolicyScope scope(ValidatedObjectView spec) {
+  /** Validates a policy's common fields, and returns its CEL scope. */
+  private static PolicyScope scope(ValidatedObjectView spec) {
     spec.oneOf("failurePolicy", List.of("Fail", "Ignore"));
-    if (spec.has("paramKind")) {
-      spec.child("paramKind").requireNonEmpty("apiVersion");
-      spec.child("paramKind").requireNonEmpty("kind");
-    }
+    spec.ifSet("paramKind", AdmissionPolicyValidation::paramKind);
     if (spec.has("matchConstraints")) {
       resources(spec.child("matchConstraints"));
       if (spec.child("matchConstraints").children("resourceRules").isEmpty()) {
@@ -72,12 +79,7 @@ final class AdmissionPolicyValidation {
     } else {
       spec.required("matchConstraints", "");
     }
-    List<FieldError> variables = PolicyScope.check(spec.fields(), "spec");
-    spec.errors().addAll(variables);
-    if (!variables.isEmpty()) {
-      return null;
-    }
-    PolicyScope scope = PolicyScope.of(spec.fields());
+    PolicyScope scope = PolicyScope.checked(spec.fields(), "spec", spec.errors());
     spec.errors()
         .addAll(
             scope.checkConditions(
@@ -85,12 +87,51 @@ final class AdmissionPolicyValidation {
     return scope;
   }
 
+  private static void paramKind(ValidatedObjectView kind) {
+    String apiVersion = kind.string("apiVersion");
+    int slash = apiVersion.indexOf('/');
+    String group = apiVersion.substring(0, Math.max(slash, 0));
+    String version = apiVersion.substring(slash + 1);
+    if (version.contains("/")) {
+      kind.invalid("apiVersion", "unexpected GroupVersion string: " + apiVersion);
+    } else if (kind.requireNonEmpty("apiVersion")) {
+      if (!group.isEmpty()) {
+        joined(kind, "apiVersion", group, "", Names.dnsSubdomain(group));
+      }
+      List<String> problems =
+          version.isEmpty() ? List.of("version must be specified") : Names.dns1035Label(version);
+      joined(kind, "apiVersion", version.isEmpty() ? apiVersion : version, "", problems);
+    }
+    if (kind.requireNonEmpty("kind")) {
+      String name = kind.string("kind");
+      joined(
+          kind,
+          "kind",
+          name,
+          "may have mixed case, but should otherwise match: ",
+          Names.dns1035Label(name.toLowerCase(Locale.ROOT)));
+    }
+  }
+
+  /** Reports the problems of a value, if there are any, as one error. */
+  private static void joined(
+      ValidatedObjectView part, String name, String value, String prefix, List<String> problems) {
+    if (!problems.isEmpty()) {
+      part.invalid(name, value, prefix + String.join(",", problems));
+    }
+  }
+
   private static void resources(ValidatedObjectView matching) {
     matching.oneOf("matchPolicy", List.of("Equivalent", "Exact"));
     LabelValidation.selector(matching, "namespaceSelector");
     LabelValidation.selector(matching, "objectSelector");
-    matching.children("resourceRules").forEach(WebhookValidation::rule);
-    matching.children("excludeResourceRules").forEach(WebhookValidation::rule);
+    for (String list : List.of("resourceRules", "excludeResourceRules")) {
+      for (ValidatedObjectView rule : matching.children(list)) {
+        rule.checkEachFormat("resourceNames", Names::pathSegment);
+        ListValidation.uniqueStrings(rule, "resourceNames");
+        WebhookValidation.rule(rule);
+      }
+    }
   }
 
   private static void validation(ValidatedObjectView validation, PolicyScope scope) {
@@ -123,9 +164,7 @@ final class AdmissionPolicyValidation {
     spec.requireOneOf("reinvocationPolicy", List.of("IfNeeded", "Never"));
     List<ValidatedObjectView> mutations =
         spec.requireChildren("mutations", "mutations must contain at least one item");
-    if (scope != null) {
-      mutations.forEach(mutation -> mutation(mutation, scope));
-    }
+    mutations.forEach(mutation -> mutation(mutation, scope));
   }
 
   private static void mutation(ValidatedObjectView mutation, PolicyScope scope) {
@@ -187,8 +226,14 @@ final class AdmissionPolicyValidation {
     spec.requireFormat("policyName", Names::dnsSubdomain);
     if (spec.has("paramRef")) {
       ValidatedObjectView params = spec.child("paramRef");
-      if (params.string("name").isEmpty() != params.has("selector")) {
-        params.forbidden("name", "name and selector are mutually exclusive, and one is required");
+      boolean named = !params.string("name").isEmpty();
+      params.checkFormat("name", Names::pathSegment);
+      LabelValidation.selector(params, "selector");
+      if (named && params.has("selector")) {
+        params.forbidden("name", "name and selector are mutually exclusive");
+        params.forbidden("selector", "name and selector are mutually exclusive");
+      } else if (!named && !params.has("selector")) {
+        params.required("", "one of name or selector must be specified");
       }
       params.requireOneOf("parameterNotFoundAction", List.of("Allow", "Deny"));
     }

@@ -9,11 +9,10 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Validates Nodes, RuntimeClasses, PriorityClasses and Leases. Stateless. */
+/** Validates Nodes and Leases. Stateless. */
 final class NodeValidation {
   static final String INVALID_CIDR =
       "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
-  private static final long HIGHEST_USER_PRIORITY = 1_000_000_000;
 
   private NodeValidation() {}
 
@@ -56,46 +55,6 @@ final class NodeValidation {
             taint.fields(),
             "taints must be unique by key and effect pair");
       }
-    }
-  }
-
-  static void runtimeClass(ValidatedObjectView type, @Nullable JsonObject old) {
-    type.addInvalid("handler", type.string("handler"), Names.dnsLabel(type.string("handler")));
-    type.child("overhead")
-        .child("podFixed")
-        .fields()
-        .forEach((name, amount) -> {
-          String at = "overhead.podFixed.limits[" + name + "]";
-          ResourceRequirementsValidation.containerResource(type, at, name);
-          ResourceRequirementsValidation.amount(type, at, name, amount);
-        });
-    LabelValidation.labels(type.child("scheduling"), "nodeSelector");
-    SchedulingValidation.tolerations(type.child("scheduling"));
-    if (old != null) {
-      type.checkImmutable("handler", old);
-    }
-  }
-
-  static void priorityClass(ValidatedObjectView type, @Nullable JsonObject old) {
-    ValidatedObjectView metadata = type.child("metadata");
-    String name = metadata.string("name");
-    boolean system = name.equals("system-node-critical") || name.equals("system-cluster-critical");
-    if (name.startsWith("system-") && !system) {
-      metadata.forbidden(
-          "name",
-          "priority class names with 'system-' prefix are reserved for system use only. error: "
-              + name
-              + " is not a known system priority class");
-    } else if (!system && type.number("value", 0) > HIGHEST_USER_PRIORITY) {
-      type.forbidden(
-          "value", "maximum allowed value of a user defined priority is " + HIGHEST_USER_PRIORITY);
-    }
-    type.oneOf("preemptionPolicy", List.of("PreemptLowerPriority", "Never"));
-    if (old != null) {
-      if (type.number("value", 0) != old.integer("value", 0)) {
-        type.forbidden("value", "may not be changed in an update.");
-      }
-      type.checkImmutable("preemptionPolicy", old);
     }
   }
 

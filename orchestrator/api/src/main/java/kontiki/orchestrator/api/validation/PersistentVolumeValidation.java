@@ -10,7 +10,7 @@ import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 
-/** Validates PVs and PVCs. Stateless. */
+/** Validates PVs. Stateless. */
 final class PersistentVolumeValidation {
   private static final List<String> ACCESS_MODES =
       List.of("ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod");
@@ -41,8 +41,27 @@ final class PersistentVolumeValidation {
           "storageos",
           "csi");
 
+  private static final String INLINE = " in the context of inline volumes";
+
+  /** The rules that a source has in a PV, in addition to those that it has in a pod. */
   private static final Map<String, Consumer<ValidatedObjectView>> RULES =
-      Map.of("local", PersistentVolumeValidation::local, "csi", PersistentVolumeValidation::driver);
+      Map.of(
+          "local", PersistentVolumeValidation::local,
+          "csi", PersistentVolumeValidation::driver,
+          "glusterfs", PersistentVolumeValidation::glusterfs,
+          "azureFile", PersistentVolumeValidation::azureFile,
+          "iscsi", source -> source.ifSet("secretRef", secret -> secret.requireNonEmpty("name")),
+          "cinder", PersistentVolumeValidation::secretNamespace,
+          "storageos", PersistentVolumeValidation::secretNamespace);
+
+  /** The beta node labels that an update may replace in the node affinity. */
+  private static final Map<String, String> GA_LABELS =
+      Map.of(
+          "failure-domain.beta.kubernetes.io/zone", "topology.kubernetes.io/zone",
+          "failure-domain.beta.kubernetes.io/region", "topology.kubernetes.io/region",
+          "beta.kubernetes.io/instance-type", "node.kubernetes.io/instance-type",
+          "beta.kubernetes.io/arch", "kubernetes.io/arch",
+          "beta.kubernetes.io/os", "kubernetes.io/os");
 
   private PersistentVolumeValidation() {}
 
@@ -60,44 +79,120 @@ final class PersistentVolumeValidation {
         affinity.required("required", "must specify required node constraints");
       }
     }
-    VolumeSourceValidation.check(spec, SOURCE_TYPES, RULES);
-    if (spec.has("local") && !spec.has("nodeAffinity")) {
-      spec.required("nodeAffinity", "Local volume requires node affinity");
-    }
-    if (spec.child("hostPath").string("path").equals("/")
+    sources(spec);
+    if (spec.child("hostPath").string("path").matches("(/\\.?)+")
         && spec.string("persistentVolumeReclaimPolicy").equals("Recycle")) {
       spec.forbidden(
           "persistentVolumeReclaimPolicy", "may not be 'recycle' for a hostPath mount of '/'");
     }
     spec.checkFormat("storageClassName", Names::dnsSubdomain);
     spec.oneOf("volumeMode", List.of("Block", "Filesystem"));
+    attributesClass(spec);
     if (old != null) {
       volumeUpdate(volume, spec, JsonFields.objectOrEmpty(old, "spec"));
     }
   }
 
+  /** Validates the PV spec that a VolumeAttachment has for an inline volume of a pod. */
+  static void inlineSpec(ValidatedObjectView spec) {
+    for (String name : List.of("claimRef", "capacity", "nodeAffinity", "storageClassName")) {
+      spec.forbidIfSet(name, "may not be specified" + INLINE);
+    }
+    if (!spec.has("csi")) {
+      spec.required("csi", "has to be specified" + INLINE);
+    }
+    spec.requireStrings("accessModes", "");
+    modes(spec);
+    if (!spec.fields().string("persistentVolumeReclaimPolicy", "Retain").equals("Retain")) {
+      spec.forbidden("persistentVolumeReclaimPolicy", "may only be Retain" + INLINE);
+    }
+    sources(spec);
+    if (!spec.fields().string("volumeMode", "Filesystem").equals("Filesystem")) {
+      spec.forbidden("volumeMode", "may not specify volumeMode other than Filesystem" + INLINE);
+    }
+    attributesClass(spec);
+  }
+
+  private static void sources(ValidatedObjectView spec) {
+    List<String> types = SOURCE_TYPES.stream().filter(spec::has).toList();
+    if (types.isEmpty()) {
+      spec.required("", "must specify a volume type");
+    }
+    for (String type : types) {
+      // Kubernetes accepts a flexVolume after another source.
+      if (!type.equals(types.getFirst()) && !type.equals("flexVolume")) {
+        spec.forbidden(
+            type.equals("cephfs") ? "cephFS" : type, "may not specify more than 1 volume type");
+        continue;
+      }
+      VolumeSourceValidation.check(spec, List.of(type), Map.of());
+      RULES.getOrDefault(type, source -> {}).accept(spec.child(type));
+      if (type.equals("local") && !spec.has("nodeAffinity")) {
+        spec.required("nodeAffinity", "Local volume requires node affinity");
+      }
+    }
+  }
+
+  private static void attributesClass(ValidatedObjectView spec) {
+    String name = "volumeAttributesClassName";
+    if (spec.has(name)) {
+      spec.requireNonEmpty(name, "an empty string is disallowed");
+      spec.checkFormat(name, Names::dnsSubdomain);
+      if (!spec.has("csi")) {
+        spec.required("csi", "has to be specified when using " + name);
+      }
+    }
+  }
+
   private static void volumeUpdate(
       ValidatedObjectView volume, ValidatedObjectView spec, JsonObject before) {
-    if (!source(spec.fields()).equals(source(before))) {
+    JsonObject source = source(spec.fields());
+    if (before.at("csi", "controllerExpandSecretRef") == null) {
+      // This secret may be added later.
+      JsonFields.objectOrEmpty(source, "csi").remove("controllerExpandSecretRef");
+    }
+    if (!source.equals(source(before))) {
       spec.forbidden(
           "persistentvolumesource", "spec.persistentvolumesource is immutable after creation");
     }
     if (!Objects.equals(spec.value("volumeMode"), before.get("volumeMode"))) {
       volume.invalid("volumeMode", spec.value("volumeMode"), ValidatedObjectView.IMMUTABLE);
     }
-    if (before.has("nodeAffinity")
-        && !Objects.equals(spec.value("nodeAffinity"), before.get("nodeAffinity"))) {
+    if (before.has("nodeAffinity") && !isSameAffinity(spec.fields(), before)) {
       volume.invalid(
           "nodeAffinity",
           spec.value("nodeAffinity"),
           ValidatedObjectView.IMMUTABLE + ", except for updating from beta label to GA");
     }
+    if (before.has("volumeAttributesClassName") && !spec.has("volumeAttributesClassName")) {
+      spec.forbidden("volumeAttributesClassName", "update from non-nil value to nil is forbidden");
+    }
   }
 
-  /**
-   * Returns the volume source fields of a PV spec, without {@code controllerExpandSecretRef}, which
-   * may be added later.
-   */
+  /** Returns whether the node affinity is unchanged, except for beta labels that became GA. */
+  private static boolean isSameAffinity(JsonObject spec, JsonObject before) {
+    JsonObject upgraded = before.deepCopy();
+    List<JsonObject> oldExpressions = affinityExpressions(upgraded);
+    List<JsonObject> expressions = affinityExpressions(spec);
+    for (int i = 0; i < Math.min(expressions.size(), oldExpressions.size()); i++) {
+      String key = expressions.get(i).string("key", "");
+      if (key.equals(GA_LABELS.get(oldExpressions.get(i).string("key", "")))) {
+        oldExpressions.get(i).put("key", key);
+      }
+    }
+    return Objects.equals(spec.get("nodeAffinity"), upgraded.get("nodeAffinity"));
+  }
+
+  private static List<JsonObject> affinityExpressions(JsonObject spec) {
+    JsonObject required = spec.objectAt("nodeAffinity", "required");
+    return required == null
+        ? List.of()
+        : required.objects("nodeSelectorTerms").stream()
+            .flatMap(term -> term.objects("matchExpressions").stream())
+            .toList();
+  }
+
+  /** Returns a copy of the volume source fields of a PV spec. */
   private static JsonObject source(JsonObject spec) {
     JsonObject source = new JsonObject();
     for (String kind : SOURCE_TYPES) {
@@ -105,7 +200,6 @@ final class PersistentVolumeValidation {
         source.put(kind, JsonObject.deepCopyOf(spec.get(kind)));
       }
     }
-    JsonFields.objectOrEmpty(source, "csi").remove("controllerExpandSecretRef");
     return source;
   }
 
@@ -117,23 +211,34 @@ final class PersistentVolumeValidation {
     if (!capacity.has("storage") || capacity.size() > 1) {
       spec.unsupported("capacity", spec.value("capacity"), List.of("storage"));
     }
-    capacity.forEach((name, amount) -> positive(spec, "capacity[" + name + "]", amount));
+    capacity.forEach((name, amount) -> {
+      notNegative(spec, "capacity[" + name + "]", amount);
+      positive(spec, "capacity[" + name + "]", amount);
+    });
   }
 
-  private static void positive(ValidatedObjectView part, String at, @Nullable Object amount) {
+  static void notNegative(ValidatedObjectView part, String at, @Nullable Object amount) {
+    if (amount != null && Quantity.ofTree(amount).signum() < 0) {
+      part.invalid(at, Quantity.ofTree(amount).units(), "must be a valid resource quantity");
+    }
+  }
+
+  static void positive(ValidatedObjectView part, String at, @Nullable Object amount) {
     if (amount != null && Quantity.ofTree(amount).signum() <= 0) {
       part.invalid(at, amount, "must be greater than zero");
     }
   }
 
-  private static void modes(ValidatedObjectView spec) {
+  static void modes(ValidatedObjectView spec) {
     List<String> modes = spec.strings("accessModes");
     for (String mode : modes) {
       if (!ACCESS_MODES.contains(mode)) {
         spec.unsupported("accessModes", mode, ACCESS_MODES);
       }
     }
-    boolean others = modes.stream().anyMatch(mode -> !mode.equals("ReadWriteOncePod"));
+    boolean others =
+        modes.stream()
+            .anyMatch(mode -> ACCESS_MODES.contains(mode) && !mode.equals("ReadWriteOncePod"));
     if (modes.contains("ReadWriteOncePod") && others) {
       spec.forbidden("accessModes", "may not use ReadWriteOncePod with other access modes");
     }
@@ -143,6 +248,25 @@ final class PersistentVolumeValidation {
     if (source.requireNonEmpty("path")) {
       VolumeValidation.noBackstep(source, "path");
     }
+  }
+
+  private static void glusterfs(ValidatedObjectView source) {
+    if ("".equals(source.value("endpointsNamespace"))) {
+      source.invalid(
+          "endpointsNamespace",
+          "if the endpointnamespace is set, it must be a valid namespace name");
+    }
+    source.checkFormat("endpointsNamespace", Names::dnsLabel);
+  }
+
+  private static void azureFile(ValidatedObjectView source) {
+    if (source.has("secretNamespace")) {
+      source.requireNonEmpty("secretNamespace");
+    }
+  }
+
+  private static void secretNamespace(ValidatedObjectView source) {
+    source.ifSet("secretRef", secret -> secret.requireNonEmpty("namespace"));
   }
 
   private static void driver(ValidatedObjectView source) {
@@ -161,85 +285,8 @@ final class PersistentVolumeValidation {
     }
   }
 
-  static void claim(ValidatedObjectView claim, @Nullable JsonObject old) {
-    claimSpec(claim.child("spec"));
-    if (old != null) {
-      claimUpdate(claim, old);
-    }
-  }
-
-  /** Validates the spec of a PVC, or of the PVC template of an ephemeral volume. */
+  /** Validates the spec of a PVC, or of a PVC template. */
   static void claimSpec(ValidatedObjectView spec) {
-    spec.requireStrings("accessModes", "at least 1 access mode is required");
-    LabelValidation.selector(spec, "selector");
-    modes(spec);
-    Object size = spec.child("resources").child("requests").value("storage");
-    if (size == null) {
-      spec.required("resources[storage]", "");
-    } else {
-      positive(spec, "resources[storage]", size);
-    }
-    spec.checkFormat("storageClassName", Names::dnsSubdomain);
-    spec.oneOf("volumeMode", List.of("Block", "Filesystem"));
-    for (String name : List.of("dataSource", "dataSourceRef")) {
-      spec.ifSet(name, PersistentVolumeValidation::dataSource);
-    }
-    spec.checkFormat("volumeAttributesClassName", Names::dnsSubdomain);
-  }
-
-  private static void dataSource(ValidatedObjectView source) {
-    source.requireNonEmpty("name");
-    source.requireNonEmpty("kind");
-    if (source.string("apiGroup").isEmpty()
-        && !source.string("kind").equals("PersistentVolumeClaim")) {
-      source.invalid(
-          "",
-          source.string("kind"),
-          "must be 'PersistentVolumeClaim' when referencing the default apiGroup");
-    }
-    source.checkFormat("apiGroup", Names::dnsSubdomain);
-  }
-
-  private static void claimUpdate(ValidatedObjectView claim, JsonObject old) {
-    JsonObject before = JsonFields.objectOrEmpty(old, "spec").deepCopy();
-    JsonObject after = claim.child("spec").fields().deepCopy();
-    Object oldSize = before.at("resources", "requests", "storage");
-    Object newSize = after.at("resources", "requests", "storage");
-    Object mode = after.get("volumeMode");
-    Object modeBefore = before.get("volumeMode");
-    boolean bound = "Bound".equals(old.stringAt("status", "phase"));
-    if (bound) {
-      for (JsonObject spec : new JsonObject[] {before, after}) {
-        spec.remove("volumeAttributesClassName");
-        JsonFields.objectOrEmpty(JsonFields.objectOrEmpty(spec, "resources"), "requests")
-            .remove("storage");
-      }
-    }
-    if (before.string("volumeName", "").isEmpty()) {
-      before.remove("volumeName");
-      after.remove("volumeName");
-    }
-    if (before.get("storageClassName") == null) {
-      after.remove("storageClassName");
-    }
-    if (!after.equals(before)) {
-      claim.forbidden(
-          "spec",
-          "spec is immutable after creation except resources.requests and"
-              + " volumeAttributesClassName for bound claims");
-    }
-    if (oldSize != null
-        && newSize != null
-        && Quantity.ofTree(newSize).compareTo(Quantity.ofTree(oldSize)) < 0) {
-      Object actual = old.at("status", "capacity", "storage");
-      Quantity capacity = actual == null ? Quantity.ZERO : Quantity.ofTree(actual);
-      if (Quantity.ofTree(newSize).compareTo(capacity) <= 0) {
-        claim.forbidden(
-            "spec.resources.requests.storage", "field can not be less than status.capacity");
-      }
-    }
-    if (!Objects.equals(mode, modeBefore)) {
-      claim.invalid("volumeMode", mode, ValidatedObjectView.IMMUTABLE);
-    }
+    PvcValidation.spec(spec);
   }
 }

@@ -29,7 +29,7 @@ final class PodWarnings {
   private static final String NULL_SELECTOR_WARNING =
       "a null labelSelector results in matching no pod";
 
-  private static final Map<String, String> DEPRECATED_NODE_LABELS =
+  static final Map<String, String> DEPRECATED_NODE_LABELS =
       Map.of(
           "beta.kubernetes.io/arch",
           "deprecated since v1.14; use \"kubernetes.io/arch\" instead",

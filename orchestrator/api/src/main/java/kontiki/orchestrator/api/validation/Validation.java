@@ -42,7 +42,7 @@ public final class Validation {
           Map.entry("core/v1.ResourceQuota", QuotaAndLimitRangeValidation::quota),
           Map.entry("core/v1.LimitRange", QuotaAndLimitRangeValidation::limitRange),
           Map.entry("core/v1.PersistentVolume", PersistentVolumeValidation::volume),
-          Map.entry("core/v1.PersistentVolumeClaim", PersistentVolumeValidation::claim),
+          Map.entry("core/v1.PersistentVolumeClaim", PvcValidation::pvc),
           Map.entry("apps/v1.Deployment", WorkloadValidation::deployment),
           Map.entry("apps/v1.ReplicaSet", WorkloadValidation::replicaSet),
           Map.entry("apps/v1.StatefulSet", WorkloadValidation::statefulSet),
@@ -61,20 +61,24 @@ public final class Validation {
           Map.entry("networking/v1.IPAddress", MiscKindValidation::ipAddress),
           Map.entry("networking/v1.ServiceCIDR", MiscKindValidation::serviceCidr),
           Map.entry("storage/v1.StorageClass", StorageClassValidation::storageClass),
-          Map.entry("storage/v1.CSIDriver", StorageClassValidation::driver),
-          Map.entry("storage/v1.VolumeAttachment", StorageClassValidation::attachment),
+          Map.entry("storage/v1.CSIDriver", CsiValidation::driver),
+          Map.entry("storage/v1.CSINode", CsiValidation::node),
+          Map.entry("storage/v1.CSIStorageCapacity", CsiValidation::storageCapacity),
+          Map.entry("storage/v1.VolumeAttachment", CsiValidation::attachment),
           Map.entry("storage/v1.VolumeAttributesClass", StorageClassValidation::attributesClass),
           Map.entry("rbac/v1.Role", RbacAndCsrValidation::role),
           Map.entry("rbac/v1.ClusterRole", RbacAndCsrValidation::clusterRole),
           Map.entry("rbac/v1.RoleBinding", RbacAndCsrValidation::roleBinding),
           Map.entry("rbac/v1.ClusterRoleBinding", RbacAndCsrValidation::clusterRoleBinding),
           Map.entry("certificates/v1.CertificateSigningRequest", RbacAndCsrValidation::certificate),
-          Map.entry("scheduling/v1.PriorityClass", NodeValidation::priorityClass),
+          Map.entry("scheduling/v1.PriorityClass", PodClassValidation::priorityClass),
           Map.entry("coordination/v1.Lease", NodeValidation::lease),
-          Map.entry("node/v1.RuntimeClass", NodeValidation::runtimeClass),
-          Map.entry("flowcontrol/v1.FlowSchema", FlowControlValidation::flowSchema),
+          Map.entry("node/v1.RuntimeClass", PodClassValidation::runtimeClass),
+          Map.entry("flowcontrol/v1.FlowSchema", FlowSchemaValidation::flowSchema),
           Map.entry(
               "flowcontrol/v1.PriorityLevelConfiguration", FlowControlValidation::priorityLevel),
+          Map.entry("resource/v1.DeviceClass", DeviceValidation::deviceClass),
+          Map.entry("resource/v1.ResourceSlice", ResourceSliceValidation::slice),
           Map.entry("resource/v1.ResourceClaim", ResourceClaimValidation::claim),
           Map.entry("resource/v1.ResourceClaimTemplate", ResourceClaimValidation::template),
           Map.entry(
@@ -94,14 +98,21 @@ public final class Validation {
           Map.entry(
               "admissionregistration/v1.MutatingAdmissionPolicyBinding",
               AdmissionPolicyValidation::binding),
-          Map.entry("apiregistration/v1.APIService", WebhookValidation::apiService),
+          Map.entry("apiregistration/v1.APIService", ApiServiceValidation::apiService),
           Map.entry("apiextensions/v1.CustomResourceDefinition", CrdSpecValidation::crd));
 
   /** Status validation rules, for the kinds that have any. */
   private static final Map<String, KindRules> STATUS_RULES =
-      Map.of(
-          "batch/v1.Job",
-          (job, old) -> JobStatusValidation.update(job, Objects.requireNonNull(old)));
+      Map.ofEntries(
+          Map.entry("core/v1.PersistentVolumeClaim", PvcValidation::status),
+          Map.entry("storage/v1.VolumeAttachment", CsiValidation::attachmentStatus),
+          Map.entry("resource/v1.ResourceClaim", ResourceClaimStatusValidation::status),
+          Map.entry("flowcontrol/v1.FlowSchema", FlowControlValidation::status),
+          Map.entry("flowcontrol/v1.PriorityLevelConfiguration", FlowControlValidation::status),
+          Map.entry("apiregistration/v1.APIService", ApiServiceValidation::status),
+          Map.entry(
+              "batch/v1.Job",
+              (job, old) -> JobStatusValidation.update(job, Objects.requireNonNull(old))));
 
   private Validation() {}
 

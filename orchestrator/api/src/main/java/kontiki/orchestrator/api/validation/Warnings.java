@@ -41,6 +41,9 @@ public final class Warnings {
               "batch/v1.CronJob", (all, to) -> job(all.child("spec").child("jobTemplate"), to)),
           Map.entry("core/v1.Service", Warnings::service),
           Map.entry("networking/v1.Ingress", Warnings::ingress),
+          Map.entry("storage/v1.StorageClass", StorageWarnings::storageClass),
+          Map.entry("storage/v1.CSIStorageCapacity", StorageWarnings::storageCapacity),
+          Map.entry("node/v1.RuntimeClass", StorageWarnings::runtimeClass),
           Map.entry("core/v1.PersistentVolume", Warnings::volume),
           Map.entry("core/v1.PersistentVolumeClaim", Warnings::claim));
 
@@ -187,6 +190,7 @@ public final class Warnings {
           "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead,"
               + " the recommended approach is to use dynamic provisioning.");
     }
+    StorageWarnings.volume(volume, found);
   }
 
   private static void claim(ValidatedObjectView claim, List<String> found) {

@@ -1,13 +1,16 @@
 package kontiki.orchestrator.api.validation;
 
 import java.net.URI;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import kontiki.orchestrator.api.cel.MatchConditions;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Validates admission webhooks, CRD conversion webhooks and APIServices. Stateless. */
+/** Validates admission webhooks and CRD conversion webhooks. Stateless. */
 final class WebhookValidation {
   private static final List<String> REVIEW_VERSIONS = List.of("v1", "v1beta1");
   private static final String URL_FORMAT_HINT = "; desired format: https://host[/path]";
@@ -22,11 +25,13 @@ final class WebhookValidation {
 
   private static void webhook(ValidatedObjectView webhook) {
     String name = webhook.string("name");
-    if (webhook.requireNonEmpty("name") && name.split("\\.", -1).length < 3) {
-      webhook.invalid(
-          "name", name, "should be a domain with at least three segments separated by dots");
-    } else {
-      webhook.checkFormat("name", Names::dnsSubdomain);
+    List<String> problems = Names.dnsSubdomain(name);
+    if (name.isEmpty()) {
+      webhook.required("name", "");
+    } else if (!problems.isEmpty()) {
+      webhook.invalid("name", String.join(",", problems));
+    } else if (name.split("\\.", -1).length < 3) {
+      webhook.invalid("name", "should be a domain with at least three segments separated by dots");
     }
     webhook.children("rules").forEach(WebhookValidation::rule);
     webhook.oneOf("failurePolicy", List.of("Fail", "Ignore"));
@@ -55,17 +60,8 @@ final class WebhookValidation {
 
   /** Validates a rule that selects the requests for a webhook or an admission policy. */
   static void rule(ValidatedObjectView rule) {
-    for (String name : List.of("operations", "apiGroups", "apiVersions", "resources")) {
-      List<String> values = rule.strings(name);
-      if (values.isEmpty()) {
-        rule.required(name, "");
-      } else if (values.size() > 1 && values.contains("*") && !name.equals("resources")) {
-        rule.invalid(
-            name,
-            "if '*' is present, must not specify other "
-                + (name.equals("operations") ? "operations" : "API groups or versions"));
-      }
-    }
+    rule.requireStrings("operations", "");
+    FlowSchemaValidation.wildcard(rule, "operations", "operations");
     List<String> known = List.of("*", "CONNECT", "CREATE", "DELETE", "UPDATE");
     List<String> operations = rule.strings("operations");
     for (int i = 0; i < operations.size(); i++) {
@@ -73,11 +69,63 @@ final class WebhookValidation {
         rule.unsupported("operations[" + i + "]", operations.get(i), known);
       }
     }
+    rule.requireStrings("apiGroups", "");
+    FlowSchemaValidation.wildcard(rule, "apiGroups", "API groups");
+    FlowSchemaValidation.wildcard(rule, "apiVersions", "API versions");
+    requireEach(rule, "apiVersions");
+    requireEach(rule, "resources");
+    resourceWildcards(rule);
     rule.oneOf("scope", List.of("*", "Cluster", "Namespaced"));
+  }
+
+  private static void requireEach(ValidatedObjectView rule, String name) {
+    rule.requireStrings(name, "");
+    List<String> values = rule.strings(name);
+    for (int i = 0; i < values.size(); i++) {
+      if (values.get(i).isEmpty()) {
+        rule.required(name + "[" + i + "]", "");
+      }
+    }
+  }
+
+  /** Reports resources that a wildcard in the same rule already covers. */
+  private static void resourceWildcards(ValidatedObjectView rule) {
+    List<String> resources = rule.strings("resources");
+    Set<String> earlier = new HashSet<>();
+    String lastWithoutSubresource = "*";
+    for (int i = 0; i < resources.size(); i++) {
+      String resource = resources.get(i);
+      String[] parts = resource.split("/", 2);
+      if (parts.length == 1) {
+        lastWithoutSubresource = resource.isEmpty() ? lastWithoutSubresource : resource;
+        continue;
+      }
+      for (String wildcard : List.of(parts[0] + "/*", "*/" + parts[1])) {
+        if (earlier.contains(wildcard)) {
+          rule.invalid(
+              "resources[" + i + "]",
+              resource,
+              "if '" + wildcard + "' is present, must not specify " + resource);
+        }
+      }
+      earlier.add(resource);
+    }
+    if (resources.size() > 1 && resources.contains("*/*")) {
+      rule.invalid("resources", "if '*/*' is present, must not specify other resources");
+    }
+    // Like Kubernetes, this accepts a list in which the wildcard comes last.
+    if (resources.contains("*") && !lastWithoutSubresource.equals("*")) {
+      rule.invalid(
+          "resources", "if '*' is present, must not specify other resources without subresources");
+    }
   }
 
   private static void reviewVersions(ValidatedObjectView owner, String name) {
     List<String> versions = owner.strings(name);
+    Set<String> seen = new HashSet<>();
+    owner.checkEachFormat(
+        name,
+        version -> seen.add(version) ? Names.dns1035Label(version) : List.of("duplicate version"));
     if (versions.isEmpty()) {
       owner.required(name, "must specify one of v1, v1beta1");
     } else if (versions.stream().noneMatch(REVIEW_VERSIONS::contains)) {
@@ -98,14 +146,17 @@ final class WebhookValidation {
   private static void url(ValidatedObjectView client, String url) {
     URI parsed;
     try {
-      parsed = URI.create(url);
+      // A URL without a scheme is refused below, whatever characters it has.
+      parsed = URI.create(url.matches("[^:%]*") ? "" : url);
     } catch (IllegalArgumentException e) {
       client.required("url", "url must be a valid URL: " + e.getMessage() + URL_FORMAT_HINT);
       return;
     }
     if (!"https".equals(parsed.getScheme())) {
       client.invalid(
-          "url", parsed.getScheme(), "'https' is the only allowed URL scheme" + URL_FORMAT_HINT);
+          "url",
+          Objects.requireNonNullElse(parsed.getScheme(), ""),
+          "'https' is the only allowed URL scheme" + URL_FORMAT_HINT);
     }
     if (parsed.getHost() == null) {
       client.invalid("url", "", "host must be specified" + URL_FORMAT_HINT);
@@ -121,46 +172,37 @@ final class WebhookValidation {
     }
   }
 
-  /** Validates an APIService, which may be local or served by an extension API server. */
-  static void apiService(ValidatedObjectView api, @Nullable JsonObject old) {
-    ValidatedObjectView spec = api.child("spec");
-    String expected = spec.string("version") + "." + spec.string("group");
-    String name = api.child("metadata").string("name");
-    if (!name.equals(expected)) {
-      api.invalid("metadata.name", name, "must be `spec.version+\".\"+spec.group`: " + expected);
+  private static void service(ValidatedObjectView service) {
+    // Kubernetes swaps these two fields in its error paths.
+    if (service.string("namespace").isEmpty()) {
+      service.required("name", "service namespace is required");
     }
-    for (String priority : List.of("groupPriorityMinimum", "versionPriority")) {
-      if (spec.number(priority, 0) <= 0) {
-        spec.invalid(priority, spec.number(priority, 0), "must be greater than 0");
+    if (service.string("name").isEmpty()) {
+      service.required("namespace", "service name is required");
+    }
+    servicePort(service);
+    String path = service.string("path");
+    if (path.isEmpty() || path.equals("/")) {
+      return;
+    }
+    if (!path.startsWith("/")) {
+      service.invalid("path", "must start with a '/'");
+    }
+    String[] segments = path.substring(1).replaceFirst("/$", "").split("/", -1);
+    for (int i = 0; i < segments.length; i++) {
+      if (segments[i].isEmpty()) {
+        service.invalid("path", "segment[" + i + "] may not be empty");
+        continue;
       }
-    }
-    boolean skipTlsVerify = spec.bool("insecureSkipTLSVerify");
-    boolean bundle = !spec.string("caBundle").isEmpty();
-    if (spec.has("service")) {
-      service(spec.child("service"));
-    } else if (bundle || skipTlsVerify) {
-      spec.forbidden(
-          "service", "local APIServices need neither caBundle nor insecureSkipTLSVerify");
-    }
-    if (bundle && skipTlsVerify) {
-      spec.invalid("insecureSkipTLSVerify", true, "may not be true if caBundle is present");
+      for (String problem : Names.dnsSubdomain(segments[i])) {
+        service.invalid("path", "segment[" + i + "]: " + problem);
+      }
     }
   }
 
-  /** Validates a Service reference. */
-  private static void service(ValidatedObjectView service) {
-    for (String name : List.of("name", "namespace")) {
-      if (service.string(name).isEmpty()) {
-        service.required(name, "service " + name + " is required");
-      }
-    }
-    long port = service.number("port", 1);
-    for (String problem : Names.portNumber(port)) {
-      service.invalid("port", port, "port is not valid: " + problem);
-    }
-    String path = service.fields().string("path", "/");
-    if (!path.startsWith("/") || path.contains("//") || path.contains("?")) {
-      service.invalid("path", path, "must start with a '/' and consist of plain segments");
+  static void servicePort(ValidatedObjectView service) {
+    for (String problem : Names.portNumber(service.number("port", 1))) {
+      service.invalid("port", "port is not valid: " + problem);
     }
   }
 

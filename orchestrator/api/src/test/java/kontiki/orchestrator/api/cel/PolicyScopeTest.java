@@ -56,8 +56,20 @@ class PolicyScopeTest {
         .extracting(FieldError::text)
         .satisfiesExactly(
             early -> assertThat(early).contains("variables[0].expression", "undefined field 'b'"),
-            twice -> assertThat(twice).contains("variables[2].name: Duplicate value"),
-            name -> assertThat(name).contains("not a valid CEL identifier"));
+            name -> assertThat(name).contains("must be a valid CEL identifier"));
+  }
+
+  @Test
+  void variableHidesAnEarlierOneAndCannotRecurse() {
+    String variables =
+        "{'variables':[{'name':'a','expression':'1'},{'name':'a','expression':'%s'}]}";
+    PolicyScope hidden = PolicyScope.of(json(variables.formatted("2")));
+    PolicyScope recursive = PolicyScope.of(json(variables.formatted("variables.a + 1")));
+    Budget budget = Budget.ofValidation();
+
+    assertThat(hidden.compile("variables.a == 2").test(bind(hidden), budget)).isTrue();
+    assertThatThrownBy(() -> recursive.compile("variables.a == 2").test(bind(recursive), budget))
+        .hasMessageContaining("refers to itself");
   }
 
   @Test

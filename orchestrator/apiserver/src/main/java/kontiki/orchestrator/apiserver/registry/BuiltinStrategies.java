@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -24,7 +25,6 @@ public final class BuiltinStrategies {
           "ingressclasses.networking.k8s.io",
           "flowschemas.flowcontrol.apiserver.k8s.io",
           "prioritylevelconfigurations.flowcontrol.apiserver.k8s.io",
-          "priorityclasses.scheduling.k8s.io",
           "deviceclasses.resource.k8s.io",
           "resourceslices.resource.k8s.io");
 
@@ -51,7 +51,6 @@ public final class BuiltinStrategies {
   private static final List<String> RESOURCE_VERSION_REQUIRED =
       List.of(
           "apiservices.apiregistration.k8s.io",
-          "csidrivers.storage.k8s.io",
           "csinodes.storage.k8s.io",
           "csistoragecapacities.storage.k8s.io",
           "volumeattachments.storage.k8s.io");
@@ -69,6 +68,8 @@ public final class BuiltinStrategies {
     all.put("events", new EventStrategy());
     all.put("persistentvolumes", new PvStrategy());
     all.put("persistentvolumeclaims", new PvcStrategy());
+    all.put("priorityclasses.scheduling.k8s.io", new PriorityClassStrategy());
+    all.put("csidrivers.storage.k8s.io", new CsiDriverStrategy());
     all.put("replicationcontrollers", new WorkloadStrategy(true, List.of()));
     all.put("replicasets.apps", new WorkloadStrategy(false, List.of()));
     all.put("deployments.apps", new WorkloadStrategy(false, List.of("annotations")));
@@ -133,8 +134,11 @@ public final class BuiltinStrategies {
     public void prepareForStatusUpdate(JsonObject volume, JsonObject old, Instant now) {
       JsonObject status = volume.ensureObject("status");
       Object transitionTime = status.get(TRANSITION_TIME);
-      if (!Objects.equals(status.get("phase"), old.at("status", "phase"))
-          && (transitionTime == null || transitionTime.equals(old.at("status", TRANSITION_TIME)))) {
+      Object oldTime = old.at("status", TRANSITION_TIME);
+      if (Objects.equals(status.get("phase"), old.at("status", "phase"))) {
+        JsonFields.putOrRemove(
+            status, TRANSITION_TIME, transitionTime == null ? oldTime : transitionTime);
+      } else if (transitionTime == null || transitionTime.equals(oldTime)) {
         status.put(TRANSITION_TIME, Timestamps.seconds(now));
       }
     }
@@ -145,25 +149,26 @@ public final class BuiltinStrategies {
     }
   }
 
-  private static final class PvcStrategy implements ResourceStrategy {
+  /** A PriorityClass has generation 1 for as long as it exists. */
+  private static final class PriorityClassStrategy implements ResourceStrategy {
     @Override
-    public void prepareForCreate(JsonObject pvc, Instant now) {
-      pvc.put("status", JsonObject.of("phase", "Pending"));
-      JsonObject spec = pvc.ensureObject("spec");
-      // Keep dataSource and its newer form dataSourceRef in sync.
-      copy(spec, "dataSource", "dataSourceRef");
-      copy(spec, "dataSourceRef", "dataSource");
+    public void prepareForCreate(JsonObject object, Instant now) {
+      ObjectMetadataAccessor.of(object).put("generation", 1L);
     }
+  }
 
-    private static void copy(JsonObject spec, String from, String to) {
-      JsonObject source = spec.object(from);
-      if (source != null && !spec.has(to) && source.string("namespace", "").isEmpty()) {
-        spec.put(to, source.deepCopy());
+  /** A CSIDriver has no generation until its spec first changes. */
+  private static final class CsiDriverStrategy implements ResourceStrategy {
+    @Override
+    public void prepareForUpdate(JsonObject driver, JsonObject old) {
+      if (!Objects.equals(driver.get("spec"), old.get("spec"))) {
+        long generation = ObjectMetadataAccessor.of(old).integer("generation", 0);
+        ObjectMetadataAccessor.of(driver).put("generation", generation + 1);
       }
     }
 
     @Override
-    public boolean returnsDeletedObject() {
+    public boolean requiresResourceVersion() {
       return true;
     }
   }

@@ -1,0 +1,106 @@
+package kontiki.orchestrator.apiserver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.storage.MemoryStorage;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what the API server adds to, drops from and requires of storage and device objects. */
+class StorageStrategiesTest {
+  private static final String PVCS = "/api/v1/namespaces/default/persistentvolumeclaims";
+  private static final String PVC =
+      "{'metadata':{'name':'%s'},'spec':{'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'1'}},%s}}";
+
+  @TempDir static Path directory;
+  private static TestApiServer server;
+  private static TestClient client;
+
+  @BeforeAll
+  static void start() throws IOException {
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
+    client = new TestClient(server);
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    server.close();
+  }
+
+  private static TestClient.Response merge(String path, String patch) throws Exception {
+    return client.patch(path, "merge-patch", patch);
+  }
+
+  @Test
+  void onlyDataSourceRefTakesOtherKinds() throws Exception {
+    String source = "{'apiGroup':'example.com','kind':'Backup','name':'b'}";
+
+    JsonObject dropped = client.post(PVCS, PVC.formatted("a", "'dataSource':" + source)).ok();
+    client.post(PVCS, PVC.formatted("b", "'dataSourceRef':" + source)).ok();
+    JsonObject kept = merge(PVCS + "/b", "{'spec':{'dataSource':null}}").ok();
+
+    assertThat(dropped.ensureObject("spec").keys()).doesNotContain("dataSource", "dataSourceRef");
+    assertThat(kept.at("spec", "dataSource", "kind")).isEqualTo("Backup");
+  }
+
+  @Test
+  void pvKeepsItsTransitionTimeWhileItsPhaseIsUnchanged() throws Exception {
+    String volume =
+        "{'metadata':{'name':'v'},'spec':{'capacity':{'storage':'1'},'accessModes':['ReadWriteOnce'],'hostPath':{'path':'/x'}}}";
+    JsonObject created = client.post("/api/v1/persistentvolumes", volume).ok();
+
+    JsonObject updated =
+        merge("/api/v1/persistentvolumes/v/status", "{'status':{'lastPhaseTransitionTime':null}}")
+            .ok();
+
+    assertThat(updated.get("status")).isEqualTo(created.get("status"));
+  }
+
+  @Test
+  void generationsOfPriorityClassesAndCsiDrivers() throws Exception {
+    String classes = "/apis/scheduling.k8s.io/v1/priorityclasses";
+    String drivers = "/apis/storage.k8s.io/v1/csidrivers";
+    client.post(classes, "{'metadata':{'name':'c'},'value':1}").ok();
+
+    JsonObject priorityClass = merge(classes + "/c", "{'description':'d'}").ok();
+    JsonObject created = client.post(drivers, "{'metadata':{'name':'d'},'spec':{}}").ok();
+    JsonObject updated = merge(drivers + "/d", "{'spec':{'storageCapacity':true}}").ok();
+
+    assertThat(priorityClass.at("metadata", "generation")).isEqualTo(1L);
+    assertThat(created.at("metadata", "generation")).isNull();
+    assertThat(updated.at("metadata", "generation")).isEqualTo(1L);
+  }
+
+  @Test
+  void adminAccessToDevicesNeedsTheNamespaceLabel() throws Exception {
+    client
+        .post(
+            "/api/v1/namespaces",
+            "{'metadata':{'name':'admins','labels':{'resource.kubernetes.io/admin-access':'true'}}}")
+        .ok();
+    String plain = "/apis/resource.k8s.io/v1/namespaces/default/";
+    String labeled = "/apis/resource.k8s.io/v1/namespaces/admins/";
+    String spec =
+        "{'devices':{'requests':[{'name':'r','exactly':{'deviceClassName':'c','adminAccess':true}}]}}";
+    String claim = "{'metadata':{'name':'c'},'spec':" + spec + "}";
+    String template = "{'metadata':{'name':'t'},'spec':{'spec':" + spec + "}}";
+    String allocation =
+        "{'status':{'allocation':{'devices':{'results':[{'request':'r','driver':'d','pool':'p','device':'a','adminAccess':true}]}}}}";
+
+    assertThat(client.post(plain + "resourceclaims", claim).rejected(422))
+        .contains("spec.devices.requests[0].adminAccess: Forbidden");
+    client.post(plain + "resourceclaimtemplates", template).rejected(422);
+    client.post(plain + "resourceclaims", claim.replace("true", "false")).ok();
+    assertThat(merge(plain + "resourceclaims/c/status", allocation).rejected(422))
+        .contains("results[0].adminAccess: Forbidden");
+    client.post(labeled + "resourceclaims", claim).ok();
+    client.post(labeled + "resourceclaimtemplates", template).ok();
+    merge(labeled + "resourceclaims/c/status", allocation).ok();
+  }
+}
