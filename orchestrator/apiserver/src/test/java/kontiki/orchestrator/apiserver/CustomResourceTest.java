@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.registry.StorageCodec;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
@@ -108,7 +109,7 @@ class CustomResourceTest {
     String crd = CRDS + "/holds.test.example.com";
     client.delete(crd).ok();
     client.await(path, event -> event.at("object", "metadata", "deletionTimestamp") != null);
-    client.post(path, object("Hold", "b", "'size':1")).rejected(405);
+    client.post(path, object("Hold", "b", "'size':1")).rejected(403);
     client.get(crd).ok();
     client.patch(path + "/a", "merge-patch", "{'metadata':{'finalizers':null}}").ok();
     awaitDeleted("holds");
@@ -131,6 +132,47 @@ class CustomResourceTest {
 
   private static boolean isDeleted(JsonObject event) {
     return event.string("type", "").equals("DELETED");
+  }
+
+  @Test
+  void crdStoredUnderLessStrictRulesStaysUsable() throws Exception {
+    createCrd("models", "Model", version("v1", true, ""));
+    String key = "/registry/apiextensions.k8s.io/customresourcedefinitions/%s.test.example.com";
+    JsonObject model =
+        StorageCodec.decode(Objects.requireNonNull(STORAGE.get(key.formatted("models")).entry()));
+    // The key of the map list is no longer required, and the category is not a DNS label.
+    JsonObject old =
+        Json.parseObject(
+            Json.writeText(model)
+                .replace("model", "relic")
+                .replace("Model", "Relic")
+                .replace("\"required\":[\"name\"]", "\"required\":[\"image\"]")
+                .replace("\"all\"", "\"A_b\""));
+    old.ensureObject("status").remove("conditions");
+    old.ensureObject("metadata").put("uid", "relics");
+    STORAGE.create(key.formatted("relics"), StorageCodec.encode(old), Storage.NO_TTL);
+    awaitServed("relics", 1);
+    client
+        .post(
+            "/apis/test.example.com/v1/namespaces/default/relics", object("Relic", "a", "'size':1"))
+        .ok();
+    String crd = CRDS + "/relics.test.example.com";
+    String add =
+        "[{'op':'add','path':'/spec/versions/0/schema/openAPIV3Schema/properties/new','value':{'type':'%s'}}]";
+    client.patch(crd, "json-patch", add.formatted("array")).rejected(422);
+    client.patch(crd, "json-patch", add.formatted("string")).ok();
+    client.delete(crd).ok();
+    awaitDeleted("relics");
+    client
+        .post(CRDS, Json.writeText(old).replaceFirst("\"resourceVersion\":\"\\d+\",", ""))
+        .rejected(422);
+  }
+
+  @Test
+  void objectMustStateItsKind() throws Exception {
+    String path = createCrd("kinds", "Kind", version("v1", true, ""));
+    client.post(path, "{'metadata':{'name':'a'},'spec':{'size':1}}").rejected(400);
+    client.post(path, object("Other", "a", "'size':1")).rejected(422);
   }
 
   private static void awaitDeleted(String plural) throws Exception {
@@ -272,10 +314,15 @@ class CustomResourceTest {
         createCrd(
             "turns",
             "Turn",
-            version("v1", true, "") + "," + version("v2", false, "'deprecated':true,"));
+            version("v1", true, "")
+                + ","
+                + version("v2", false, "'deprecated':true,")
+                + ","
+                + version("v3", false, ""));
     client.post(path, object("Turn", "a", "'size':1")).ok();
     TestClient.Response other = client.get(path.replace("/v1/", "/v2/") + "/a");
     assertThat(other.ok().string("apiVersion")).isEqualTo("test.example.com/v2");
-    assertThat(other.warnings()).contains("test.example.com/v2 Turn is deprecated");
+    assertThat(other.warnings())
+        .contains("test.example.com/v2 Turn is deprecated; use test.example.com/v3 Turn");
   }
 }

@@ -2,6 +2,7 @@ package kontiki.orchestrator.api.cel;
 
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelIssue;
+import dev.cel.common.CelSource;
 import dev.cel.common.CelValidationException;
 import dev.cel.common.CelValidationResult;
 import dev.cel.common.types.CelType;
@@ -53,7 +54,17 @@ public final class Environment {
    * @throws CompilationException if the expression has a syntax or type error
    */
   public Expression compile(String text, String... results) {
-    CelAbstractSyntaxTree tree = check(text);
+    return compile(text, check(text), results);
+  }
+
+  /**
+   * Like {@link #compile}, with the further checks for an expression that is about to be stored.
+   */
+  Expression compileNew(String text, String... results) {
+    return compile(text, checkNew(text), results);
+  }
+
+  private static Expression compile(String text, CelAbstractSyntaxTree tree, String... results) {
     String type = CelTypes.format(tree.getResultType());
     List<String> expected = List.of(results);
     if (!expected.isEmpty() && !expected.contains(type)) {
@@ -71,6 +82,21 @@ public final class Environment {
     return astOrThrow(compiler().check(astOrThrow(parsed, "Syntax error: ")), "");
   }
 
+  /** Like {@link #check}, with the further checks for an expression that is about to be stored. */
+  CelAbstractSyntaxTree checkNew(String text) {
+    CelAbstractSyntaxTree tree = check(text);
+    List<CelIssue> issues = NewExpressionValidator.validate(tree);
+    if (!issues.isEmpty()) {
+      throw failure(issues, tree.getSource());
+    }
+    return tree;
+  }
+
+  private static CompilationException failure(List<CelIssue> issues, CelSource source) {
+    String formatted = CelIssue.toDisplayString(issues, source);
+    return new CompilationException("compilation failed: " + formatted, formatted);
+  }
+
   static CelAbstractSyntaxTree astOrThrow(CelValidationResult result, String kind) {
     try {
       return result.getAst();
@@ -79,8 +105,7 @@ public final class Environment {
           invalid.getErrors().stream()
               .map(one -> CelIssue.formatError(one.getSourceLocation(), kind + one.getMessage()))
               .toList();
-      String formatted = CelIssue.toDisplayString(issues, invalid.getSource());
-      throw new CompilationException("compilation failed: " + formatted, formatted);
+      throw failure(issues, invalid.getSource());
     }
   }
 

@@ -14,7 +14,7 @@ final class ExpressionFieldValidator {
       return List.of(FieldError.required(path, ""));
     }
     try {
-      environment.compile(text, results);
+      environment.compileNew(text, results);
       return List.of();
     } catch (CompilationException invalid) {
       return List.of(FieldError.invalid(path, text, invalid.getMessage()));

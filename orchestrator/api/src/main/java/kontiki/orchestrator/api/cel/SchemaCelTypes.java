@@ -58,6 +58,11 @@ final class SchemaCelTypes {
         .with("oldSelf", optionalOld ? OptionalType.create(self) : self, List.of());
   }
 
+  /** Returns whether the values of a schema have a CEL type. */
+  static boolean isTyped(JsonObject schema, boolean isResource) {
+    return new SchemaCelTypes(null).of(schema, isResource, "selfType") != null;
+  }
+
   private @Nullable CelType of(JsonObject schema, boolean isResource, String name) {
     if (schema.bool("x-kubernetes-int-or-string")) {
       return SimpleType.DYN;
@@ -99,6 +104,9 @@ final class SchemaCelTypes {
       CelType type = childType(properties.object(key), name + "." + key);
       if (identifier != null && type != null) {
         fields.put(identifier, type);
+        if (CelIdentifierEscaper.isReserved(key)) {
+          fields.put(key, type);
+        }
       }
     }
     if (isResource) {

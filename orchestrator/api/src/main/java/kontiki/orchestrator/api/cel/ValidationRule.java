@@ -4,7 +4,7 @@ import dev.cel.common.CelAbstractSyntaxTree;
 import java.util.Optional;
 import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
 import kontiki.orchestrator.api.cel.internal.runtime.CelCostEstimator;
-import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
+import kontiki.orchestrator.api.cel.internal.runtime.SchemaValueViews;
 import kontiki.orchestrator.api.cel.internal.schema.SchemaSizeEstimator;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -14,20 +14,30 @@ public final class ValidationRule {
   private final JsonObject source;
   private final Expression rule;
   private final double cost;
-  private final @Nullable Expression message;
+  private final @Nullable Message message;
+  private final SchemaValueViews views;
+
+  private record Message(Expression expression, double cost) {}
 
   private ValidationRule(
-      JsonObject source, Expression rule, double cost, @Nullable Expression message) {
+      JsonObject source,
+      Expression rule,
+      double cost,
+      @Nullable Message message,
+      SchemaValueViews views) {
     this.source = source;
     this.rule = rule;
     this.cost = cost;
     this.message = message;
+    this.views = views;
   }
 
   /** Compiles the rules of one schema against its types. Callers cache the compiled rules. */
   public static final class Scope {
     private final JsonObject schema;
     private final boolean isResource;
+    private final boolean isNew;
+    private final SchemaValueViews views;
     private final Environment environment;
     private final Environment optionalOldSelfEnvironment;
 
@@ -36,10 +46,26 @@ public final class ValidationRule {
      * @param isResource whether the schema describes a whole resource, with a kind and a name
      */
     public Scope(JsonObject schema, boolean isResource) {
+      this(schema, isResource, false);
+    }
+
+    /** Creates a scope with the further checks for rules that are about to be stored. */
+    public static Scope forNewRules(JsonObject schema, boolean isResource) {
+      return new Scope(schema, isResource, true);
+    }
+
+    private Scope(JsonObject schema, boolean isResource, boolean isNew) {
+      this.isNew = isNew;
+      this.views = SchemaValueViews.of(schema);
       this.schema = schema;
       this.isResource = isResource;
       this.environment = SchemaCelTypes.environment(schema, isResource, false);
       this.optionalOldSelfEnvironment = SchemaCelTypes.environment(schema, isResource, true);
+    }
+
+    /** Returns whether the schema gives {@code self} a type. */
+    public boolean isTyped() {
+      return SchemaCelTypes.isTyped(schema, isResource);
     }
 
     /**
@@ -49,12 +75,13 @@ public final class ValidationRule {
      */
     public ValidationRule rule(JsonObject source) {
       String text = source.string("rule", "");
-      CelAbstractSyntaxTree tree = environment(source).check(text);
+      CelAbstractSyntaxTree tree = check(source, text);
       Expression rule = new Expression(text, tree, CelBaseEnvironment.FUNCTIONS);
       if (!rule.hasType("bool")) {
         throw new CompilationException("cel expression must evaluate to a bool");
       }
-      return new ValidationRule(source, rule, CelCostEstimator.of(tree, schema), null);
+      return new ValidationRule(
+          source, rule, CelCostEstimator.of(tree, schema, isResource), null, views);
     }
 
     /**
@@ -70,8 +97,10 @@ public final class ValidationRule {
               : cardinality);
     }
 
-    private Environment environment(JsonObject source) {
-      return source.bool("optionalOldSelf") ? optionalOldSelfEnvironment : environment;
+    private CelAbstractSyntaxTree check(JsonObject source, String text) {
+      Environment declared =
+          source.bool("optionalOldSelf") ? optionalOldSelfEnvironment : environment;
+      return isNew ? declared.checkNew(text) : declared.check(text);
     }
 
     /**
@@ -84,17 +113,25 @@ public final class ValidationRule {
       if (text.isEmpty()) {
         return rule;
       }
-      Expression message;
+      CelAbstractSyntaxTree tree;
       try {
-        message = environment(rule.source).compile(text);
+        tree = check(rule.source, text);
       } catch (CompilationException invalid) {
         throw new CompilationException("messageExpression " + invalid.getMessage());
       }
+      Expression message = new Expression(text, tree, CelBaseEnvironment.FUNCTIONS);
       if (!message.hasType("string")) {
         throw new CompilationException("messageExpression must evaluate to a string");
       }
-      return new ValidationRule(rule.source, rule.rule, rule.cost, message);
+      double cost = CelCostEstimator.of(tree, schema, isResource);
+      return new ValidationRule(
+          rule.source, rule.rule, rule.cost, new Message(message, cost), views);
     }
+  }
+
+  /** Returns the estimated worst-case cost of the {@code messageExpression}, or 0 without one. */
+  public double messageCost() {
+    return message == null ? 0 : message.cost();
   }
 
   /** Returns the rule as written in the schema. */
@@ -111,9 +148,11 @@ public final class ValidationRule {
   private Variables variables(Object self, @Nullable Object old) {
     return name ->
         switch (name) {
-          case "self" -> CelValues.of(self);
+          case "self" -> views.view(self);
           case "oldSelf" ->
-              source.bool("optionalOldSelf") ? Optional.ofNullable(old) : CelValues.of(old);
+              source.bool("optionalOldSelf")
+                  ? Optional.ofNullable(old).map(views::view)
+                  : views.view(old);
           default -> null;
         };
   }
@@ -132,7 +171,7 @@ public final class ValidationRule {
   /** Returns the error message for a value that violates the rule. */
   public String message(Object self, @Nullable Object old, Budget budget) {
     if (message != null) {
-      String evaluated = message.message(variables(self, old), budget);
+      String evaluated = message.expression().message(variables(self, old), budget);
       if (evaluated != null) {
         return evaluated;
       }

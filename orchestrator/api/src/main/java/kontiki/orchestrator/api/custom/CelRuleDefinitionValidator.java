@@ -1,207 +1,164 @@
 package kontiki.orchestrator.api.custom;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import kontiki.orchestrator.api.cel.CompilationException;
 import kontiki.orchestrator.api.cel.ValidationRule;
-import kontiki.orchestrator.api.internal.JsonFields;
-import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.api.validation.FieldError.Type;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the CEL rules that a CRD schema declares, with the same messages as kube-apiserver
- * (apiextensions-apiserver, pkg/apis/apiextensions/validation). Pure.
+ * (apiextensions-apiserver, pkg/apis/apiextensions/validation). An instance adds up the costs of
+ * one version's rules on one thread.
  */
 final class CelRuleDefinitionValidator {
   private static final List<String> REASONS =
       List.of(
-          "FieldValueRequired", "FieldValueForbidden", "FieldValueInvalid", "FieldValueDuplicate");
+          "FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired");
 
-  /** The estimated cost limits for one rule and for all rules of a schema. */
+  /** The estimated cost limits for one expression and for all expressions of a schema. */
   private static final double COST_LIMIT = 10_000_000;
 
   private static final double TOTAL_COST_LIMIT = 100_000_000;
 
-  private final List<FieldError> errors = new ArrayList<>();
-  private double totalCost;
+  /** The number of expressions that are reported when the total is over its limit. */
+  private static final int MAX_CONTRIBUTORS = 4;
 
-  /** False in the first pass, which checks the rules' fields and must succeed before compiling. */
-  private final boolean compileRules;
+  private record Cost(String path, double cost) {}
 
-  private CelRuleDefinitionValidator(boolean compileRules) {
-    this.compileRules = compileRules;
+  private final CrdErrors errors;
+  private final List<Cost> costs = new ArrayList<>();
+
+  CelRuleDefinitionValidator(CrdErrors errors) {
+    this.errors = errors;
   }
 
-  /**
-   * @param schema a schema that has passed structural validation
-   */
-  static List<FieldError> check(JsonObject schema, String path) {
-    if (!schema.toString().contains("\"" + ValidationRuleTree.KEY + "\"")) {
-      return List.of();
-    }
-    CelRuleDefinitionValidator fieldPass = new CelRuleDefinitionValidator(false);
-    fieldPass.visitSchema(schema, schema, new SchemaLocation(path, true, null, 1));
-    if (!fieldPass.errors.isEmpty()) {
-      return fieldPass.errors;
-    }
-    CelRuleDefinitionValidator compilePass = new CelRuleDefinitionValidator(true);
-    compilePass.visitSchema(schema, schema, new SchemaLocation(path, true, null, 1));
-    if (compilePass.totalCost > TOTAL_COST_LIMIT) {
-      String subject =
-          "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema";
-      compilePass.addCostError(path, subject, compilePass.totalCost / TOTAL_COST_LIMIT);
-    }
-    return compilePass.errors;
+  private static String rulesPath(String schemaPath) {
+    return schemaPath + "." + ValidationRuleTree.KEY;
   }
 
-  /**
-   * The position of a nested schema.
-   *
-   * @param uncorrelated the path of an enclosing list whose items cannot be correlated with their
-   *     old values, or null
-   * @param times the maximum number of values of this schema in one object, or negative if
-   *     unbounded
-   */
-  private record SchemaLocation(
-      String path, boolean isResource, @Nullable String uncorrelated, long times) {
-    /**
-     * @param maxCount the maximum number of children in one parent value, or null if unbounded
-     */
-    SchemaLocation child(JsonObject schema, String step, @Nullable Long maxCount) {
-      boolean embedded = schema.bool("x-kubernetes-embedded-resource");
-      long all = times < 0 || maxCount == null ? -1 : times * maxCount;
-      return new SchemaLocation(path + step, embedded, uncorrelated, all);
-    }
-
-    SchemaLocation items(JsonObject list, JsonObject item) {
-      boolean known = list.string("x-kubernetes-list-type", "").equals("map");
-      SchemaLocation child = child(item, ".items", list.integer("maxItems"));
-      return known || uncorrelated != null
-          ? child
-          : new SchemaLocation(child.path, child.isResource, path, child.times);
-    }
-  }
-
-  /**
-   * @param ruleSource the schema that declares the rules: {@code schema} itself or an entry of its
-   *     {@code allOf}
-   * @param schema the structural schema of the value
-   */
-  private void visitSchema(JsonObject ruleSource, JsonObject schema, SchemaLocation location) {
-    List<JsonObject> rules = ruleSource.objects(ValidationRuleTree.KEY);
-    ValidationRule.Scope scope =
-        rules.isEmpty() || !compileRules
-            ? null
-            : new ValidationRule.Scope(schema, location.isResource());
+  /** Checks the rules of one schema without compiling them. */
+  static void checkFields(JsonObject schema, String path, CrdErrors errors) {
+    List<JsonObject> rules = schema.objects(ValidationRuleTree.KEY);
     for (int i = 0; i < rules.size(); i++) {
-      String rulePath = location.path() + "." + ValidationRuleTree.KEY + "[" + i + "]";
-      if (scope == null) {
-        checkRuleFields(rules.get(i), schema, rulePath);
-      } else {
-        checkExpression(rules.get(i), scope, rulePath, location);
+      JsonObject rule = rules.get(i);
+      String at = rulesPath(path) + "[" + i + "]";
+      checkTexts(rule, at, errors);
+      errors.oneOf(at + ".reason", rule.string("reason"), REASONS);
+      String fieldPath = rule.string("fieldPath", "");
+      if (!fieldPath.isEmpty() && fieldPath.isBlank()) {
+        errors.invalid(at + ".fieldPath", fieldPath, "must be non-empty if specified");
+      } else if (hasLineBreak(fieldPath)) {
+        errors.invalid(at + ".fieldPath", fieldPath, "must not contain line breaks");
+      } else if (!fieldPath.isEmpty() && RuleFieldPathResolver.resolve(schema, fieldPath) == null) {
+        errors.invalid(at + ".fieldPath", fieldPath, "must be a valid path");
       }
-    }
-    JsonObject properties = JsonFields.objectOrEmpty(ruleSource, "properties");
-    for (String name : properties.keys()) {
-      JsonObject property = schema.objectAt("properties", name);
-      JsonObject childSource = properties.object(name);
-      if (property != null && childSource != null) {
-        visitSchema(
-            childSource, property, location.child(property, ".properties[" + name + "]", 1L));
-      }
-    }
-    JsonObject values = schema.object("additionalProperties");
-    if (values != null
-        && ruleSource.get("additionalProperties") instanceof JsonObject childSource) {
-      visitSchema(
-          childSource,
-          values,
-          location.child(values, ".additionalProperties", schema.integer("maxProperties")));
-    }
-    JsonObject item = schema.object("items");
-    if (item != null && ruleSource.get("items") instanceof JsonObject childSource) {
-      visitSchema(childSource, item, location.items(schema, item));
-    }
-    List<JsonObject> all = ruleSource.objects("allOf");
-    for (int i = 0; i < all.size(); i++) {
-      String rulePath = location.path() + ".allOf[" + i + "]";
-      visitSchema(
-          all.get(i),
-          schema,
-          new SchemaLocation(
-              rulePath, location.isResource(), location.uncorrelated(), location.times()));
     }
   }
 
-  private void add(Type type, String path, @Nullable Object value, String detail) {
-    errors.add(new FieldError(type, path, value, detail));
-  }
-
-  private void checkRuleFields(JsonObject rule, JsonObject schema, String rulePath) {
+  private static void checkTexts(JsonObject rule, String path, CrdErrors errors) {
     String text = rule.string("rule", "").strip();
     String message = rule.string("message", "");
     if (text.isEmpty()) {
-      add(Type.REQUIRED, rulePath + ".rule", null, "rule is not specified");
+      errors.required(path + ".rule", "rule is not specified");
     } else if (!message.isEmpty() && message.isBlank()) {
-      add(Type.INVALID, rulePath + ".message", message, "must be non-empty if specified");
-    } else if (message.strip().contains("\n")) {
-      add(Type.INVALID, rulePath + ".message", message, "must not contain line breaks");
-    } else if (text.contains("\n") && message.isBlank()) {
-      String errorMessage = "message must be specified if rule contains line breaks";
-      add(Type.REQUIRED, rulePath + ".message", null, errorMessage);
+      errors.invalid(path + ".message", message, "must be non-empty if specified");
+    } else if (hasLineBreak(message.strip())) {
+      errors.invalid(path + ".message", message, "must not contain line breaks");
+    } else if (hasLineBreak(text) && message.isBlank()) {
+      errors.required(path + ".message", "message must be specified if rule contains line breaks");
     }
     String expression = rule.string("messageExpression", "");
     if (!expression.isEmpty() && expression.isBlank()) {
-      String errorMessage = "messageExpression must be non-empty if specified";
-      add(Type.REQUIRED, rulePath + ".messageExpression", null, errorMessage);
-    }
-    String reason = rule.string("reason", "");
-    if (!reason.isEmpty() && !REASONS.contains(reason)) {
-      String known = String.join(", ", REASONS.stream().sorted().map(Json::writeText).toList());
-      add(Type.NOT_SUPPORTED, rulePath + ".reason", reason, "supported values: " + known);
-    }
-    String path = rule.string("fieldPath", "");
-    if (!path.isEmpty() && path.isBlank()) {
-      add(Type.INVALID, rulePath + ".fieldPath", path, "must be non-empty if specified");
-    } else if (path.contains("\n")) {
-      add(Type.INVALID, rulePath + ".fieldPath", path, "must not contain line breaks");
-    } else if (!path.isEmpty() && RuleFieldPathResolver.resolve(schema, path) == null) {
-      add(Type.INVALID, rulePath + ".fieldPath", path, "must be a valid path");
+      errors.required(
+          path + ".messageExpression", "messageExpression must be non-empty if specified");
     }
   }
 
-  private void checkExpression(
-      JsonObject source, ValidationRule.Scope scope, String rulePath, SchemaLocation location) {
+  private static boolean hasLineBreak(String text) {
+    return text.contains("\n") || text.contains("\r");
+  }
+
+  /** Compiles the rules of one structural schema and checks their estimated costs. */
+  void compile(JsonObject schema, SchemaLocation location) {
+    List<JsonObject> rules = schema.objects(ValidationRuleTree.KEY);
+    if (rules.isEmpty()) {
+      return;
+    }
+    String path = rulesPath(location.path());
+    ValidationRule.Scope scope =
+        ValidationRule.Scope.forNewRules(schema, location.isResource(schema));
+    if (!scope.isTyped()) {
+      errors.invalid(
+          path,
+          FieldError.OMITTED,
+          "failed to construct type information for x-kubernetes-validations rules: specify the"
+              + " type of the value, and of its items or additionalProperties");
+    }
+    for (int i = 0; i < rules.size(); i++) {
+      compile(rules.get(i), scope, path + "[" + i + "]", location);
+    }
+  }
+
+  private void compile(
+      JsonObject source, ValidationRule.Scope scope, String path, SchemaLocation location) {
     ValidationRule rule;
     try {
       rule = scope.rule(source);
     } catch (CompilationException invalid) {
-      add(Type.INVALID, rulePath + ".rule", source, invalid.getMessage());
+      errors.invalid(path + ".rule", source, invalid.getMessage());
       return;
     }
-    double cost = scope.cost(rule, location.times());
-    totalCost += cost;
-    if (cost > COST_LIMIT) {
-      addCostError(rulePath + ".rule", "estimated rule cost", cost / COST_LIMIT);
-    }
+    checkCost(path, "rule", scope.cost(rule, location.cardinality()));
     try {
-      scope.withMessage(rule);
+      checkCost(path, "messageExpression", scope.withMessage(rule).messageCost());
     } catch (CompilationException invalid) {
-      add(Type.INVALID, rulePath + ".messageExpression", source, invalid.getMessage());
+      errors.invalid(path + ".messageExpression", source, invalid.getMessage());
     }
-    String uncorrelated = location.uncorrelated();
-    if (rule.usesOldSelf() && uncorrelated != null) {
-      String errorMessage =
-          "oldSelf cannot be used on the uncorrelatable portion of the schema within ";
-      add(Type.INVALID, rulePath + ".rule", source.string("rule"), errorMessage + uncorrelated);
+    if (rule.usesOldSelf() && location.uncorrelated() != null) {
+      errors.invalid(
+          path + ".rule",
+          source.string("rule"),
+          "oldSelf cannot be used on the uncorrelatable portion of the schema within "
+              + location.uncorrelated());
     } else if (!rule.usesOldSelf() && source.get("optionalOldSelf") != null) {
-      String errorMessage = "may not be set if oldSelf is not used in rule";
-      add(Type.INVALID, rulePath + ".optionalOldSelf", source.get("optionalOldSelf"), errorMessage);
+      errors.invalid(
+          path + ".optionalOldSelf",
+          source.get("optionalOldSelf"),
+          "may not be set if oldSelf is not used in rule");
     }
+  }
+
+  private void checkCost(String rulePath, String key, double cost) {
+    String path = rulePath + "." + key;
+    costs.add(new Cost(path, cost));
+    if (cost > COST_LIMIT) {
+      addCostError(path, "estimated " + key + " cost", cost / COST_LIMIT);
+    }
+  }
+
+  /** Checks the sum of the costs of all rules that were compiled. */
+  void checkTotalCost(String rootPath) {
+    double total = costs.stream().mapToDouble(Cost::cost).sum();
+    if (total <= TOTAL_COST_LIMIT) {
+      return;
+    }
+    costs.stream()
+        .filter(each -> each.cost() >= TOTAL_COST_LIMIT / 100)
+        .sorted(Comparator.comparingDouble(Cost::cost).reversed())
+        .limit(MAX_CONTRIBUTORS)
+        .forEach(each ->
+            errors.forbidden(
+                each.path(),
+                "contributed to estimated rule cost total exceeding cost limit for entire"
+                    + " OpenAPIv3 schema"));
+    addCostError(
+        rootPath,
+        "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema",
+        total / TOTAL_COST_LIMIT);
   }
 
   private void addCostError(String path, String subject, double factor) {
@@ -209,10 +166,8 @@ final class CelRuleDefinitionValidator {
         factor > 100
             ? "more than 100x"
             : String.format(Locale.ROOT, factor < 1.5 ? "%fx" : "%.1fx", factor);
-    add(
-        Type.FORBIDDEN,
+    errors.forbidden(
         path,
-        null,
         String.format(
             "%s exceeds budget by factor of %s (try simplifying the rule, or adding maxItems,"
                 + " maxProperties, and maxLength where arrays, maps, and strings are declared)",

@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import kontiki.orchestrator.api.cel.Budget;
 import kontiki.orchestrator.api.cel.BudgetException;
 import kontiki.orchestrator.api.cel.CompilationException;
 import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.ValidationRule;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
@@ -17,12 +19,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates custom resources against the CEL rules of their schema, with the same messages as
- * kube-apiserver (apiextensions-apiserver, pkg/apiserver/schema/cel/validation.go). On update, only
- * transition rules are evaluated for unchanged values (ratcheting). Pure.
+ * kube-apiserver (apiextensions-apiserver, pkg/apiserver/schema/cel/validation.go). On update, an
+ * unchanged value that fails a rule other than a transition rule causes only a warning
+ * (ratcheting). Pure.
  */
 final class CelRuleValidator {
   private final List<FieldError> errors = new ArrayList<>();
-  private final Budget budget = Budget.ofValidation();
+  private final Budget budget;
+
+  /** Receives the violations of unchanged values, or is null if those are errors too. */
+  private final @Nullable Consumer<String> warning;
+
+  /** Unchanged values have their own budget, so that they cannot make an update fail. */
+  private @Nullable Budget warningBudget = Budget.ofValidation();
 
   /** Aborts the validation, so that no further rules are evaluated. */
   private static final class ValidationAbortedException extends RuntimeException {
@@ -31,20 +40,39 @@ final class CelRuleValidator {
     }
   }
 
-  private CelRuleValidator() {}
+  private CelRuleValidator(Budget budget, @Nullable Consumer<String> warning) {
+    this.budget = budget;
+    this.warning = warning;
+  }
 
   /**
    * @param old the previous object, or null on create
    */
   static List<FieldError> validate(
-      ValidationRuleTree rules, JsonObject object, @Nullable JsonObject old) {
-    CelRuleValidator validator = new CelRuleValidator();
+      ValidationRuleTree rules,
+      JsonObject object,
+      @Nullable JsonObject old,
+      Consumer<String> warning) {
+    return new CelRuleValidator(Budget.ofValidation(), warning).run(rules, object, old, "");
+  }
+
+  /** Validates a schema's default, both as an unchanged value and as a new one. */
+  static List<FieldError> validateDefault(
+      ValidationRuleTree rules, Object value, String path, Budget budget) {
+    List<FieldError> errors = new CelRuleValidator(budget, null).run(rules, value, value, path);
+    return errors.isEmpty()
+        ? new CelRuleValidator(budget, null).run(rules, value, null, path)
+        : errors;
+  }
+
+  private List<FieldError> run(
+      ValidationRuleTree rules, Object value, @Nullable Object old, String path) {
     try {
-      validator.validateValue(rules, object, new OldValue(old, false), "");
+      validateValue(rules, value, new OldValue(old, false), path);
     } catch (ValidationAbortedException aborted) {
       // The error that caused the abort is already the last one in the list.
     }
-    return validator.errors;
+    return errors;
   }
 
   /**
@@ -55,7 +83,7 @@ final class CelRuleValidator {
    */
   private record OldValue(@Nullable Object value, boolean parentUnchanged) {
     boolean isUnchanged(Object current) {
-      return value == null ? parentUnchanged : value.equals(current);
+      return value == null ? parentUnchanged : Json.equal(value, current);
     }
   }
 
@@ -64,11 +92,13 @@ final class CelRuleValidator {
     if (value == null) {
       return;
     }
-    boolean unchanged = before.isUnchanged(value);
+    boolean unchanged = warning != null && before.isUnchanged(value);
     for (ValidationRule rule : compiled(rules, path)) {
       boolean hasOldSelf = before.value() != null || rule.source().bool("optionalOldSelf");
       if (rule.usesOldSelf() ? hasOldSelf : !unchanged) {
         check(rule, rules, value, before.value(), path);
+      } else if (!rule.usesOldSelf()) {
+        warn(rule, rules, value, path);
       }
     }
     switch (value) {
@@ -90,7 +120,7 @@ final class CelRuleValidator {
   }
 
   private void addError(String path, String message) {
-    errors.add(FieldError.invalid(path, FieldError.OMITTED, message));
+    errors.add(FieldError.invalid(orNil(path), FieldError.OMITTED, message));
   }
 
   private void check(
@@ -127,15 +157,29 @@ final class CelRuleValidator {
     }
   }
 
+  private void warn(ValidationRule rule, ValidationRuleTree rules, Object value, String path) {
+    if (warning == null || warningBudget == null) {
+      return;
+    }
+    try {
+      if (!rule.holds(value, null, warningBudget)) {
+        warning.accept(
+            violation(rule, rules, value, rule.message(value, null, warningBudget), path).text());
+      }
+    } catch (BudgetException exhausted) {
+      warningBudget = null;
+    } catch (EvaluationException failed) {
+      warning.accept(orNil(path) + ": " + failed.getMessage() + " evaluating rule: " + rule.name());
+      warningBudget = failed.isTooCostly() ? null : warningBudget;
+    }
+  }
+
   private static FieldError violation(
       ValidationRule rule, ValidationRuleTree rules, Object value, String message, String path) {
-    String relativePath =
+    RuleFieldPathResolver.ResolvedField field =
         RuleFieldPathResolver.resolve(
             rules.schema(), rule.source().string("fieldPath", "").strip());
-    String at =
-        relativePath == null
-            ? path
-            : relativePath.startsWith("[") ? path + relativePath : join(path, relativePath);
+    String at = field == null ? orNil(path) : join(path, field.path());
     boolean isScalar = !(value instanceof JsonObject) && !(value instanceof JsonArray);
     Object badValue = isScalar ? value : FieldError.OMITTED;
     return switch (rule.source().string("reason", "")) {
@@ -190,6 +234,11 @@ final class CelRuleValidator {
     JsonObject itemKey = new JsonObject(keys.size());
     keys.forEach(key -> itemKey.put(key, item.get(key)));
     return itemKey;
+  }
+
+  /** Returns the name that Kubernetes gives to the empty path. */
+  private static String orNil(String path) {
+    return path.isEmpty() ? "<nil>" : path;
   }
 
   private static String join(String path, String key) {

@@ -33,7 +33,7 @@ final class CrdPrinterColumns {
               definition.string(
                   "description", "Custom resource definition column (in JSONPath format): " + path),
               Math.toIntExact(definition.integer("priority", 0))));
-      cells.add(new Cell(type, JsonPath.parse(path)));
+      cells.add(new Cell(type, JsonPath.parseLeniently(path)));
     }
     return new TableLayout(
         List.copyOf(columns),

@@ -1,6 +1,9 @@
 package kontiki.orchestrator.api.custom;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.Schema;
@@ -19,7 +22,14 @@ final class CustomResourceNormalizer {
       Schema.struct(() -> BuiltinSchemas.struct("meta/v1", "ObjectMeta"));
   private static final StructuralSchema EMPTY_SCHEMA = StructuralSchema.of(new JsonObject());
 
-  private CustomResourceNormalizer() {}
+  private final Consumer<String> unknownField;
+  private final Consumer<String> unknownMetadataField;
+
+  private CustomResourceNormalizer(
+      Consumer<String> unknownField, Consumer<String> unknownMetadataField) {
+    this.unknownField = unknownField;
+    this.unknownMetadataField = unknownMetadataField;
+  }
 
   /**
    * Removes unknown fields and converts the metadata to canonical form.
@@ -28,66 +38,68 @@ final class CustomResourceNormalizer {
    * @throws kontiki.orchestrator.api.schema.TypeMismatchException if the metadata is malformed
    */
   static void prune(StructuralSchema schema, JsonObject object, Consumer<String> unknownField) {
-    pruneResource(schema, object, "", unknownField);
+    new CustomResourceNormalizer(unknownField, unknownField)
+        .pruneObject(schema, object, "", true, false);
   }
 
-  private static void pruneResource(
-      StructuralSchema schema, JsonObject object, String path, Consumer<String> unknownField) {
-    Object metadata = object.get("metadata");
-    if (metadata != null) {
-      object.put(
-          "metadata",
-          TypedReader.readValue(METADATA, metadata, join(path, "metadata"), unknownField));
+  /**
+   * Returns whether pruning would remove a field from a value, other than from its metadata.
+   *
+   * @throws kontiki.orchestrator.api.schema.TypeMismatchException if the metadata is malformed
+   */
+  static boolean hasUnknownFields(StructuralSchema schema, Object value, boolean isResource) {
+    List<String> unknown = new ArrayList<>();
+    CustomResourceNormalizer normalizer = new CustomResourceNormalizer(unknown::add, path -> {});
+    if (value instanceof JsonObject object) {
+      normalizer.pruneObject(schema, object.deepCopy(), "", isResource, false);
+    } else {
+      normalizer.pruneValue(schema, JsonObject.deepCopyOf(value), "", false);
     }
-    pruneFields(schema, object, path, unknownField, true);
+    return !unknown.isEmpty();
   }
 
-  private static void pruneFields(
+  /**
+   * @param preserved whether the object is an item of a list that preserves unknown fields
+   */
+  private void pruneObject(
       StructuralSchema schema,
       JsonObject object,
       String path,
-      Consumer<String> unknownField,
-      boolean isResource) {
+      boolean isResource,
+      boolean preserved) {
+    Object metadata = isResource ? object.get("metadata") : null;
+    if (metadata != null) {
+      object.put(
+          "metadata",
+          TypedReader.readValue(METADATA, metadata, join(path, "metadata"), unknownMetadataField));
+    }
     for (int i = object.size() - 1; i >= 0; i--) {
       String key = object.keyAt(i);
-      if (isResource
-          && (key.equals("metadata") || key.equals("apiVersion") || key.equals("kind"))) {
+      if (isResource && StructuralSchema.RESOURCE_FIELDS.contains(key)) {
         continue;
       }
-      StructuralSchema property = schema.properties().get(key);
-      if (property == null && schema.preservesUnknownFields()) {
+      if ((preserved || schema.preservesUnknownFields()) && !schema.properties().containsKey(key)) {
         continue;
       }
-      StructuralSchema fieldSchema = property == null ? schema.additional() : property;
-      if (fieldSchema != null) {
-        pruneValue(fieldSchema, object.valueAt(i), join(path, key), unknownField);
-      } else {
+      StructuralSchema field = schema.field(key);
+      if (field != null) {
+        pruneValue(field, object.valueAt(i), join(path, key), false);
+      } else if (!schema.forbidsAdditional()) {
         object.removeAt(i);
         unknownField.accept(join(path, key));
       }
     }
   }
 
-  private static void pruneValue(
-      StructuralSchema schema, @Nullable Object value, String path, Consumer<String> unknownField) {
-    switch (value) {
-      case JsonObject object when schema.embedsResource() ->
-          pruneResource(schema, object, path, unknownField);
-      case JsonObject object -> pruneFields(schema, object, path, unknownField, false);
-      case JsonArray items -> {
-        StructuralSchema item = schema.items();
-        if (item != null || !schema.preservesUnknownFields()) {
-          for (int i = 0; i < items.size(); i++) {
-            pruneValue(
-                item == null ? EMPTY_SCHEMA : item,
-                items.get(i),
-                path + "[" + i + "]",
-                unknownField);
-          }
-        }
-      }
-      case null, default -> {
-        // A scalar has no fields.
+  private void pruneValue(
+      StructuralSchema schema, @Nullable Object value, String path, boolean preserved) {
+    if (value instanceof JsonObject object) {
+      pruneObject(schema, object, path, schema.embedsResource(), preserved);
+    } else if (value instanceof JsonArray items) {
+      StructuralSchema item = Objects.requireNonNullElse(schema.items(), EMPTY_SCHEMA);
+      for (int i = 0; i < items.size(); i++) {
+        pruneValue(
+            item, items.get(i), path + "[" + i + "]", preserved || schema.preservesUnknownFields());
       }
     }
   }
@@ -104,8 +116,11 @@ final class CustomResourceNormalizer {
           fillDefault(property.getValue(), object, property.getKey());
         }
         for (String key : object.keys()) {
-          StructuralSchema fieldSchema = schema.properties().getOrDefault(key, schema.additional());
+          StructuralSchema fieldSchema = schema.field(key);
           if (fieldSchema != null) {
+            if (object.get(key) == null && schema.source().object("additionalProperties") != null) {
+              fillDefault(fieldSchema, object, key);
+            }
             fillDefaults(fieldSchema, object.get(key));
           }
         }
@@ -113,8 +128,11 @@ final class CustomResourceNormalizer {
       case JsonArray items -> {
         StructuralSchema item = schema.items();
         if (item != null) {
-          for (Object each : items) {
-            fillDefaults(item, each);
+          for (int i = 0; i < items.size(); i++) {
+            if (items.get(i) == null && !item.nullable()) {
+              items.set(i, JsonObject.deepCopyOf(item.defaultValue()));
+            }
+            fillDefaults(item, items.get(i));
           }
         }
       }

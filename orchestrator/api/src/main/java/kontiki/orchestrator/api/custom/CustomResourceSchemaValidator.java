@@ -2,11 +2,9 @@ package kontiki.orchestrator.api.custom;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
+import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -25,7 +23,15 @@ final class CustomResourceSchemaValidator {
 
   private final List<FieldError> errors = new ArrayList<>();
 
-  private CustomResourceSchemaValidator() {}
+  /** The field path of the outermost value. Other paths in this class are relative to it. */
+  private final String base;
+
+  /** The number of values that were checked, which ranks the failed alternatives of a junctor. */
+  private int checkedValues;
+
+  private CustomResourceSchemaValidator(String base) {
+    this.base = base;
+  }
 
   /**
    * Returns the validation errors of an object. Values that an update leaves unchanged are not
@@ -35,46 +41,32 @@ final class CustomResourceSchemaValidator {
    */
   static List<FieldError> validate(
       StructuralSchema schema, JsonObject object, @Nullable JsonObject old) {
-    CustomResourceSchemaValidator validator = new CustomResourceSchemaValidator();
+    CustomResourceSchemaValidator validator = new CustomResourceSchemaValidator("");
     validator.validateValue(schema, object, old == null ? NO_OLD_VALUE : old, "");
     return validator.errors;
   }
 
   /** Returns the validation errors of a value at the given field path. */
-  static List<FieldError> validate(StructuralSchema schema, Object value, String path) {
-    CustomResourceSchemaValidator validator = new CustomResourceSchemaValidator();
-    validator.validateValue(schema, value, NO_OLD_VALUE, path);
+  static List<FieldError> validateAt(StructuralSchema schema, Object value, String path) {
+    CustomResourceSchemaValidator validator = new CustomResourceSchemaValidator(path);
+    validator.validateValue(schema, value, NO_OLD_VALUE, "");
     return validator.errors;
   }
 
   private void validateValue(
       StructuralSchema schema, @Nullable Object value, @Nullable Object old, String path) {
-    if (old != NO_OLD_VALUE && Objects.equals(value, old)) {
+    if (old != NO_OLD_VALUE && Json.equal(value, old)) {
       return;
     }
-    if (value == null && schema.nullable()) {
-      return;
-    }
+    checkedValues++;
     if (!isOfType(schema, value)) {
-      String expected = schema.isIntOrString() ? "integer,string" : schema.type();
-      String actual = typeOf(value);
-      addError(
-          Type.TYPE_INVALID,
-          path,
-          actual,
-          "must be of type " + expected + ": " + Json.writeText(actual));
-      return;
+      addTypeError(path, schema.isIntOrString() ? "integer,string" : schema.type(), typeOf(value));
     }
-    JsonArray allowed = schema.source().list("enum");
-    if (allowed != null && !allowed.contains(value)) {
-      List<String> names = new ArrayList<>();
-      allowed.forEach(each -> names.add(Json.writeText(each)));
-      errors.add(
-          new FieldError(
-              Type.NOT_SUPPORTED, path, value, "supported values: " + String.join(", ", names)));
+    if (value != null) {
+      validateJunctors(schema, value, path);
     }
     switch (value) {
-      case String text -> text(schema, text, path);
+      case String text -> validateString(schema, text, path);
       case Number number -> validateNumber(schema, number, path);
       case JsonArray items -> validateItems(schema, items, old, path);
       case JsonObject object -> validateObject(schema, object, old, path);
@@ -82,19 +74,21 @@ final class CustomResourceSchemaValidator {
         // Booleans and nulls have no type-specific constraints.
       }
     }
-    validateJunctors(schema, value, path);
+    validateEnum(schema, value, path);
   }
 
   private static boolean isOfType(StructuralSchema schema, @Nullable Object value) {
+    if (value == null && schema.nullable()) {
+      return true;
+    }
+    boolean isInteger = value instanceof Number number && NumberConstraints.isInteger(number);
     if (schema.isIntOrString()) {
-      return value instanceof Long || value instanceof String;
+      return isInteger || value instanceof String;
     }
     return switch (schema.type()) {
       case "" -> true;
       case "number" -> value instanceof Number;
-      case "integer" ->
-          value instanceof Number number
-              && (!(number instanceof Double real) || real == Math.rint(real));
+      case "integer" -> isInteger;
       default -> schema.type().equals(typeOf(value));
     };
   }
@@ -102,105 +96,82 @@ final class CustomResourceSchemaValidator {
   private static String typeOf(@Nullable Object value) {
     return switch (value) {
       case Boolean bool -> "boolean";
-      case Double real -> "number";
-      case Number whole -> "integer";
+      case Long whole -> "integer";
+      case Number real -> "number";
       case null, default -> Json.kindOf(value);
     };
   }
 
+  private void add(Type type, String path, @Nullable Object value, String detail) {
+    String field = path.isEmpty() ? base : join(base, path);
+    errors.add(new FieldError(type, field.isEmpty() ? "<nil>" : field, value, detail));
+  }
+
   /** Adds an error in the usual format: the value, then a sentence that starts with the path. */
   private void addInvalid(String path, @Nullable Object value, String message) {
-    addError(Type.INVALID, path, value, message);
+    add(Type.INVALID, path, value, path + " in body " + message);
   }
 
-  private void addError(Type type, String path, @Nullable Object value, String message) {
-    errors.add(new FieldError(type, path, value, path + " in body " + message));
+  private void addTypeError(String path, String expected, String actual) {
+    String detail = path + " in body must be of type " + expected + ": " + Json.writeText(actual);
+    add(Type.TYPE_INVALID, path, actual, detail);
   }
 
-  private void text(StructuralSchema schema, String text, String path) {
+  /** Checks {@code enum}, which never allows null, even if it lists it. */
+  private void validateEnum(StructuralSchema schema, @Nullable Object value, String path) {
+    JsonArray allowed = schema.source().list("enum");
+    if (allowed == null
+        || allowed.isEmpty()
+        || value != null && allowed.stream().anyMatch(each -> Json.equal(each, value))) {
+      return;
+    }
+    String names =
+        allowed.stream()
+            .map(each -> Json.writeText(each instanceof String ? each : Json.writeText(each)))
+            .collect(Collectors.joining(", "));
+    add(Type.NOT_SUPPORTED, path, value, "supported values: " + names);
+  }
+
+  private void validateString(StructuralSchema schema, String text, String path) {
     int length = text.codePointCount(0, text.length());
     Long maxLength = schema.source().integer("maxLength");
-    if (maxLength != null && length > maxLength) {
-      errors.add(
-          new FieldError(
-              Type.TOO_LONG, path, text, "may not be more than " + maxLength + " bytes"));
-    }
     Long minLength = schema.source().integer("minLength");
-    if (minLength != null && length < minLength) {
-      addInvalid(path, text, "should be at least " + minLength + " chars long");
-    }
     var pattern = schema.pattern();
-    if (pattern != null && !pattern.matcher(text).find()) {
+    if (maxLength != null && length > maxLength) {
+      String unit = maxLength == 1 ? " byte" : " bytes";
+      add(Type.TOO_LONG, path, text, "may not be more than " + maxLength + unit);
+    } else if (minLength != null && length < minLength) {
+      addInvalid(path, text, "should be at least " + minLength + " chars long");
+    } else if (pattern != null && !pattern.matcher(text).find()) {
       addInvalid(path, text, "should match '" + pattern + "'");
     }
     String format = schema.source().string("format", "");
-    if (!schema.isIntOrString() && !Formats.matches(format, text)) {
-      addError(
-          Type.TYPE_INVALID, path, text, "must be of type " + format + ": " + Json.writeText(text));
+    if (!format.isEmpty() && isOfType(schema, text) && !Formats.matches(format, text)) {
+      addTypeError(path, format, text);
     }
   }
 
   private void validateNumber(StructuralSchema schema, Number number, String path) {
-    JsonObject source = schema.source();
-    double value = number.doubleValue();
-    if (source.get("maximum") instanceof Number maximum) {
-      boolean exclusive = source.bool("exclusiveMaximum");
-      if (value > maximum.doubleValue() || exclusive && value == maximum.doubleValue()) {
-        addInvalid(
-            path,
-            number,
-            "should be less than " + (exclusive ? "" : "or equal to ") + text(maximum));
-      }
+    for (FieldError error : NumberConstraints.validate(schema, number, path)) {
+      add(error.type(), error.field(), error.value(), error.detail());
     }
-    if (source.get("minimum") instanceof Number minimum) {
-      boolean exclusive = source.bool("exclusiveMinimum");
-      if (value < minimum.doubleValue() || exclusive && value == minimum.doubleValue()) {
-        addInvalid(
-            path,
-            number,
-            "should be greater than " + (exclusive ? "" : "or equal to ") + text(minimum));
-      }
-    }
-    if (source.get("multipleOf") instanceof Number factor) {
-      double times = value / factor.doubleValue();
-      if (Math.abs(times - Math.rint(times)) > 1e-9) {
-        addInvalid(path, number, "should be a multiple of " + text(factor));
-      }
-    }
-  }
-
-  private static String text(Number number) {
-    return Json.writeText(number);
   }
 
   private void validateItems(
       StructuralSchema schema, JsonArray items, @Nullable Object old, String path) {
-    Long max = schema.source().integer("maxItems");
-    if (max != null && items.size() > max) {
-      addTooMany(path, items.size(), max);
-    }
-    Long min = schema.source().integer("minItems");
-    if (min != null && items.size() < min) {
-      addInvalid(path, (long) items.size(), "should have at least " + min + " items");
-    }
     StructuralSchema item = schema.items();
-    Map<Object, Object> before = byKeys(schema, old);
-    Set<Object> seen = new HashSet<>();
-    for (int i = 0; i < items.size(); i++) {
-      Object each = items.get(i);
-      String at = path + "[" + i + "]";
-      Object itemKey = itemKey(schema, each);
-      if (item != null) {
-        validateValue(
-            item,
-            each,
-            itemKey == null ? NO_OLD_VALUE : before.getOrDefault(itemKey, NO_OLD_VALUE),
-            at);
-      }
-      if (itemKey != null && !seen.add(itemKey)) {
-        errors.add(new FieldError(Type.DUPLICATE, at, itemKey, ""));
+    if (item != null) {
+      Map<Object, Object> before = byKeys(schema, old);
+      for (int i = 0; i < items.size(); i++) {
+        Object each = items.get(i);
+        Object oldItem =
+            before.isEmpty()
+                ? NO_OLD_VALUE
+                : before.getOrDefault(schema.itemKey(each), NO_OLD_VALUE);
+        validateValue(item, each, oldItem, path + "[" + i + "]");
       }
     }
+    validateSize(schema, "minItems", "maxItems", items.size(), path);
   }
 
   /** Indexes the old items by key. The result is empty unless the list type is map. */
@@ -208,7 +179,7 @@ final class CustomResourceSchemaValidator {
     Map<Object, Object> items = new HashMap<>();
     if (schema.listType().equals("map") && old instanceof JsonArray before) {
       for (Object each : before) {
-        Object itemKey = itemKey(schema, each);
+        Object itemKey = schema.itemKey(each);
         if (itemKey != null && each != null) {
           items.putIfAbsent(itemKey, each);
         }
@@ -217,100 +188,97 @@ final class CustomResourceSchemaValidator {
     return items;
   }
 
-  private void addTooMany(String path, long count, long max) {
-    String items = max == 1 ? " item" : " items";
-    errors.add(new FieldError(Type.TOO_MANY, path, count, "must have at most " + max + items));
-  }
-
-  /** Returns an item's identity in a set or map list, or null if the list allows duplicates. */
-  private static @Nullable Object itemKey(StructuralSchema schema, @Nullable Object item) {
-    return switch (schema.listType()) {
-      case "set" -> item;
-      case "map" -> {
-        JsonObject keys = new JsonObject();
-        if (item instanceof JsonObject object) {
-          for (String key : schema.listKeys()) {
-            if (object.has(key)) {
-              keys.put(key, object.get(key));
-            }
-          }
-        }
-        yield keys;
-      }
-      default -> null;
-    };
+  private void validateSize(
+      StructuralSchema schema, String minKey, String maxKey, long size, String path) {
+    Long min = schema.source().integer(minKey);
+    if (min != null && size < min) {
+      String unit = minKey.equals("minItems") ? " items" : " properties";
+      addInvalid(path, size, "should have at least " + min + unit);
+    }
+    Long max = schema.source().integer(maxKey);
+    if (max != null && size > max) {
+      add(Type.TOO_MANY, path, size, "must have at most " + max + (max == 1 ? " item" : " items"));
+    }
   }
 
   private void validateObject(
       StructuralSchema schema, JsonObject object, @Nullable Object old, String path) {
-    Long max = schema.source().integer("maxProperties");
-    if (max != null && object.size() > max) {
-      addTooMany(path, object.size(), max);
-    }
-    Long min = schema.source().integer("minProperties");
-    if (min != null && object.size() < min) {
-      addInvalid(path, (long) object.size(), "should have at least " + min + " properties");
-    }
-    for (String key : schema.source().strings("required")) {
-      if (!object.has(key)) {
-        errors.add(FieldError.required(join(path, key), ""));
-      }
-    }
-    if (schema.embedsResource()) {
-      for (String key : new String[] {"apiVersion", "kind"}) {
-        if (object.string(key, "").isEmpty()) {
-          errors.add(FieldError.required(join(path, key), "must not be empty"));
-        }
-      }
-    }
+    validateSize(schema, "minProperties", "maxProperties", object.size(), path);
     for (int i = 0; i < object.size(); i++) {
       String key = object.keyAt(i);
-      StructuralSchema known = schema.properties().getOrDefault(key, schema.additional());
+      StructuralSchema known = schema.field(key);
       if (known != null) {
         Object before =
             old instanceof JsonObject oldObject && oldObject.has(key)
                 ? oldObject.get(key)
                 : NO_OLD_VALUE;
         validateValue(known, object.valueAt(i), before, join(path, key));
+      } else if (schema.forbidsAdditional()) {
+        add(Type.INVALID, path, key, join(path, key) + " in body is a forbidden property");
+      }
+    }
+    for (String key : schema.source().strings("required")) {
+      if (!object.has(key)) {
+        add(Type.REQUIRED, join(path, key), null, "");
       }
     }
   }
 
-  private void validateJunctors(StructuralSchema schema, @Nullable Object value, String path) {
-    for (StructuralSchema each : schema.all("allOf")) {
-      validateValue(each, value, NO_OLD_VALUE, path);
+  private void validateJunctors(StructuralSchema schema, Object value, String path) {
+    if (!schema.hasJunctors()) {
+      return;
     }
-    List<StructuralSchema> any = schema.all("anyOf");
-    if (!any.isEmpty() && countMatches(any, value, path) == 0) {
+    List<CustomResourceSchemaValidator> any = tryEach(schema.all("anyOf"), value, path);
+    if (!any.isEmpty() && countValid(any) == 0) {
       addJunctorError(path, "must validate at least one schema (anyOf)");
+      addClosest(any);
     }
-    List<StructuralSchema> one = schema.all("oneOf");
-    if (!one.isEmpty()) {
-      long matchCount = countMatches(one, value, path);
-      if (matchCount != 1) {
-        String found = matchCount == 0 ? "none valid" : matchCount + " valid alternatives";
-        addJunctorError(path, "must validate one and only one schema (oneOf). Found " + found);
+    List<CustomResourceSchemaValidator> one = tryEach(schema.all("oneOf"), value, path);
+    if (!one.isEmpty() && countValid(one) != 1) {
+      String found = countValid(one) == 0 ? "none valid" : countValid(one) + " valid alternatives";
+      addJunctorError(path, "must validate one and only one schema (oneOf). Found " + found);
+      if (countValid(one) == 0) {
+        addClosest(one);
       }
     }
+    List<CustomResourceSchemaValidator> all = tryEach(schema.all("allOf"), value, path);
+    if (countValid(all) != all.size()) {
+      all.forEach(each -> errors.addAll(each.errors));
+      String none = countValid(all) == 0 ? ". None validated" : "";
+      addJunctorError(path, "must validate all the schemas (allOf)" + none);
+    }
     StructuralSchema not = schema.not();
-    if (not != null && matches(not, value, path)) {
+    if (not != null && countValid(tryEach(List.of(not), value, path)) == 1) {
       addJunctorError(path, "must not validate the schema (not)");
     }
   }
 
   private void addJunctorError(String path, String message) {
-    errors.add(FieldError.invalid(path, "", Json.writeText(path) + " " + message));
+    add(Type.INVALID, "", "", Json.writeText(path) + " " + message);
   }
 
-  private static long countMatches(
-      List<StructuralSchema> schemas, @Nullable Object value, String path) {
-    return schemas.stream().filter(schema -> matches(schema, value, path)).count();
+  /** Adds the errors of the alternative that applies to the largest part of the value. */
+  private void addClosest(List<CustomResourceSchemaValidator> failed) {
+    CustomResourceSchemaValidator closest = failed.getFirst();
+    for (CustomResourceSchemaValidator each : failed) {
+      closest = each.checkedValues > closest.checkedValues ? each : closest;
+    }
+    errors.addAll(closest.errors);
   }
 
-  private static boolean matches(StructuralSchema schema, @Nullable Object value, String path) {
-    CustomResourceSchemaValidator validator = new CustomResourceSchemaValidator();
-    validator.validateValue(schema, value, NO_OLD_VALUE, path);
-    return validator.errors.isEmpty();
+  private List<CustomResourceSchemaValidator> tryEach(
+      List<StructuralSchema> schemas, Object value, String path) {
+    List<CustomResourceSchemaValidator> results = new ArrayList<>();
+    for (StructuralSchema schema : schemas) {
+      CustomResourceSchemaValidator validator = new CustomResourceSchemaValidator(base);
+      validator.validateValue(schema, value, NO_OLD_VALUE, path);
+      results.add(validator);
+    }
+    return results;
+  }
+
+  private static long countValid(List<CustomResourceSchemaValidator> results) {
+    return results.stream().filter(result -> result.errors.isEmpty()).count();
   }
 
   private static String join(String path, String key) {

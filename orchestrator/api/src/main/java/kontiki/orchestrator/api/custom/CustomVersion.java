@@ -5,12 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.table.TableLayout;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.api.validation.FieldError.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,18 +23,14 @@ public final class CustomVersion {
   /** The JSON paths of a custom resource's scale subresource. */
   public record ScalePaths(JsonPath spec, JsonPath status, @Nullable JsonPath selector) {}
 
-  /** Schema errors that cause CEL rules to be skipped, as their results would be unreliable. */
-  private static final Set<Type> BLOCKING_ERRORS =
-      Set.of(Type.NOT_SUPPORTED, Type.REQUIRED, Type.TOO_LONG, Type.TOO_MANY, Type.TYPE_INVALID);
-
-  private static final String RULES_SKIPPED_MESSAGE =
-      "some validation rules were not checked because the object was invalid; correct the existing"
-          + " errors to complete validation";
+  private static final Set<String> STANDARD_FINALIZERS =
+      Set.of("kubernetes", "orphan", "foregroundDeletion");
 
   private final JsonObject definition;
   private final VersionConverter converter;
   private final StructuralSchema schema;
-  private final @Nullable ValidationRuleTree rules;
+  private final CustomResourceValidator validator;
+  private final String successor;
   private final StructType shape;
   private final TableLayout table;
   private final Map<String, JsonPath> selectable = new LinkedHashMap<>();
@@ -47,30 +45,38 @@ public final class CustomVersion {
    * @param definition an entry of the CRD's {@code spec.versions}, which must not be modified
    *     afterwards
    * @param converter converts objects between the CRD's versions
-   * @throws IllegalArgumentException if one of its JSON paths is malformed
    */
   public CustomVersion(String kind, JsonObject definition, VersionConverter converter) {
+    this(kind, definition, converter, "");
+  }
+
+  /**
+   * @param successor the apiVersion to recommend if this version is deprecated, or empty
+   */
+  CustomVersion(String kind, JsonObject definition, VersionConverter converter, String successor) {
+    this.successor = successor;
     this.definition = definition;
     this.converter = converter;
     JsonObject root = definition.objectAt("schema", "openAPIV3Schema");
     this.schema = StructuralSchema.of(root == null ? new JsonObject() : root);
-    this.rules = ValidationRuleTree.of(schema.source());
+
     this.shape = CrdMergeTypeBuilder.of(kind, schema);
     this.table = CrdPrinterColumns.of(definition.objects("additionalPrinterColumns"));
     for (JsonObject field : definition.objects("selectableFields")) {
-      JsonPath path = JsonPath.parse(field.string("jsonPath", ""));
-      selectable.put(path.toString().substring(1), path);
+      JsonPath path = JsonPath.ofFields(field.string("jsonPath", ""));
+      selectable.put(path.toString().replaceFirst("^.", ""), path);
     }
     JsonObject paths = definition.objectAt("subresources", "scale");
     this.scale = paths == null ? null : scale(paths);
+    this.validator = new CustomResourceValidator(schema, scale);
   }
 
   private static ScalePaths scale(JsonObject paths) {
     String selector = paths.string("labelSelectorPath", "");
     return new ScalePaths(
-        JsonPath.parse(paths.string("specReplicasPath", "")),
-        JsonPath.parse(paths.string("statusReplicasPath", "")),
-        selector.isEmpty() ? null : JsonPath.parse(selector));
+        JsonPath.ofFields(paths.string("specReplicasPath", "")),
+        JsonPath.ofFields(paths.string("statusReplicasPath", "")),
+        selector.isEmpty() ? null : JsonPath.ofFields(selector));
   }
 
   /** Returns the converter between the CRD's versions. */
@@ -113,7 +119,10 @@ public final class CustomVersion {
       return null;
     }
     String customWarning = definition.string("deprecationWarning", "");
-    return customWarning.isEmpty() ? apiVersion + " " + kind + " is deprecated" : customWarning;
+    String advice = successor.isEmpty() ? "" : "; use " + successor + " " + kind;
+    return customWarning.isEmpty()
+        ? apiVersion + " " + kind + " is deprecated" + advice
+        : customWarning;
   }
 
   /**
@@ -143,17 +152,38 @@ public final class CustomVersion {
    * @param old the previous object, or null on create
    */
   public List<FieldError> validate(JsonObject object, @Nullable JsonObject old) {
-    List<FieldError> errors = CustomResourceSchemaValidator.validate(schema, object, old);
-    if (rules == null) {
-      return errors;
+    return validate(object, old, warning -> {});
+  }
+
+  /**
+   * Like {@link #validate(JsonObject, JsonObject)}.
+   *
+   * @param warning receives a message for each unchanged value that fails a CEL rule
+   */
+  public List<FieldError> validate(
+      JsonObject object, @Nullable JsonObject old, Consumer<String> warning) {
+    return validator.validate(object, old, warning);
+  }
+
+  /**
+   * Returns a warning for each finalizer that a write adds and whose name has no domain and path.
+   *
+   * @param old the previous object, or null on create
+   */
+  public List<String> warnings(JsonObject object, @Nullable JsonObject old) {
+    Set<String> added =
+        new TreeSet<>(JsonFields.objectOrEmpty(object, "metadata").strings("finalizers"));
+    if (old != null) {
+      JsonFields.objectOrEmpty(old, "metadata").strings("finalizers").forEach(added::remove);
     }
-    List<FieldError> all = new ArrayList<>(errors);
-    if (errors.stream().anyMatch(error -> BLOCKING_ERRORS.contains(error.type()))) {
-      all.add(FieldError.invalid("<nil>", null, RULES_SKIPPED_MESSAGE));
-    } else {
-      all.addAll(CelRuleValidator.validate(rules, object, old));
-    }
-    return all;
+    return added.stream()
+        .filter(name -> !name.contains("/") && !STANDARD_FINALIZERS.contains(name))
+        .map(name ->
+            String.format(
+                "metadata.finalizers: %s: prefer a domain-qualified finalizer name%s to avoid"
+                    + " accidental conflicts with other finalizer writers",
+                Json.writeText(name), name.contains(".") ? " including a path (/)" : ""))
+        .toList();
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.catalog.Subresource;
+import kontiki.orchestrator.api.catalog.VersionOrder;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +22,11 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
   public static final String CLEANUP_FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 
   private static final List<String> VERBS =
-      List.of("create", "delete", "deletecollection", "get", "list", "patch", "update", "watch");
+      List.of("delete", "deletecollection", "get", "list", "patch", "create", "update", "watch");
 
   /** A terminating CRD allows all verbs but create, so that finalizers can still be removed. */
-  private static final List<String> TERMINATING_VERBS = VERBS.subList(1, VERBS.size());
+  private static final List<String> TERMINATING_VERBS =
+      VERBS.stream().filter(verb -> !verb.equals("create")).toList();
 
   private static final List<String> SUBRESOURCE_VERBS = List.of("get", "patch", "update");
 
@@ -38,7 +40,7 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
    * @param definition the CRD, which must not be modified afterwards
    * @param names the accepted names, under which its objects are served
    * @param converter converts objects between its versions
-   * @throws IllegalArgumentException if it has no storage version or has a malformed JSON path
+   * @throws IllegalArgumentException if it has no storage version
    */
   public static Definition of(JsonObject definition, JsonObject names, VersionConverter converter) {
     ResourceType stored = null;
@@ -63,6 +65,7 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
     return stored.groupResource().equals(other.stored.groupResource())
         && stored.apiVersion().equals(other.stored.apiVersion())
         && stored.kind().equals(other.stored.kind())
+        && stored.namespaced() == other.stored.namespaced()
         && schemas().equals(other.schemas());
   }
 
@@ -109,7 +112,18 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
         terminating ? TERMINATING_VERBS : VERBS,
         names.strings("categories"),
         subresources(group, name, kind, version),
-        new CustomVersion(kind, version, converter));
+        new CustomVersion(kind, version, converter, successor(definition, name)));
+  }
+
+  /** Returns the newest apiVersion after a version that is served and not deprecated, or empty. */
+  private static String successor(JsonObject definition, String version) {
+    return versions(definition).stream()
+        .filter(each -> each.bool("served") && !each.bool("deprecated"))
+        .map(each -> each.string("name", ""))
+        .filter(name -> VersionOrder.NEWEST_FIRST.compare(name, version) < 0)
+        .min(VersionOrder.NEWEST_FIRST)
+        .map(name -> stringAt(definition, "spec", "group") + "/" + name)
+        .orElse("");
   }
 
   private static List<Subresource> subresources(

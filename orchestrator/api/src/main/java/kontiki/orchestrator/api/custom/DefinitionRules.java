@@ -1,10 +1,18 @@
 package kontiki.orchestrator.api.custom;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import kontiki.orchestrator.api.internal.GoUrl;
+import kontiki.orchestrator.api.internal.JsonFields;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.value.Formats;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DefinitionRules {
   private static final String APPROVAL_ANNOTATION = "api-approved.kubernetes.io";
-  private static final List<String> COLUMN_TYPES =
-      List.of("boolean", "date", "integer", "number", "string");
 
   /** The maximum total size of a CRD's patterns, in instructions; about 100 MB when compiled. */
   private static final long MAX_PATTERN_SIZE = 2_000_000;
@@ -28,6 +34,42 @@ public final class DefinitionRules {
    * @param definition the CRD in canonical form, with the status that will be stored
    */
   public static List<FieldError> check(JsonObject definition) {
+    return check(definition, error -> false);
+  }
+
+  /**
+   * Returns the validation errors that an update adds to a CRD. Errors that the stored CRD already
+   * has are tolerated in any version, so that stricter rules do not block other changes.
+   */
+  public static List<FieldError> checkUpdate(JsonObject definition, JsonObject old) {
+    if (Objects.equals(definition.get("spec"), old.get("spec"))
+        && approval(definition).equals(approval(old))) {
+      return List.of();
+    }
+    if (check(definition).isEmpty()) {
+      return List.of();
+    }
+    Set<FieldError> existing = new HashSet<>();
+    check(
+        old,
+        error -> {
+          existing.add(withoutPosition(error));
+          return true;
+        });
+    return check(definition, error -> existing.contains(withoutPosition(error)));
+  }
+
+  /** Removes the version and list indexes from an error's path, because an update may move it. */
+  private static FieldError withoutPosition(FieldError error) {
+    String path =
+        error
+            .field()
+            .replaceFirst("^spec\\.(versions\\[\\d+]\\.)?(schema\\.|validation\\.)?", "")
+            .replaceAll("\\[\\d+]", "");
+    return new FieldError(error.type(), path, error.value(), error.detail());
+  }
+
+  private static List<FieldError> check(JsonObject definition, Predicate<FieldError> tolerated) {
     if (patternSize(definition.get("spec")) > MAX_PATTERN_SIZE) {
       return List.of(
           FieldError.forbidden(
@@ -36,42 +78,71 @@ public final class DefinitionRules {
                   + MAX_PATTERN_SIZE
                   + " instructions: use fewer patterns or lower repeat counts"));
     }
-    List<FieldError> errors = new ArrayList<>();
+    CrdErrors errors = new CrdErrors(tolerated);
+    CrdVersionValidator.check(Definition.versions(definition), errors);
+    if (definition.object("status") != null) {
+      checkStoredVersions(definition, errors);
+    }
     checkApproval(definition, errors);
     if (Boolean.TRUE.equals(definition.at("spec", "preserveUnknownFields"))) {
-      errors.add(
-          FieldError.invalid(
-              "spec.preserveUnknownFields",
-              true,
-              "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in"
-                  + " spec.versions[*].schema instead"));
+      errors.invalid(
+          "spec.preserveUnknownFields",
+          true,
+          "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in"
+              + " spec.versions[*].schema instead");
     }
-    List<JsonObject> versions = Definition.versions(definition);
-    for (int i = 0; i < versions.size(); i++) {
-      checkVersion(versions.get(i), "spec.versions[" + i + "]", errors);
-    }
-    List<String> names = versions.stream().map(version -> version.string("name", "")).toList();
-    JsonObject status = definition.object("status");
-    List<String> stored = status == null ? List.of() : status.strings("storedVersions");
-    for (int i = 0; i < stored.size(); i++) {
-      if (!names.contains(stored.get(i))) {
-        String fieldPath = "status.storedVersions[" + i + "]";
-        errors.add(FieldError.invalid(fieldPath, stored.get(i), "must appear in spec.versions"));
-      }
-    }
-    return errors;
+    return errors.list();
   }
 
-  private static void checkApproval(JsonObject definition, List<FieldError> errors) {
+  private static void checkStoredVersions(JsonObject definition, CrdErrors errors) {
+    String path = "status.storedVersions";
+    List<String> stored = JsonFields.objectOrEmpty(definition, "status").strings("storedVersions");
+    if (stored.isEmpty()) {
+      errors.invalid(path, null, "must have at least one stored version");
+      return;
+    }
+    Set<String> unmatched = new HashSet<>(stored);
+    for (JsonObject version : Definition.versions(definition)) {
+      String name = version.string("name", "");
+      if (!unmatched.remove(name) && version.bool("storage")) {
+        errors.invalid(path, stored, "must have the storage version " + name);
+      }
+    }
+    for (int i = 0; i < stored.size(); i++) {
+      if (unmatched.contains(stored.get(i))) {
+        errors.invalid(
+            path + "[" + i + "]",
+            stored.get(i),
+            String.format(
+                "missing from spec.versions; %1$s was previously a storage version, and must remain"
+                    + " in spec.versions until a storage migration ensures no data remains"
+                    + " persisted in %1$s and removes %1$s from status.storedVersions",
+                stored.get(i)));
+      }
+    }
+  }
+
+  private static String approval(JsonObject definition) {
+    return Definition.stringAt(definition, "metadata", "annotations", APPROVAL_ANNOTATION);
+  }
+
+  private static void checkApproval(JsonObject definition, CrdErrors errors) {
     String group = "." + Definition.stringAt(definition, "spec", "group");
-    boolean reserved = group.endsWith(".k8s.io") || group.endsWith(".kubernetes.io");
-    if (reserved
-        && Definition.stringAt(definition, "metadata", "annotations", APPROVAL_ANNOTATION)
-            .isEmpty()) {
-      errors.add(
-          FieldError.required(
-              "metadata.annotations[" + APPROVAL_ANNOTATION + "]",
-              "protected groups must have approval annotation \"" + APPROVAL_ANNOTATION + "\""));
+    String approval = approval(definition);
+    boolean isProtected = group.endsWith(".k8s.io") || group.endsWith(".kubernetes.io");
+    if (!isProtected || approval.startsWith("unapproved")) {
+      return;
+    }
+    if (!GoUrl.isValid(approval) || GoUrl.parse(approval).host().isEmpty()) {
+      errors.invalidOrRequired(
+          "metadata.annotations[" + APPROVAL_ANNOTATION + "]",
+          approval,
+          "protected groups must have approval annotation \""
+              + APPROVAL_ANNOTATION
+              + (approval.isEmpty()
+                  ? "\""
+                  : "\" with either a URL or a reason starting with \"unapproved\"")
+              + ", see https://github.com/kubernetes/enhancements/pull/1111");
     }
   }
 
@@ -88,67 +159,34 @@ public final class DefinitionRules {
     return size;
   }
 
-  private static void checkVersion(JsonObject version, String fieldPath, List<FieldError> errors) {
-    JsonObject schema = version.objectAt("schema", "openAPIV3Schema");
-    if (schema != null) {
-      errors.addAll(StructuralSchemaValidator.check(schema, fieldPath + ".schema.openAPIV3Schema"));
+  /**
+   * Returns a warning for each format that a CRD starts to use and that is not validated.
+   *
+   * @param old the previous CRD, or null on create
+   */
+  public static List<String> warnings(JsonObject definition, @Nullable JsonObject old) {
+    List<String> formats = unrecognizedFormats(definition);
+    if (old != null && !formats.isEmpty()) {
+      formats.removeAll(new HashSet<>(unrecognizedFormats(old)));
     }
-    List<JsonObject> columns = version.objects("additionalPrinterColumns");
-    for (int i = 0; i < columns.size(); i++) {
-      String column = fieldPath + ".additionalPrinterColumns[" + i + "]";
-      checkJsonPath(columns.get(i), "jsonPath", column, errors);
-      if (columns.get(i).string("name", "").isEmpty()) {
-        errors.add(FieldError.required(column + ".name", ""));
-      }
-      String type = columns.get(i).string("type", "");
-      if (!COLUMN_TYPES.contains(type)) {
-        String message = "must be one of " + String.join(",", COLUMN_TYPES);
-        errors.add(FieldError.invalid(column + ".type", type, message));
-      }
-    }
-    List<JsonObject> fields = version.objects("selectableFields");
-    for (int i = 0; i < fields.size(); i++) {
-      checkJsonPath(fields.get(i), "jsonPath", fieldPath + ".selectableFields[" + i + "]", errors);
-    }
-    JsonObject scale = version.objectAt("subresources", "scale");
-    if (scale != null) {
-      checkReplicasPath(
-          scale, "specReplicasPath", ".spec.", fieldPath + ".subresources.scale", errors);
-      checkReplicasPath(
-          scale, "statusReplicasPath", ".status.", fieldPath + ".subresources.scale", errors);
-    }
+    return formats.stream()
+        .distinct()
+        .map(format -> "unrecognized format " + Json.writeText(format))
+        .toList();
   }
 
-  private static void checkJsonPath(
-      JsonObject parent, String key, String fieldPath, List<FieldError> errors) {
-    String text = parent.string(key, "");
-    String problem = parseError(text);
-    if (text.isEmpty()) {
-      errors.add(FieldError.required(fieldPath + "." + key, ""));
-    } else if (problem != null) {
-      errors.add(FieldError.invalid(fieldPath + "." + key, text, problem));
+  private static List<String> unrecognizedFormats(JsonObject definition) {
+    List<String> formats = new ArrayList<>();
+    for (JsonObject root : CrdVersionValidator.schemas(Definition.versions(definition))) {
+      NestedSchemas.visit(
+          root,
+          schema -> {
+            String format = schema.string("format", "");
+            if (!format.isEmpty() && !Formats.isKnown(schema.string("type", ""), format)) {
+              formats.add(format);
+            }
+          });
     }
-  }
-
-  private static void checkReplicasPath(
-      JsonObject scale, String key, String prefix, String fieldPath, List<FieldError> errors) {
-    checkJsonPath(scale, key, fieldPath, errors);
-    String text = scale.string(key, "");
-    if (!text.isEmpty() && parseError(text) == null) {
-      boolean fields = JsonPath.parse(text).fields() != null;
-      if (!fields || !text.startsWith(prefix)) {
-        String message = "should be a json path under " + prefix.substring(0, prefix.length() - 1);
-        errors.add(FieldError.invalid(fieldPath + "." + key, text, message));
-      }
-    }
-  }
-
-  private static @Nullable String parseError(String path) {
-    try {
-      JsonPath.parse(path);
-      return null;
-    } catch (IllegalArgumentException malformed) {
-      return malformed.getMessage();
-    }
+    return formats;
   }
 }

@@ -14,14 +14,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A JSONPath as used by printer columns, the scale subresource and selectable fields (client-go,
  * util/jsonpath): {@code .spec.replicas}, {@code .status.conditions[?(@.type=="Ready")].status}.
- * Supports fields, list indexes, {@code [*]} and filters with a single equality or inequality test.
- * Immutable and thread-safe.
+ * Supports fields, list indexes and slices, {@code [*]} and filters with a single equality or
+ * inequality test. Immutable and thread-safe.
  */
 public final class JsonPath {
   private static final Pattern STEP =
       RegularExpressions.compile(
           "\\.((?:[^.\\[\\]\\\\]|\\\\.)+)|\\['([^']*)'\\]"
-              + "|\\[(-?[0-9]{1,9}|\\*)\\]|\\[\\?\\(@((?:\\.[^.\\[\\]=!() ]+)+) *(==|!=)"
+              + "|\\[(-?[0-9]{1,9}|\\*|(?:-?[0-9]{1,9})?:(?:-?[0-9]{1,9})?)\\]"
+              + "|\\[\\?\\(@((?:\\.[^.\\[\\]=!() ]+)+) *(==|!=)"
               + " *(\"[^\"]*\"|'[^']*'|[^\"') ]+) *\\)\\]");
 
   /** One path step, which emits the values that it selects from its input. */
@@ -65,6 +66,34 @@ public final class JsonPath {
     return new JsonPath(text, steps, fields.size() == steps.size() ? fields : null);
   }
 
+  /**
+   * Parses the path of a printer column. Kubernetes accepts any path in a CRD, so one that cannot
+   * be parsed is read as plain field names, which normally select nothing.
+   */
+  static JsonPath parseLeniently(String text) {
+    try {
+      return parse(text);
+    } catch (IllegalArgumentException unsupported) {
+      return splitAtDots(text);
+    }
+  }
+
+  /** Parses a path that must consist of fields. Other syntax becomes part of the field names. */
+  static JsonPath ofFields(String text) {
+    JsonPath path = parseLeniently(text);
+    return path.fields() == null ? splitAtDots(text) : path;
+  }
+
+  private static JsonPath splitAtDots(String text) {
+    List<String> fields = List.of(text.replaceFirst("^\\.", "").split("\\.", -1));
+    return new JsonPath(text, fields.stream().map(JsonPath::fieldStep).toList(), fields);
+  }
+
+  private static Step fieldStep(String name) {
+    return (from, sink) ->
+        emitIfPresent(from instanceof JsonObject object ? object.get(name) : null, sink);
+  }
+
   private static Step parseStep(Matcher found, List<String> fields) {
     String name = found.group(1) != null ? found.group(1).replace("\\", "") : found.group(2);
     if (name != null) {
@@ -72,10 +101,12 @@ public final class JsonPath {
         return JsonPath::emitChildren;
       }
       fields.add(name);
-      return (from, sink) ->
-          emitIfPresent(from instanceof JsonObject object ? object.get(name) : null, sink);
+      return fieldStep(name);
     }
     String index = found.group(3);
+    if (index != null && index.contains(":")) {
+      return sliceStep(index.split(":", -1));
+    }
     if (index != null) {
       return index.equals("*") ? JsonPath::emitChildren : indexStep(Integer.parseInt(index));
     }
@@ -97,6 +128,19 @@ public final class JsonPath {
       if (from instanceof JsonArray items) {
         int at = index < 0 ? items.size() + index : index;
         emitIfPresent(at >= 0 && at < items.size() ? items.get(at) : null, sink);
+      }
+    };
+  }
+
+  private static Step sliceStep(String[] bounds) {
+    int start = bounds[0].isEmpty() ? 0 : Integer.parseInt(bounds[0]);
+    int end = bounds[1].isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(bounds[1]);
+    return (from, sink) -> {
+      if (from instanceof JsonArray items) {
+        int limit = Math.min(end < 0 ? items.size() + end : end, items.size());
+        for (int i = Math.max(start < 0 ? items.size() + start : start, 0); i < limit; i++) {
+          emitIfPresent(items.get(i), sink);
+        }
       }
     };
   }

@@ -11,16 +11,20 @@ final class RuleFieldPathResolver {
   private static final Pattern STEP =
       RegularExpressions.compile("^(?:\\.([^.\\[\\]]+)|\\['((?:[^'\\\\]|\\\\.)*)'\\])");
 
+  /**
+   * @param path the path in the notation of field errors, such as {@code spec.labels[app]}
+   */
+  record ResolvedField(String path, JsonObject schema) {}
+
   private RuleFieldPathResolver() {}
 
   /**
-   * Returns the path in the notation of field errors, such as {@code spec.labels[app]}, or null if
-   * the schema has no such field.
+   * Returns the field at a path, or null if the schema has no such field.
    *
    * @param schema the schema that declares the rule
    * @param fieldPath the path as written in the rule, such as {@code .spec.labels['app']}
    */
-  static @Nullable String resolve(JsonObject schema, String fieldPath) {
+  static @Nullable ResolvedField resolve(JsonObject schema, String fieldPath) {
     StringBuilder path = new StringBuilder();
     JsonObject current = schema;
     String remaining = fieldPath;
@@ -45,6 +49,6 @@ final class RuleFieldPathResolver {
       current = next;
       remaining = remaining.substring(step.end());
     }
-    return path.isEmpty() ? null : path.toString();
+    return path.isEmpty() ? null : new ResolvedField(path.toString(), current);
   }
 }

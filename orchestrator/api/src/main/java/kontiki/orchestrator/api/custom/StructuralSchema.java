@@ -7,20 +7,29 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import kontiki.orchestrator.api.internal.JsonFields;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
 /** A CRD's parsed {@code spec.versions[].schema.openAPIV3Schema}. Immutable and thread-safe. */
 public final class StructuralSchema {
+  /** The fields that every resource has, whether or not its schema declares them. */
+  static final List<String> RESOURCE_FIELDS = List.of("apiVersion", "kind", "metadata");
+
+  /** Receives a list or object with its schema and field path. */
+  interface Visitor {
+    void visit(StructuralSchema schema, Object value, String path);
+  }
+
   private final JsonObject source;
   private final Map<String, StructuralSchema> properties;
   private final @Nullable StructuralSchema additional;
   private final @Nullable StructuralSchema items;
   private final @Nullable StructuralSchema not;
   private final @Nullable Pattern pattern;
+  private final Map<String, List<StructuralSchema>> junctors = new LinkedHashMap<>();
 
   private StructuralSchema(JsonObject source) {
     this.source = source;
@@ -36,6 +45,11 @@ public final class StructuralSchema {
             : child(source, "additionalProperties");
     this.items = child(source, "items");
     this.not = child(source, "not");
+    for (String key : List.of("allOf", "anyOf", "oneOf")) {
+      if (source.get(key) != null) {
+        junctors.put(key, source.objects(key).stream().map(StructuralSchema::new).toList());
+      }
+    }
     String expression = source.string("pattern", "");
     this.pattern = expression.isEmpty() ? null : compile(expression);
   }
@@ -102,9 +116,64 @@ public final class StructuralSchema {
 
   /** Returns the schemas under {@code allOf}, {@code anyOf} or {@code oneOf}. */
   public List<StructuralSchema> all(String key) {
-    return source.objects(key).stream()
-        .map(StructuralSchema::new)
-        .collect(Collectors.toCollection(ArrayList::new));
+    return new ArrayList<>(junctors.getOrDefault(key, List.of()));
+  }
+
+  /** Returns whether unknown fields are errors, instead of being pruned. */
+  boolean forbidsAdditional() {
+    return properties.isEmpty() && Boolean.FALSE.equals(source.get("additionalProperties"));
+  }
+
+  boolean hasJunctors() {
+    return not != null || !junctors.isEmpty();
+  }
+
+  /** Returns the schema of an object's field, or null if the field is unknown. */
+  @Nullable StructuralSchema field(String key) {
+    return properties.getOrDefault(key, additional);
+  }
+
+  /** Returns an item's identity in a set or map list, or null if the list allows duplicates. */
+  @Nullable Object itemKey(@Nullable Object item) {
+    return switch (listType()) {
+      case "set" -> item;
+      case "map" -> {
+        JsonObject keys = new JsonObject();
+        for (String key : listKeys()) {
+          if (item instanceof JsonObject object && object.has(key)) {
+            keys.put(key, object.get(key));
+          }
+        }
+        yield keys;
+      }
+      default -> null;
+    };
+  }
+
+  /** Visits the lists and objects in a value of this schema that the schema describes. */
+  void visit(@Nullable Object value, String path, Visitor visitor) {
+    if (value instanceof JsonObject object) {
+      visitor.visit(this, object, path);
+      object.forEach((key, child) -> {
+        StructuralSchema field = isContainer(child) ? field(key) : null;
+        if (field != null) {
+          String property = path.isEmpty() ? key : path + "." + key;
+          field.visit(
+              child, properties.containsKey(key) ? property : path + "[" + key + "]", visitor);
+        }
+      });
+    } else if (value instanceof JsonArray list) {
+      visitor.visit(this, list, path);
+      for (int i = 0; items != null && i < list.size(); i++) {
+        if (isContainer(list.get(i))) {
+          items.visit(list.get(i), path + "[" + i + "]", visitor);
+        }
+      }
+    }
+  }
+
+  private static boolean isContainer(@Nullable Object value) {
+    return value instanceof JsonObject || value instanceof JsonArray;
   }
 
   /** Returns the default value, or null if there is none. */

@@ -1,236 +1,210 @@
 package kontiki.orchestrator.api.custom;
 
 import com.google.re2j.PatternSyntaxException;
-import java.util.ArrayList;
 import java.util.List;
-import kontiki.orchestrator.api.internal.JsonFields;
-import kontiki.orchestrator.api.tree.Json;
+import java.util.Map;
+import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.validation.FieldError;
-import kontiki.orchestrator.api.validation.FieldError.Type;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a CRD schema is structural, with the same messages as kube-apiserver
- * (apiextensions-apiserver, pkg/apiserver/schema/validation.go and pkg/apis/apiextensions). Pure.
+ * (apiextensions-apiserver, pkg/apiserver/schema/validation.go and complete.go). Pure.
  */
 final class StructuralSchemaValidator {
-  private static final List<String> TYPES =
-      List.of("array", "boolean", "integer", "number", "object", "string");
+  private static final String EMBEDDED = "x-kubernetes-embedded-resource";
+  private static final String INT_OR_STRING = "x-kubernetes-int-or-string";
+  private static final String PRESERVE = "x-kubernetes-preserve-unknown-fields";
+  private static final String AT_ROOT = "at the root";
+  private static final String FOR_FIELDS = "for specified object fields";
 
-  /** Keywords that are not allowed inside allOf, anyOf, oneOf or not. */
-  private static final List<String> STRUCTURAL_KEYWORDS =
-      List.of("type", "description", "title", "default", "nullable", "additionalProperties");
+  /** The keywords that are not allowed inside a junctor, with what they must be instead. */
+  private static final Map<String, String> NOT_IN_JUNCTORS =
+      Map.ofEntries(
+          Map.entry("type", "empty"),
+          Map.entry("additionalProperties", "undefined"),
+          Map.entry("default", "undefined"),
+          Map.entry("title", "empty"),
+          Map.entry("description", "empty"),
+          Map.entry("nullable", "false"),
+          Map.entry(PRESERVE, "false"),
+          Map.entry(EMBEDDED, "false"),
+          Map.entry(INT_OR_STRING, "false"),
+          Map.entry("x-kubernetes-list-map-keys", "empty"),
+          Map.entry("x-kubernetes-list-type", "undefined"),
+          Map.entry("x-kubernetes-map-type", "undefined"),
+          Map.entry(ValidationRuleTree.KEY, "empty"));
 
-  private static final List<String> JUNCTORS = List.of("allOf", "anyOf", "oneOf");
+  /** The one {@code anyOf} that may specify types. */
+  private static final JsonArray INT_OR_STRING_ANY_OF =
+      JsonArray.of(JsonObject.of("type", "integer"), JsonObject.of("type", "string"));
 
-  private static final List<String> UNSUPPORTED_KEYWORDS =
-      List.of("$ref", "definitions", "dependencies", "patternProperties", "additionalItems", "id");
+  private final CrdErrors errors;
 
-  private final List<FieldError> errors = new ArrayList<>();
-
-  private StructuralSchemaValidator() {}
-
-  static List<FieldError> check(JsonObject schema, String path) {
-    StructuralSchemaValidator validator = new StructuralSchemaValidator();
-    String type = schema.string("type", "");
-    if (type.isEmpty()) {
-      validator.addError(Type.REQUIRED, path + ".type", null, "must not be empty at the root");
-    } else if (!type.equals("object")) {
-      validator.addError(Type.INVALID, path + ".type", type, "must be object at the root");
-    }
-    validator.checkStructure(schema, path, "");
-    return validator.errors.isEmpty()
-        ? CelRuleDefinitionValidator.check(schema, path)
-        : validator.errors;
+  private StructuralSchemaValidator(CrdErrors errors) {
+    this.errors = errors;
   }
 
-  private void addError(Type type, String path, @Nullable Object value, String detail) {
-    errors.add(new FieldError(type, path, value, detail));
+  static void check(JsonObject schema, String path, CrdErrors errors) {
+    StructuralSchemaValidator validator = new StructuralSchemaValidator(errors);
+    validator.checkRoot(schema, path);
+    validator.checkStructure(schema, path, AT_ROOT);
+    NestedSchemas.junctors(schema)
+        .forEach((step, nested) -> validator.checkDeclared(nested, path + step, schema, path));
+  }
+
+  private void checkRoot(JsonObject schema, String path) {
+    String type = schema.string("type", "");
+    if (!type.isEmpty() && !type.equals("object")) {
+      errors.invalid(path + ".type", type, "must be object at the root");
+    }
+    if (schema.get("additionalProperties") != null) {
+      errors.forbidden(path + ".additionalProperties", "must not be used at the root");
+    }
+    checkResourceFields(schema, path);
+    JsonObject metadata = schema.objectAt("properties", "metadata");
+    if (metadata != null
+        && !(Set.of("type", "default", "properties").containsAll(metadata.keys())
+            && Set.of("name", "generateName")
+                .containsAll(NestedSchemas.properties(metadata).keySet()))) {
+      errors.forbidden(
+          path + ".properties[metadata]",
+          "must not specify anything other than name and generateName, but metadata is implicitly"
+              + " specified");
+    }
+  }
+
+  private void checkResourceFields(JsonObject schema, String path) {
+    for (String name : StructuralSchema.RESOURCE_FIELDS) {
+      JsonObject field = schema.objectAt("properties", name);
+      String expected = name.equals("metadata") ? "object" : "string";
+      if (field != null && !field.string("type", "").equals(expected)) {
+        errors.invalid(
+            path + ".properties[" + name + "].type",
+            field.string("type", ""),
+            "must be " + expected);
+      }
+    }
   }
 
   /**
-   * @param context what the schema describes, for messages, such as {@code specified array items};
-   *     empty for the root
+   * @param position where the schema is, for messages, such as {@code for specified array items}
    */
-  private void checkStructure(JsonObject schema, String path, String context) {
+  private void checkStructure(JsonObject schema, String path, String position) {
     String type = schema.string("type", "");
-    boolean untypedAllowed =
-        schema.bool("x-kubernetes-preserve-unknown-fields")
-            || schema.bool("x-kubernetes-int-or-string");
-    if (type.isEmpty() && !untypedAllowed && !context.isEmpty()) {
-      addError(Type.REQUIRED, path + ".type", null, "must not be empty for " + context);
+    if (schema.bool(EMBEDDED)) {
+      checkEmbedded(schema, path);
+    } else if (type.isEmpty() && !schema.bool(PRESERVE) && !schema.bool(INT_OR_STRING)) {
+      errors.required(path + ".type", "must not be empty " + position);
     }
-    if (!type.isEmpty() && !TYPES.contains(type)) {
-      String known = String.join(", ", TYPES.stream().map(Json::writeText).toList());
-      addError(Type.NOT_SUPPORTED, path + ".type", type, "supported values: " + known);
-    }
-    checkKeywords(schema, path);
-    checkChildren(schema, path);
-    checkListType(schema, path, type);
-    checkJunctors(schema, path, schema, path);
-    checkDefault(schema, path);
-  }
-
-  private void checkKeywords(JsonObject schema, String path) {
-    for (String key : UNSUPPORTED_KEYWORDS) {
-      if (schema.get(key) != null) {
-        addError(Type.FORBIDDEN, path + "." + key, null, key + " is not supported");
+    for (String key : List.of(PRESERVE, EMBEDDED)) {
+      if (schema.bool(INT_OR_STRING) && schema.bool(key)) {
+        errors.invalid(path + "." + key, true, "must be false if " + INT_OR_STRING + " is true");
       }
     }
-    if (schema.bool("uniqueItems")) {
-      addError(
-          Type.FORBIDDEN,
-          path + ".uniqueItems",
-          null,
-          "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
+    if (schema.get("items") instanceof JsonObject items) {
+      checkStructure(items, path + ".items", "for specified array items");
+    } else if (type.equals("array")) {
+      errors.required(path + ".items", "must be specified");
     }
+    NestedSchemas.properties(schema)
+        .forEach(
+            (name, field) -> checkStructure(field, path + ".properties[" + name + "]", FOR_FIELDS));
+    if (schema.get("additionalProperties") instanceof JsonObject values) {
+      checkStructure(values, path + ".additionalProperties", FOR_FIELDS);
+    }
+    checkPattern(schema, path);
+    NestedSchemas.junctors(schema)
+        .forEach((step, nested) -> {
+          if (!isIntOrStringChoice(schema, step)) {
+            checkInJunctor(nested, path + step, step.equals(".allOf[0]"));
+          }
+        });
+  }
+
+  private static boolean isIntOrStringChoice(JsonObject schema, String step) {
+    return step.startsWith(".anyOf") && INT_OR_STRING_ANY_OF.equals(schema.get("anyOf"));
+  }
+
+  private void checkEmbedded(JsonObject schema, String path) {
+    String type = schema.string("type", "");
+    if (!type.equals("object")) {
+      errors.invalidOrRequired(path + ".type", type, "must be object if " + EMBEDDED + " is true");
+    }
+    if (schema.get("additionalProperties") != null) {
+      errors.forbidden(
+          path + ".additionalProperties", "must not be used if " + EMBEDDED + " is set");
+    }
+    checkResourceFields(schema, path);
+    if (!schema.bool(PRESERVE) && NestedSchemas.properties(schema).isEmpty()) {
+      errors.required(
+          path + ".properties",
+          "must not be empty if " + EMBEDDED + " is true without " + PRESERVE);
+    }
+  }
+
+  private void checkPattern(JsonObject schema, String path) {
     String pattern = schema.string("pattern", "");
+    if (pattern.isEmpty()) {
+      return;
+    }
     try {
       RegularExpressions.compile(pattern);
     } catch (PatternSyntaxException malformed) {
-      addError(
-          Type.INVALID,
+      errors.invalid(
           path + ".pattern",
           pattern,
           "must be a valid regular expression, but isn't: " + malformed.getMessage());
     }
   }
 
-  private void checkChildren(JsonObject schema, String path) {
-    JsonObject properties = JsonFields.objectOrEmpty(schema, "properties");
-    Object additional = schema.get("additionalProperties");
-    if (!properties.isEmpty() && additional != null) {
-      addError(
-          Type.FORBIDDEN,
-          path + ".additionalProperties",
-          null,
-          "additionalProperties and properties are mutual exclusive");
-    }
-    for (String name : properties.keys()) {
-      JsonObject property = properties.object(name);
-      if (property != null) {
-        checkStructure(property, path + ".properties[" + name + "]", "specified object fields");
+  /** Checks a schema inside allOf, anyOf, oneOf or not, which may only constrain values. */
+  private void checkInJunctor(JsonObject schema, String path, boolean mayBeIntOrString) {
+    schema.forEach((key, value) -> {
+      String expected = NOT_IN_JUNCTORS.get(key);
+      if (expected != null && (key.equals("default") || !Boolean.FALSE.equals(value))) {
+        errors.forbidden(path + "." + key, "must be " + expected + " to be structural");
       }
-    }
-    if (additional instanceof JsonObject values) {
-      checkStructure(values, path + ".additionalProperties", "specified object fields");
-    }
-    if (schema.get("items") instanceof JsonArray) {
-      addError(
-          Type.FORBIDDEN, path + ".items", null, "items must be a schema object and not an array");
-    }
-    JsonObject items = schema.object("items");
-    if (items != null) {
-      checkStructure(items, path + ".items", "specified array items");
-    } else if (schema.string("type", "").equals("array")) {
-      addError(Type.REQUIRED, path + ".items", null, "must be specified");
-    }
-  }
-
-  private void checkListType(JsonObject schema, String path, String type) {
-    String listType = schema.string("x-kubernetes-list-type", "");
-    if (listType.isEmpty()) {
-      return;
-    }
-    if (!type.equals("array")) {
-      String message = "must be array if x-kubernetes-list-type is specified";
-      addError(Type.INVALID, path + ".type", type, message);
-    }
-    switch (listType) {
-      case "atomic", "set" -> {
-        // These list types need no further checks.
-      }
-      case "map" -> {
-        String at = path + ".x-kubernetes-list-map-keys";
-        List<String> keys = schema.strings("x-kubernetes-list-map-keys");
-        if (keys.isEmpty()) {
-          addError(Type.REQUIRED, at, null, "must not be empty if x-kubernetes-list-type is map");
-        }
-        JsonObject item = schema.object("items");
-        for (int i = 0; item != null && i < keys.size(); i++) {
-          if (item.objectAt("properties", keys.get(i)) == null) {
-            String message = "entries must all be names of item properties";
-            addError(Type.INVALID, at + "[" + i + "]", keys.get(i), message);
+    });
+    checkPattern(schema, path);
+    NestedSchemas.junctors(schema)
+        .forEach((step, nested) -> {
+          if (!mayBeIntOrString || !isIntOrStringChoice(schema, step)) {
+            checkInJunctor(nested, path + step, false);
           }
-        }
-      }
-      default ->
-          addError(
-              Type.NOT_SUPPORTED,
-              path + ".x-kubernetes-list-type",
-              listType,
-              "supported values: \"atomic\", \"map\", \"set\"");
+        });
+    if (schema.get("items") instanceof JsonObject items) {
+      checkInJunctor(items, path + ".items", false);
+    }
+    NestedSchemas.properties(schema)
+        .forEach((name, field) -> checkInJunctor(field, path + ".properties[" + name + "]", false));
+    if (schema.objectAt("properties", "metadata") != null) {
+      errors.forbidden(path + ".properties[metadata]", "must not be specified in a nested context");
     }
   }
 
   /**
-   * Checks the schemas inside allOf, anyOf, oneOf and not.
-   *
-   * @param structural the structural schema of the same value
+   * Checks that every field in a junctor is also declared outside it. Kubernetes requires this only
+   * of the junctors at the root.
    */
-  private void checkJunctors(
-      JsonObject schema, String path, JsonObject structural, String structuralPath) {
-    for (String key : JUNCTORS) {
-      List<JsonObject> choices = schema.objects(key);
-      for (int i = 0; i < choices.size(); i++) {
-        checkValueValidation(
-            choices.get(i), path + "." + key + "[" + i + "]", structural, structuralPath);
-      }
-    }
-    checkValueValidation(schema.object("not"), path + ".not", structural, structuralPath);
-  }
-
-  /**
-   * Checks a schema inside a junctor. It may only constrain values, and every field it mentions
-   * must be declared in the structural schema.
-   */
-  private void checkValueValidation(
-      @Nullable JsonObject schema,
-      String path,
-      @Nullable JsonObject structural,
-      String structuralPath) {
-    if (schema == null) {
+  private void checkDeclared(
+      JsonObject schema, String path, @Nullable JsonObject declared, String declaredPath) {
+    if (declared == null) {
+      errors.required(declaredPath, "because it is defined in " + path);
       return;
     }
-    if (structural == null) {
-      addError(Type.REQUIRED, structuralPath, null, "because it is defined in " + path);
-      return;
+    NestedSchemas.junctors(schema)
+        .forEach((step, nested) -> checkDeclared(nested, path + step, declared, declaredPath));
+    if (schema.get("items") instanceof JsonObject items) {
+      checkDeclared(items, path + ".items", declared.object("items"), declaredPath + ".items");
     }
-    boolean union = structural.bool("x-kubernetes-int-or-string");
-    for (String key : STRUCTURAL_KEYWORDS) {
-      Object value = schema.get(key);
-      boolean set = value != null && !value.equals("") && !value.equals(false);
-      if (set && !(union && key.equals("type"))) {
-        String message = key.equals("type") ? "must be empty" : "must be undefined";
-        addError(Type.FORBIDDEN, path + "." + key, null, message + " to be structural");
-      }
-    }
-    checkKeywords(schema, path);
-    checkValueValidation(
-        schema.object("items"),
-        path + ".items",
-        structural.object("items"),
-        structuralPath + ".items");
-    JsonObject properties = JsonFields.objectOrEmpty(schema, "properties");
-    for (String name : properties.keys()) {
-      String context = ".properties[" + name + "]";
-      JsonObject described = structural.objectAt("properties", name);
-      checkValueValidation(
-          properties.object(name), path + context, described, structuralPath + context);
-    }
-    checkJunctors(schema, path, structural, structuralPath);
-  }
-
-  private void checkDefault(JsonObject schema, String path) {
-    Object value = schema.get("default");
-    if (value == null || !errors.isEmpty()) {
-      return;
-    }
-    errors.addAll(
-        CustomResourceSchemaValidator.validate(
-            StructuralSchema.of(schema), value, path + ".default"));
+    NestedSchemas.properties(schema)
+        .forEach((name, field) -> {
+          String step = ".properties[" + name + "]";
+          checkDeclared(
+              field, path + step, declared.objectAt("properties", name), declaredPath + step);
+        });
   }
 }

@@ -81,13 +81,14 @@ final class ValidationRuleTree {
   }
 
   /**
-   * Builds the tree for a resource's root schema, or returns null if the schema has no rules.
+   * Builds the tree for a schema, or returns null if the schema has no rules.
    *
    * @param schema a JSONSchemaProps, which must not be modified afterwards
+   * @param isResource whether the schema describes a whole resource, with a kind and a name
    */
-  static @Nullable ValidationRuleTree of(JsonObject schema) {
+  static @Nullable ValidationRuleTree of(JsonObject schema, boolean isResource) {
     return schema.toString().contains("\"" + KEY + "\"")
-        ? new ValidationRuleTree(schema, List.of(), true)
+        ? new ValidationRuleTree(schema, List.of(), isResource)
         : null;
   }
 

@@ -2,6 +2,7 @@ package kontiki.orchestrator.api.defaults;
 
 import java.util.List;
 import java.util.Locale;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -74,8 +75,15 @@ final class ExtensionDefaults {
     if (!kind.isEmpty()) {
       FieldDefaulter.setIfEmpty(names, "listKind", kind + "List");
     }
+    if (spec.object("conversion") == null) {
+      spec.put("conversion", JsonObject.of("strategy", "None"));
+    }
     JsonObject conversion = spec.ensureObject("conversion");
-    FieldDefaulter.setIfEmpty(conversion, "strategy", "None");
+    JsonObject webhook = JsonFields.objectOrEmpty(conversion, "webhook");
+    if (webhook.object("clientConfig") == null
+        && webhook.strings("conversionReviewVersions").isEmpty()) {
+      conversion.remove("webhook");
+    }
     servicePort(conversion.objectAt("webhook", "clientConfig", "service"));
   }
 

@@ -119,7 +119,7 @@ public final class TypedReader {
   }
 
   private @Nullable Object field(Field field, @Nullable Object value) {
-    if (value == null) {
+    if (value == null || isIgnored(field.schema(), value)) {
       return Canonical.ZERO;
     }
     int length = enter(field.name());
@@ -129,6 +129,13 @@ public final class TypedReader {
     path.setLength(length);
     fields.setLength(fieldsLength);
     return result;
+  }
+
+  /** Kubernetes drops the {@code items} of a JSON schema unless it has a schema in it. */
+  private static boolean isIgnored(Schema schema, Object value) {
+    return schema.kind() == Schema.Kind.SCHEMA_OR_ARRAY
+        && !(value instanceof JsonObject)
+        && !(value instanceof JsonArray items && !items.isEmpty());
   }
 
   private int enter(String key) {

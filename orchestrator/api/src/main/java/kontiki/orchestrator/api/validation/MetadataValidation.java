@@ -62,6 +62,18 @@ final class MetadataValidation {
     finalizers(type, metadata);
   }
 
+  /** Validates the metadata of a resource that is embedded in a custom resource. */
+  static void embedded(ValidatedObjectView metadata) {
+    metadata.checkFormat("generateName", prefix -> Names.pathSegment(prefix + "a"));
+    metadata.checkFormat("name", Names::pathSegment);
+    metadata.checkFormat("namespace", Names::dnsLabel);
+    metadata.notNegative("generation");
+    common(metadata);
+    for (String name : metadata.strings("finalizers")) {
+      metadata.addInvalid("finalizers", name, Names.qualifiedName(name));
+    }
+  }
+
   /** Masks a trailing dash, which is valid in {@code generateName} because a suffix is appended. */
   private static String maskTrailingDash(String prefix) {
     return prefix.length() > 1 && prefix.endsWith("-")

@@ -215,6 +215,12 @@ public final class Validation {
     return errors((root, before) -> PodUpdateValidation.ephemeral(root, old), pod, old);
   }
 
+  /** Validates the metadata of a resource that is embedded in a custom resource. */
+  public static List<FieldError> embeddedMetadata(JsonObject resource) {
+    return errors(
+        (root, old) -> MetadataValidation.embedded(root.child("metadata")), resource, null);
+  }
+
   /** Validates an in-place resize of a pod. */
   public static List<FieldError> resize(JsonObject pod, JsonObject old) {
     return errors((root, before) -> PodUpdateValidation.resize(root, old), pod, old);

@@ -10,7 +10,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Validates admission webhooks and CRD conversion webhooks. Stateless. */
+/** Validates admission webhooks. Stateless. */
 final class WebhookValidation {
   private static final List<String> REVIEW_VERSIONS = List.of("v1", "v1beta1");
   private static final String URL_FORMAT_HINT = "; desired format: https://host[/path]";
@@ -133,7 +133,7 @@ final class WebhookValidation {
     }
   }
 
-  private static void clientConfig(ValidatedObjectView client) {
+  static void clientConfig(ValidatedObjectView client) {
     if (client.has("url") == client.has("service")) {
       client.required("", "exactly one of url or service is required");
     } else if (client.has("service")) {
@@ -203,20 +203,6 @@ final class WebhookValidation {
   static void servicePort(ValidatedObjectView service) {
     for (String problem : Names.portNumber(service.number("port", 1))) {
       service.invalid("port", "port is not valid: " + problem);
-    }
-  }
-
-  /** Validates the conversion settings of a CRD. */
-  static void conversion(ValidatedObjectView conversion) {
-    conversion.oneOf("strategy", List.of("None", "Webhook"));
-    ValidatedObjectView webhook = conversion.child("webhook");
-    if (!conversion.string("strategy").equals("Webhook")) {
-      conversion.forbidIfSet("webhook", "should not be set when strategy is not set to Webhook");
-    } else if (!webhook.has("clientConfig")) {
-      webhook.required("clientConfig", "required when strategy is set to Webhook");
-    } else {
-      clientConfig(webhook.child("clientConfig"));
-      reviewVersions(webhook, "conversionReviewVersions");
     }
   }
 }

@@ -124,7 +124,7 @@ class ExpressionTest {
         "'hello'.charAt(1) == 'e' && 'hello'.indexOf('l') == 2 && 'hello'.lastIndexOf('l') == 3",
         "'%s has %d of %.2f%%'.format(['web', 3, 1.239]) == 'web has 3 of 1.24%'",
         "'%x %X %b %o'.format([255, 255, 5, 8]) == 'ff FF 101 10'",
-        "'%s'.format([['a', 1, {'k': null}]]) == '[a, 1, {k: null}]'",
+        "'%s'.format([['a', 1, {'k': null}]]) == '[\"a\", 1, {\"k\":null}]'",
         "'abc 123'.find('[0-9]+') == '123' && 'abc'.find('[0-9]+') == ''",
         "'1 a 2 b 3'.findAll('[0-9]') == ['1', '2', '3'] && '1 2 3'.findAll('[0-9]', 2) == ['1',"
             + " '2']",
@@ -139,7 +139,7 @@ class ExpressionTest {
         "quantity(self.memory).isGreaterThan(quantity('1Gi')) && isQuantity('1.3Gi')",
         "!isQuantity('200K') && quantity('50k').add(20000).compareTo(quantity('70k')) == 0",
         "quantity('200M').sub(quantity('100M')).asInteger() == 100000000",
-        "quantity('50m').isInteger() == false && quantity('-5').sign() == -1",
+        "quantity('50m').isInteger() == false && sign(quantity('-5')) == -1",
         "quantity('1Ki') == quantity('1024') && quantity('0.5').asApproximateFloat() == 0.5",
         "semver('1.2.3').isLessThan(semver('1.10.0')) && isSemver('1.0.0-rc.1') &&"
             + " !isSemver('v1.0')",

@@ -91,7 +91,7 @@ class CustomVersionTest {
             + " \"a\", \"b\"",
         "{'type':'string','pattern':'^a+$'}|'b'|spec.f: Invalid value: \"b\": spec.f in body should"
             + " match '^a+$'",
-        "{'type':'string','maxLength':1}|'ab'|spec.f: Too long: may not be more than 1 bytes",
+        "{'type':'string','maxLength':1}|'ab'|spec.f: Too long: may not be more than 1 byte",
         "{'type':'string'}|null|spec.f: Invalid value: \"null\": spec.f in body must be of type"
             + " string: \"null\"",
         "{'type':'string','format':'date'}|'b'|spec.f: Invalid value: \"b\": spec.f in body must be"
@@ -105,14 +105,32 @@ class CustomVersionTest {
             + " Duplicate value: 1",
         "{'type':'array','x-kubernetes-list-type':'map','x-kubernetes-list-map-keys':['k'],'items':{'type':'object'}}|[{'k':1,'a':1},{'k':1}]|spec.f[1]:"
             + " Duplicate value: {\"k\":1}",
-        "{'type':'object','oneOf':[{'required':['a']},{'required':['b']}]}|{}|spec.f: Invalid"
-            + " value: \"\": \"spec.f\" must validate one and only one schema (oneOf). Found none"
-            + " valid"
+        "{'type':'object','not':{}}|{}|<nil>: Invalid value: \"\": \"spec.f\" must not validate the"
+            + " schema (not)"
       })
   void rejectsWithKubernetesMessages(String schema, String value, String message) {
     CustomVersion version = version("'f':" + schema);
     assertThat(errors(version, "'f':" + value, null)).containsExactly(message);
     assertThat(errors(version, "'f':" + value, "'f':" + value)).as("unchanged").isEmpty();
+  }
+
+  @Test
+  void warnsAboutUnchangedValueThatFailsRule() {
+    CustomVersion version =
+        version("'a':{'type':'integer','x-kubernetes-validations':[{'rule':'self > 0'}]}");
+    List<String> warnings = new ArrayList<>();
+    assertThat(version.validate(object("'a':0"), object("'a':0"), warnings::add)).isEmpty();
+    assertThat(warnings).containsExactly("spec.a: Invalid value: 0: failed rule: self > 0");
+  }
+
+  @Test
+  void warnsAboutNewFinalizerWithoutDomain() {
+    JsonObject object = json("{'metadata':{'finalizers':['plain','orphan','example.org/a']}}");
+    assertThat(version("").warnings(object, null))
+        .singleElement()
+        .asString()
+        .startsWith("metadata.finalizers: \"plain\": prefer a domain-qualified");
+    assertThat(version("").warnings(object, object)).isEmpty();
   }
 
   @Test

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests CRD validation and the resolution of name conflicts. */
 class DefinitionTest {
@@ -69,42 +68,56 @@ class DefinitionTest {
         .toList();
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      quoteCharacter = '`',
-      value = {
-        "{}|.type: Required value: must not be empty at the root",
-        "{'type':'object','properties':{'a':{}}}|.properties[a].type: Required value: must not be"
-            + " empty for specified object fields",
-        "{'type':'object','properties':{'a':{'type':'array'}}}|.properties[a].items: Required"
-            + " value: must be specified",
-        "{'type':'object','properties':{'a':{'type':'text'}}}|.properties[a].type: Unsupported"
-            + " value: \"text\": supported values: \"array\", \"boolean\", \"integer\", \"number\","
-            + " \"object\", \"string\"",
-        "{'type':'object','properties':{'a':{'type':'string'}},'additionalProperties':{'type':'string'}}|.additionalProperties:"
-            + " Forbidden: additionalProperties and properties are mutual exclusive",
-        "{'type':'object','properties':{'a':{'type':'integer','default':'x'}}}|.properties[a].default:"
-            + " Invalid value: \"string\":"
-            + " spec.versions[0].schema.openAPIV3Schema.properties[a].default in body must be of"
-            + " type integer: \"string\"",
-        "{'type':'object','anyOf':[{'type':'object'}]}|.anyOf[0].type: Forbidden: must be empty to"
-            + " be structural",
-        "{'type':'object','not':{'properties':{'a':{}}}}|.properties[a]: Required value: because it"
-            + " is defined in spec.versions[0].schema.openAPIV3Schema.not.properties[a]",
-        "{'type':'object','properties':{'a':{'type':'string'}},'anyOf':[{'allOf':[{'properties':{'a':{'pattern':'['}}}]}]}|.anyOf[0].allOf[0].properties[a].pattern:"
-            + " Invalid value: \"[\": must be a valid regular expression, but isn't: error parsing"
-            + " regexp: missing closing ]: `[`",
-        "{'type':'object','properties':{'a':{'type':'array','items':{'type':'string'},'x-kubernetes-list-type':'map'}}}|.properties[a].x-kubernetes-list-map-keys:"
-            + " Required value: must not be empty if x-kubernetes-list-type is map"
-      })
-  void schemasMustBeStructural(String schema, String message) {
-    JsonObject definition =
-        json(
-            "{'metadata':{'name':'as.e.org'},'spec':{'group':'e.org','versions':[{'name':'v1',"
-                + "'schema':{'openAPIV3Schema':%s}}]}}".formatted(schema));
-    assertThat(DefinitionRules.check(definition))
+  @Test
+  void schemaErrorsHaveKubernetesMessages() {
+    assertThat(DefinitionRules.check(crd("{'type':'array'}")))
         .extracting(FieldError::text)
-        .containsExactly("spec.versions[0].schema.openAPIV3Schema" + message);
+        .containsExactly(
+            "spec.validation.openAPIV3Schema.properties[spec].items: Required value: must be"
+                + " specified");
+  }
+
+  /** Returns a CRD with one version for each schema of the spec. */
+  private static JsonObject crd(String... schemas) {
+    JsonObject crd = json("{'metadata':{'name':'as.e.org'},'spec':{'group':'e.org'}}");
+    JsonArray versions = crd.ensureObject("spec").ensureList("versions");
+    for (String schema : schemas) {
+      versions.add(
+          json(
+              "{'name':'v%d','schema':{'openAPIV3Schema':{'type':'object','properties':{'spec':%s}}}}"
+                  .formatted(versions.size() + 1, schema)));
+    }
+    return crd;
+  }
+
+  @Test
+  void updateMayKeepErrorsButNotAddThem() {
+    String invalid = "{'type':'string','x-kubernetes-map-type':'atomic'}";
+    JsonObject stored = crd(invalid);
+    assertThat(DefinitionRules.check(stored)).hasSize(1);
+    assertThat(DefinitionRules.checkUpdate(crd("{'type':'integer'}", invalid), stored)).isEmpty();
+    assertThat(DefinitionRules.checkUpdate(crd(invalid, "{'type':'array'}"), stored))
+        .extracting(FieldError::field)
+        .containsExactly("spec.versions[1].schema.openAPIV3Schema.properties[spec].items");
+  }
+
+  @Test
+  void toleratedErrorDoesNotHideNewInvalidRule() {
+    String schema = "{'type':'object','properties':{'b':{'type':'string','default':1}}%s}";
+    JsonObject updated = crd(schema.formatted(",'x-kubernetes-validations':[{'rule':'self.a'}]"));
+    assertThat(DefinitionRules.checkUpdate(updated, crd(schema.formatted(""))))
+        .extracting(FieldError::field)
+        .containsExactly(
+            "spec.validation.openAPIV3Schema.properties[spec].x-kubernetes-validations[0].rule");
+  }
+
+  @Test
+  void warnsOnceAboutUnrecognizedFormat() {
+    JsonObject crd = crd("{'type':'string','format':'other'}");
+    assertThat(DefinitionRules.warnings(crd, null))
+        .containsExactly("unrecognized format \"other\"");
+    assertThat(DefinitionRules.warnings(crd, crd)).isEmpty();
+    assertThat(DefinitionRules.warnings(crd("{'type':'integer','format':'int32'}"), null))
+        .isEmpty();
   }
 }

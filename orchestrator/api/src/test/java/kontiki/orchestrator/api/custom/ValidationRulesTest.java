@@ -169,7 +169,7 @@ class ValidationRulesTest {
       })
   void rejectsCrdWithInvalidRules(String rule, String words) {
     JsonObject definition = schema("'x-kubernetes-validations':[" + rule + "]");
-    List<FieldError> errors = StructuralSchemaValidator.check(definition, "schema");
+    List<FieldError> errors = schemaErrors(definition);
     assertThat(errors).hasSize(1);
     assertThat(errors.getFirst().text())
         .startsWith("schema.properties[spec].x-kubernetes-validations[0].")
@@ -183,13 +183,19 @@ class ValidationRulesTest {
     words
         .put("maxLength", 10)
         .put(ValidationRuleTree.KEY, JsonArray.of(JsonObject.of("rule", "self == oldSelf")));
-    assertThat(StructuralSchemaValidator.check(definition, "schema"))
+    assertThat(schemaErrors(definition))
         .extracting(FieldError::text)
         .containsExactly(
             "schema.properties[spec].properties[words].items.x-kubernetes-validations[0].rule:"
                 + " Invalid value: \"self == oldSelf\": oldSelf cannot be used on the"
                 + " uncorrelatable portion of the schema within"
                 + " schema.properties[spec].properties[words]");
+  }
+
+  private static List<FieldError> schemaErrors(JsonObject schema) {
+    CrdErrors errors = new CrdErrors(error -> false);
+    CrdSchemaValidator.check(schema, "schema", false, errors);
+    return errors.list();
   }
 
   private static List<String> estimated(String bounds, String rule) {
@@ -200,9 +206,7 @@ class ValidationRulesTest {
                 + ",'items':{'type':'string','maxLength':20}}},'x-kubernetes-validations':[{'rule':'"
                 + rule
                 + "'}]}");
-    return StructuralSchemaValidator.check(definition, "schema").stream()
-        .map(FieldError::text)
-        .toList();
+    return schemaErrors(definition).stream().map(FieldError::text).toList();
   }
 
   /**

@@ -63,7 +63,9 @@ public final class ResourceRoutes {
       virtual.serve(request, call, null);
       return;
     }
-    if (!type.allows(info.verb()) || !registry.isStored(type)) {
+    // The registry explains why a terminating CRD does not allow create.
+    boolean createsCustom = type.custom() != null && info.verb().equals("create");
+    if (!(type.allows(info.verb()) || createsCustom) || !registry.isStored(type)) {
       throw ApiErrors.methodNotAllowed();
     }
     switch (info.verb()) {
@@ -221,9 +223,29 @@ public final class ResourceRoutes {
   /** Checks the object's kind and namespace, and normalizes it against its schema. */
   private JsonObject validateAndNormalize(ResourceCall call, RequestDecoder.Decoded decoded) {
     JsonObject object = decoded.object();
+    if (call.type().custom() != null) {
+      checkCustomKind(call.type(), object);
+    }
     RequestDecoder.checkKind(call, call.type().apiVersion(), call.type().kind(), object);
     call.checkNamespace(object);
     return ObjectPruningAndDefaulting.normalizeInput(call, object, decoded.duplicates());
+  }
+
+  /** A custom resource must state its kind, which a built-in object may leave to the path. */
+  private static void checkCustomKind(ResourceType type, JsonObject object) {
+    String kind = object.string("kind", "");
+    if (kind.isEmpty()) {
+      throw ApiErrors.badRequest(
+          "the object provided is unrecognized (must be of type %s): Object 'Kind' is missing"
+              .formatted(type.kind()));
+    }
+    if (!kind.equals(type.kind()) && type.apiVersion().equals(object.get("apiVersion"))) {
+      throw ApiErrors.invalid(
+          type.group(),
+          kind,
+          ObjectMetadataAccessor.name(object),
+          List.of(FieldError.invalid("kind", kind, "must be " + type.kind())));
+    }
   }
 
   private void patch(ApiRequest request, ResourceCall call) {

@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import kontiki.orchestrator.api.custom.Definition;
 import kontiki.orchestrator.api.custom.DefinitionNames;
 import kontiki.orchestrator.api.custom.DefinitionRules;
@@ -36,6 +35,13 @@ final class CrdStrategy implements ResourceStrategy {
     recordStoredVersion(object);
   }
 
+  @Override
+  public void prepareForStatusUpdate(JsonObject object, JsonObject old, Instant now) {
+    if (object.ensureObject("status").strings("storedVersions").isEmpty()) {
+      recordStoredVersion(object);
+    }
+  }
+
   private static void recordStoredVersion(JsonObject definition) {
     String version = Definition.storageVersion(definition);
     JsonArray stored = definition.ensureObject("status").ensureList("storedVersions");
@@ -51,7 +57,7 @@ final class CrdStrategy implements ResourceStrategy {
 
   @Override
   public List<FieldError> validateUpdate(JsonObject object, JsonObject old) {
-    return Objects.equals(object.get("spec"), old.get("spec")) ? List.of() : validate(object);
+    return DefinitionRules.checkUpdate(object, old);
   }
 
   /** The first delete always just marks the CRD; after that the finalizer holds it. */

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import kontiki.orchestrator.api.apply.ItemKeys;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.CustomVersion;
+import kontiki.orchestrator.api.custom.DefinitionRules;
 import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.schema.TypeMismatchException;
@@ -190,7 +191,9 @@ public final class ObjectPruningAndDefaulting {
     List<FieldError> errors = new ArrayList<>(Validation.metadata(type, stored, old));
     CustomVersion custom = call.type().custom();
     if (custom != null) {
-      errors.addAll(custom.validate(ObjectConverter.convert(stored, call.type()), old));
+      JsonObject before = old == null ? null : ObjectConverter.convert(old, call.type());
+      errors.addAll(
+          custom.validate(ObjectConverter.convert(stored, call.type()), before, call::warn));
     } else if (call.subresource().isEmpty() || call.subresource().equals("scale")) {
       StructType shape = ObjectSchema.of(type).shape();
       errors.addAll(
@@ -203,6 +206,13 @@ public final class ObjectPruningAndDefaulting {
 
   /** Returns the warnings for an object being written. {@code old} is null for a new object. */
   static List<String> warnings(ResourceCall call, JsonObject stored, @Nullable JsonObject old) {
+    CustomVersion custom = call.type().custom();
+    if (custom != null) {
+      return custom.warnings(stored, old);
+    }
+    if (call.resource().strategy() instanceof CrdStrategy) {
+      return DefinitionRules.warnings(stored, old);
+    }
     ResourceType type = call.resource().type();
     StructType shape = ObjectSchema.of(type).shape();
     return type.builtin() && call.subresource().isEmpty()

@@ -103,6 +103,9 @@ public final class ObjectWriter {
 
   /** Returns the stored object, or null if its name is taken. */
   private @Nullable JsonObject tryCreate(ResourceCall call, JsonObject object) {
+    if (call.type().custom() != null && !call.type().allows("create")) {
+      throw call.forbidden("create not allowed while custom resource definition is terminating");
+    }
     heapGuard.checkCapacity();
     StoredResource resource = call.resource();
     ResourceStrategy strategy = resource.strategy();

@@ -5,6 +5,7 @@ import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
 
 import dev.cel.common.values.CelByteString;
 import dev.cel.common.values.NullValue;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -13,13 +14,15 @@ import java.util.Optional;
 import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
 import kontiki.orchestrator.api.cel.internal.runtime.CelTypeValue;
+import kontiki.orchestrator.api.cel.internal.runtime.CelValueFormatter;
 import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
 import kontiki.orchestrator.api.cel.internal.runtime.FieldAccess;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
 
 /**
  * Implements the standard CEL functions that must work on JSON trees, because the cel-java
- * implementations do not accept a {@code JsonObject}. The library already declares all of them.
+ * implementations do not accept a {@code JsonObject}, and those whose results differ from cel-go's.
+ * The library already declares all of them.
  */
 final class CoreFunctions {
   private static final CelValueType LIST = CelValueType.listOf(ANY);
@@ -38,7 +41,13 @@ final class CoreFunctions {
         .implement("_<=_", args -> CelValues.order(args[0], args[1]) <= 0, ANY, ANY)
         .implement("_>_", args -> CelValues.order(args[0], args[1]) > 0, ANY, ANY)
         .implement("_>=_", args -> CelValues.order(args[0], args[1]) >= 0, ANY, ANY)
-        .implement("string", args -> args[0], STRING);
+        .implement("string", args -> args[0], STRING)
+        .implement(
+            "getMilliseconds", args -> ((Duration) args[0]).toMillis(), CelValueType.DURATION);
+    for (CelValueType type :
+        List.of(CelValueType.DOUBLE, CelValueType.DURATION, CelValueType.TIMESTAMP)) {
+      functions.implement("string", args -> CelValueFormatter.stringify(args[0]), type);
+    }
     addOptionalFunctions(functions);
     functions
         .implement(

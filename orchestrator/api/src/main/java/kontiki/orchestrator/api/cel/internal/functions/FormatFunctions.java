@@ -12,6 +12,7 @@ import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
 import kontiki.orchestrator.api.cel.internal.runtime.CelTypeValue;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
+import kontiki.orchestrator.api.internal.GoUrl;
 import kontiki.orchestrator.api.value.Formats;
 import kontiki.orchestrator.api.value.Names;
 
@@ -44,7 +45,7 @@ final class FormatFunctions {
     add(formats, "dns1123LabelPrefix", prefix(Names::dnsLabel));
     add(formats, "dns1123SubdomainPrefix", prefix(Names::dnsSubdomain));
     add(formats, "dns1035LabelPrefix", prefix(Names::dns1035Label));
-    add(formats, "uri", validator(StringFunctions::isUrl, "invalid URI for request"));
+    add(formats, "uri", validator(GoUrl::isValid, "invalid URI for request"));
     add(formats, "uuid", validator(openApiFormat("uuid"), "does not match the UUID format"));
     add(formats, "byte", validator(openApiFormat("byte"), "invalid base64"));
     add(formats, "date", validator(openApiFormat("date"), "invalid date"));

@@ -7,11 +7,11 @@ import static kontiki.orchestrator.api.cel.internal.types.CelValueType.DURATION;
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.INT;
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.ITEM;
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
+import static kontiki.orchestrator.api.cel.internal.types.CelValueType.TIMESTAMP;
 import static kontiki.orchestrator.api.cel.internal.types.CelValueType.UINT;
 
 import dev.cel.common.types.SimpleType;
 import dev.cel.common.values.CelByteString;
-import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -27,8 +27,6 @@ import kontiki.orchestrator.api.cel.internal.types.CelValueType;
  * cel-go's list extension (ext/lists.go), which cel-java declares.
  */
 final class ListFunctions {
-  private static final CelValueType TIMESTAMP =
-      new CelValueType(SimpleType.TIMESTAMP, Instant.class);
   private static final CelValueType BYTES = new CelValueType(SimpleType.BYTES, CelByteString.class);
   private static final CelValueType ITEMS = CelValueType.listOf(ITEM);
   private static final int MAX_RANGE_SIZE = 1_000_000;

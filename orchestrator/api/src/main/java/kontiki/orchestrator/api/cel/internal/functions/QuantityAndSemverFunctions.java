@@ -108,8 +108,9 @@ final class QuantityAndSemverFunctions {
     return ((Semver) args[0]).compareTo((Semver) args[1]);
   }
 
+  /** As in Kubernetes, a quantity with fractional digits, such as {@code 1000m}, is no integer. */
   private static boolean isInteger(Quantity quantity) {
-    BigDecimal value = quantity.value().stripTrailingZeros();
+    BigDecimal value = quantity.value();
     return value.scale() <= 0 && value.toBigInteger().abs().compareTo(MAX_LONG) <= 0;
   }
 

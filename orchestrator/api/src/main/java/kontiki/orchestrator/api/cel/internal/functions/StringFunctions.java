@@ -8,8 +8,6 @@ import static kontiki.orchestrator.api.cel.internal.types.CelValueType.STRING;
 import com.google.re2j.Matcher;
 import com.google.re2j.PatternSyntaxException;
 import dev.cel.common.types.MapType;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -19,13 +17,13 @@ import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
 import kontiki.orchestrator.api.cel.internal.runtime.CelValueFormatter;
 import kontiki.orchestrator.api.cel.internal.runtime.CelValues;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
+import kontiki.orchestrator.api.internal.GoUrl;
 import kontiki.orchestrator.api.value.RegularExpressions;
-import org.jspecify.annotations.Nullable;
 
 /** The CEL string functions that Kubernetes adds: regexes, URLs and {@code format()}. */
 final class StringFunctions {
   private static final CelValueType STRINGS = CelValueType.listOf(STRING);
-  private static final CelValueType URL = CelValueType.opaque("kubernetes.URL", URI.class);
+  private static final CelValueType URL = CelValueType.opaque("kubernetes.URL", GoUrl.class);
 
   private StringFunctions() {}
 
@@ -40,18 +38,20 @@ final class StringFunctions {
             args -> CelValueFormatter.format((String) args[0], (List<?>) args[1]),
             STRING,
             CelValueType.listOf(ANY))
+        .implement("indexOf", args -> indexOf(args, String::indexOf), STRING, STRING, INT)
+        .implement("lastIndexOf", args -> indexOf(args, String::lastIndexOf), STRING, STRING, INT)
         .global("jsonpatch.escapeKey", STRING, args -> escapeKey((String) args[0]), STRING)
         .global("url", URL, args -> url((String) args[0]), STRING)
-        .global("isURL", BOOL, args -> isUrl((String) args[0]), STRING)
-        .member("getScheme", STRING, args -> orEmpty(((URI) args[0]).getScheme()), URL)
-        .member("getHost", STRING, args -> host((URI) args[0]), URL)
-        .member("getHostname", STRING, args -> hostname((URI) args[0]), URL)
-        .member("getPort", STRING, args -> port((URI) args[0]), URL)
-        .member("getEscapedPath", STRING, args -> orEmpty(((URI) args[0]).getRawPath()), URL)
+        .global("isURL", BOOL, args -> GoUrl.isValid((String) args[0]), STRING)
+        .member("getScheme", STRING, args -> ((GoUrl) args[0]).scheme(), URL)
+        .member("getHost", STRING, args -> ((GoUrl) args[0]).host(), URL)
+        .member("getHostname", STRING, args -> ((GoUrl) args[0]).hostname(), URL)
+        .member("getPort", STRING, args -> ((GoUrl) args[0]).port(), URL)
+        .member("getEscapedPath", STRING, args -> ((GoUrl) args[0]).escapedPath(), URL)
         .member(
             "getQuery",
             new CelValueType(MapType.create(STRING.type(), STRINGS.type()), Map.class),
-            args -> query((URI) args[0]),
+            args -> query((GoUrl) args[0]),
             URL);
   }
 
@@ -78,57 +78,47 @@ final class StringFunctions {
     return found;
   }
 
+  private interface Search {
+    int from(String text, String part, int offset);
+  }
+
+  /** Searches from an offset in code points. Unlike in cel-java, it may be past the end. */
+  private static long indexOf(Object[] args, Search search) {
+    String text = (String) args[0];
+    String part = (String) args[1];
+    long offset = (Long) args[2];
+    if (part.isEmpty()) {
+      return offset;
+    }
+    if (offset < 0) {
+      throw new EvaluationException("index out of range: " + offset);
+    }
+    int found =
+        offset >= text.codePointCount(0, text.length())
+            ? -1
+            : search.from(text, part, text.offsetByCodePoints(0, (int) offset));
+    return found < 0 ? -1 : text.codePointCount(0, found);
+  }
+
   private static String escapeKey(String key) {
     return key.replace("~", "~0").replace("/", "~1");
   }
 
-  static boolean isUrl(String text) {
+  private static GoUrl url(String text) {
     try {
-      url(text);
-      return true;
-    } catch (EvaluationException malformed) {
-      return false;
+      return GoUrl.parse(text);
+    } catch (IllegalArgumentException malformed) {
+      throw new EvaluationException(
+          "URL parse error during conversion from string: parse \""
+              + text
+              + "\": "
+              + malformed.getMessage());
     }
   }
 
-  /** Parses an absolute URL or an absolute path. */
-  private static URI url(String text) {
-    String problem = "invalid URI for request";
-    try {
-      URI url = new URI(text);
-      if (url.getScheme() != null && !url.isOpaque() || text.startsWith("/")) {
-        return url;
-      }
-    } catch (URISyntaxException malformed) {
-      problem = malformed.getReason();
-    }
-    throw new EvaluationException(
-        "URL parse error during conversion from string: parse \"" + text + "\": " + problem);
-  }
-
-  private static String orEmpty(@Nullable String text) {
-    return text == null ? "" : text;
-  }
-
-  private static String host(URI url) {
-    String authority = orEmpty(url.getRawAuthority());
-    return authority.substring(authority.indexOf('@') + 1);
-  }
-
-  private static String port(URI url) {
-    return host(url).replaceFirst("^(\\[.*]|[^:]*):?", "");
-  }
-
-  private static String hostname(URI url) {
-    String host = host(url);
-    String port = port(url);
-    String name = port.isEmpty() ? host : host.substring(0, host.length() - port.length() - 1);
-    return name.startsWith("[") ? name.substring(1, name.length() - 1) : name;
-  }
-
-  private static Object query(URI url) {
+  private static Object query(GoUrl url) {
     CelValues.MutableMap query = new CelValues.MutableMap();
-    for (String part : orEmpty(url.getRawQuery()).split("&")) {
+    for (String part : url.rawQuery().split("&")) {
       if (!part.isEmpty()) {
         int equals = part.indexOf('=');
         String key = decoded(equals < 0 ? part : part.substring(0, equals));

@@ -51,6 +51,9 @@ public final class CelFunctionRegistry {
     }
   }
 
+  private static final List<String> CONVERSIONS =
+      List.of("bool", "double", "duration", "int", "string", "timestamp", "uint");
+
   private final Map<String, List<CelOverloadDecl>> declarations = new LinkedHashMap<>();
   private final Map<String, List<Overload>> overloads = new HashMap<>();
   private final Map<String, CelFunctionOverload> standard = new HashMap<>();
@@ -138,6 +141,10 @@ public final class CelFunctionRegistry {
     return functions;
   }
 
+  private static String conversionError(String target, Object value) {
+    return "type conversion error from '" + CelTypeValue.of(value).name() + "' to '" + target + "'";
+  }
+
   public Object call(String name, Object[] arguments) {
     List<Overload> candidates = overloads.get(name);
     if (candidates != null) {
@@ -160,7 +167,10 @@ public final class CelFunctionRegistry {
     } catch (CelOverloadNotFoundException | ClassCastException e) {
       throw CelValues.noSuchOverload();
     } catch (CelEvaluationException | RuntimeException e) {
-      throw new EvaluationException(String.valueOf(e.getMessage()));
+      throw new EvaluationException(
+          CONVERSIONS.contains(name)
+              ? conversionError(name, arguments[0])
+              : String.valueOf(e.getMessage()));
     }
   }
 }

@@ -208,7 +208,7 @@ public final class CelPlanner {
       Object value = entry.value().run(frame);
       Optional<?> optionalValue =
           entry.optional() ? FieldAccess.asOptional(value) : Optional.of(value);
-      optionalValue.ifPresent(present -> result.insert(key, present));
+      optionalValue.ifPresent(present -> result.put(key, present));
     }
     return result;
   }

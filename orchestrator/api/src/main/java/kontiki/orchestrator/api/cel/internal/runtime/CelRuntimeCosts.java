@@ -61,7 +61,7 @@ final class CelRuntimeCosts {
       case "contains" -> traversalCost(arguments[0]) * traversalCost(arguments[1]);
       case "containsIP", "containsCIDR" -> 8;
       case "_+_" ->
-          isText(arguments[0])
+          isText(arguments[0]) || arguments[0] instanceof KeyedList
               ? ceil(
                   (CelValues.size(arguments[0]) + CelValues.size(arguments[1]))
                       * TRAVERSAL_COST_FACTOR)

@@ -3,7 +3,6 @@ package kontiki.orchestrator.api.cel.internal.runtime;
 import com.google.common.primitives.UnsignedLong;
 import dev.cel.common.values.CelByteString;
 import dev.cel.common.values.NullValue;
-import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import kontiki.orchestrator.api.cel.Authorizer;
 import kontiki.orchestrator.api.cel.internal.types.Address;
 import kontiki.orchestrator.api.cel.internal.types.Semver;
+import kontiki.orchestrator.api.internal.GoUrl;
 import kontiki.orchestrator.api.value.Quantity;
 
 /** A CEL type used as a value, as in {@code type(self.port) == string}. */
@@ -36,7 +36,7 @@ public record CelTypeValue(String name) {
           case CelTypeValue type -> "type";
           case Optional<?> optional -> "optional_type";
           case Address address -> address.prefixLength() < 0 ? "net.IP" : "net.CIDR";
-          case URI url -> "kubernetes.URL";
+          case GoUrl url -> "kubernetes.URL";
           case Quantity quantity -> "kubernetes.Quantity";
           case Semver version -> "kubernetes.Semver";
           case Authorizer.Decision decision -> "kubernetes.authorization.Decision";

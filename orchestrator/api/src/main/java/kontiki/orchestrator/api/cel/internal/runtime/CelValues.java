@@ -140,6 +140,9 @@ public final class CelValues {
       return false;
     }
     costTracker.charge(items.size() / 10);
+    if (items instanceof KeyedList keyed) {
+      return keyed.hasSameItems(others, costTracker);
+    }
     Iterator<?> next = others.iterator();
     for (Object item : items) {
       if (!equal(of(item), of(next.next()), costTracker)) {
@@ -204,8 +207,11 @@ public final class CelValues {
     };
   }
 
-  /** Returns a view of two lists concatenated, without copying them. */
+  /** Merges a list into a set or map list, or else returns a view of the two concatenated. */
   public static List<Object> concat(List<?> first, List<?> second) {
+    if (first instanceof KeyedList keyed) {
+      return keyed.merge(second);
+    }
     return new AbstractList<>() {
       private final int middle = first.size();
       private final int end = middle + second.size();

@@ -10,7 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.cel.EvaluationException;
-import kontiki.orchestrator.api.value.GoDuration;
+import kontiki.orchestrator.api.internal.SchemaDuration;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
@@ -48,11 +48,15 @@ final class SchemaValueConverter {
       unchanged &= result == item;
       converted.add(result);
     }
-    return unchanged ? items : converted;
+    if (unchanged) {
+      return items;
+    }
+    return items instanceof KeyedList keyed ? keyed.withItems(converted) : converted;
   }
 
   static Instant parseTime(String text) {
-    Instant time = Timestamps.parse(text);
+    boolean isDate = text.length() == "2006-01-02".length();
+    Instant time = Timestamps.parse(isDate ? text + "T00:00:00Z" : text);
     if (time == null) {
       throw new EvaluationException("invalid time: " + text);
     }
@@ -60,7 +64,7 @@ final class SchemaValueConverter {
   }
 
   private static Duration parseDuration(String text) {
-    Long nanos = GoDuration.parse(text);
+    Long nanos = SchemaDuration.parse(text);
     if (nanos == null) {
       throw new EvaluationException("invalid duration: " + text);
     }

@@ -34,6 +34,13 @@ public final class CelIdentifierEscaper {
 
   private CelIdentifierEscaper() {}
 
+  /**
+   * Returns whether a name is a CEL keyword. Such a field can be selected with or without escaping.
+   */
+  public static boolean isReserved(String name) {
+    return RESERVED.contains(name);
+  }
+
   /** Returns a property's identifier, or null if it cannot be escaped for access from CEL. */
   public static @Nullable String escape(String name) {
     if (!NAME.matches(name)) {

@@ -1,7 +1,9 @@
 package kontiki.orchestrator.api.cel.internal.schema;
 
+import com.google.common.math.LongMath;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +19,60 @@ public final class SchemaSizeEstimator {
 
   private SchemaSizeEstimator() {}
 
+  /**
+   * Returns the maximum size of a nested value, or null if the schema does not declare it.
+   *
+   * @param path CEL field names, {@code @items}, {@code @values} and {@code @keys}
+   */
+  public static @Nullable Long maxSizeAt(JsonObject root, boolean isResource, List<String> path) {
+    JsonObject schema = isResource ? withResourceFields(root) : root;
+    for (String step : path) {
+      JsonObject values = schema.object("additionalProperties");
+      JsonObject child =
+          switch (step) {
+            case "@items", "@values" -> values == null ? schema.object("items") : values;
+            case "@keys" -> values == null ? null : new JsonObject();
+            default ->
+                CelIdentifierEscaper.isReserved(step)
+                    ? null
+                    : schema.objectAt("properties", CelIdentifierEscaper.unescape(step));
+          };
+      if (child == null) {
+        return null;
+      }
+      schema = child.bool("x-kubernetes-embedded-resource") ? withResourceFields(child) : child;
+    }
+    return Math.max(maxSize(schema), 0);
+  }
+
+  /**
+   * Declares the kind, apiVersion and names as unbounded strings, unless the schema has them all.
+   */
+  private static JsonObject withResourceFields(JsonObject schema) {
+    JsonObject declared = JsonFields.objectOrEmpty(schema, "properties");
+    if (declared.has("kind")
+        && declared.has("apiVersion")
+        && declared.at("metadata", "properties", "name") != null
+        && declared.at("metadata", "properties", "generateName") != null) {
+      return schema;
+    }
+    JsonObject text = JsonObject.of("type", "string");
+    JsonObject properties = new JsonObject();
+    declared.forEach(properties::append);
+    properties
+        .put("kind", text)
+        .put("apiVersion", text)
+        .put(
+            "metadata",
+            JsonObject.of("properties", JsonObject.of("name", text, "generateName", text)));
+    return JsonObject.of("properties", properties);
+  }
+
   /** Returns the maximum number of characters, items or keys of a value, or 0 for other types. */
-  public static long maxSize(JsonObject schema) {
+  private static long maxSize(JsonObject schema) {
     if (schema.bool("x-kubernetes-int-or-string")) {
-      return maxStringSize(schema);
+      Long maxLength = schema.integer("maxLength");
+      return maxLength == null ? MAX_CONTENT_BYTES : LongMath.saturatedMultiply(4, maxLength);
     }
     return switch (schema.string("type", "")) {
       case "string" -> maxStringSize(schema);
@@ -40,18 +92,19 @@ public final class SchemaSizeEstimator {
   }
 
   private static long maxStringSize(JsonObject schema) {
-    Long maxLength = schema.integer("maxLength");
-    if (maxLength != null) {
-      return schema.string("format", "").equals("byte") ? maxLength : 4 * maxLength;
-    }
-    JsonArray values = schema.list("enum");
-    if (values != null && !values.isEmpty()) {
-      return values.strings().stream().mapToLong(String::length).max().orElse(1);
-    }
     return switch (schema.string("format", "")) {
       case "duration", "date-time" -> 32;
       case "date" -> 12;
-      default -> MAX_CONTENT_BYTES;
+      case "byte" -> schema.integer("maxLength", MAX_CONTENT_BYTES);
+      default -> {
+        Long maxLength = schema.integer("maxLength");
+        yield maxLength != null
+            ? LongMath.saturatedMultiply(4, maxLength)
+            : schema.strings("enum").stream()
+                .mapToLong(value -> value.getBytes(StandardCharsets.UTF_8).length)
+                .max()
+                .orElse(MAX_CONTENT_BYTES);
+      }
     };
   }
 

@@ -8,6 +8,7 @@ import dev.cel.common.types.OptionalType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.common.types.TypeParamType;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,8 @@ public record CelValueType(CelType type, Class<?> javaClass) {
   public static final CelValueType DOUBLE = new CelValueType(SimpleType.DOUBLE, Double.class);
   public static final CelValueType STRING = new CelValueType(SimpleType.STRING, String.class);
   public static final CelValueType DURATION = new CelValueType(SimpleType.DURATION, Duration.class);
+  public static final CelValueType TIMESTAMP =
+      new CelValueType(SimpleType.TIMESTAMP, Instant.class);
 
   /** The type parameter for list elements. It binds to one type within a function signature. */
   public static final CelValueType ITEM = new CelValueType(TypeParamType.create("T"), Object.class);
