@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.SslContext;
@@ -54,6 +55,9 @@ final class ReloadingSslContext extends SslContext {
           if (material.key() == null) {
             throw new PkiException("a server needs a certificate and a key");
           }
+          if (!OpenSsl.isAvailable()) {
+            return jdkServerContext(identity, auth, protocols);
+          }
           return configure(
                   SslContextBuilder.forServer(material.key(), material.chain()),
                   material,
@@ -92,12 +96,29 @@ final class ReloadingSslContext extends SslContext {
         .keyStoreType("JKS")
         .protocols(parameters.protocols())
         .ciphers(parameters.enabledSuites(), SupportedCipherSuiteFilter.INSTANCE)
-        .applicationProtocolConfig(
-            new ApplicationProtocolConfig(
-                ApplicationProtocolConfig.Protocol.ALPN,
-                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-                protocols));
+        .applicationProtocolConfig(alpn(protocols));
+  }
+
+  /** Avoids Netty's builder, whose self-test loads all algorithms of Bouncy Castle. */
+  private static SslContext jdkServerContext(
+      TlsIdentity identity, ClientAuth auth, List<String> protocols) {
+    return new JdkSslContext(
+        identity.sslContext(),
+        /* isClient= */ false,
+        identity.parameters().enabledSuites(),
+        SupportedCipherSuiteFilter.INSTANCE,
+        alpn(protocols),
+        auth,
+        identity.parameters().protocols().toArray(String[]::new),
+        /* startTls= */ false);
+  }
+
+  private static ApplicationProtocolConfig alpn(List<String> protocols) {
+    return new ApplicationProtocolConfig(
+        ApplicationProtocolConfig.Protocol.ALPN,
+        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+        protocols);
   }
 
   /** Returns the context for a new connection. */
