@@ -1,15 +1,15 @@
 package kontiki.orchestrator.junit;
 
-import io.fabric8.kubernetes.api.model.Namespace;
-import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.ServiceAccount;
-import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.net.http.HttpClient;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
-import kontiki.orchestrator.client.Json;
 import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import kontiki.pki.transport.EventLoops;
 import org.slf4j.LoggerFactory;
@@ -28,11 +28,13 @@ final class ClassPreloader {
     if (STARTED.getAndSet(true)) {
       return;
     }
-    // Netty's JFR events are slow to load. Shading renames this property, so the user's Netty
-    // does not read it.
+    // Netty's JFR events are slow to load, and looking for native code prints a warning. Shading
+    // renames these properties, so the user's Netty does not read them.
+    System.setProperty("io.netty.transport.noNative", "true");
+    System.setProperty("io.netty.handler.ssl.noOpenSsl", "true");
     System.setProperty("io.netty.jfr.enabled", "false");
     inBackground(CertificateAuthority::newKeys);
-    inBackground(ClassPreloader::loadModels);
+    inBackground(ClassPreloader::loadTls);
     inBackground(ClassPreloader::loadSchemas);
     // SLF4J prints a warning if another thread logs while it initializes.
     var _ = LoggerFactory.getILoggerFactory();
@@ -43,11 +45,18 @@ final class ClassPreloader {
     var _ = Thread.ofPlatform().daemon().name("kontiki-preload").start(task);
   }
 
-  /** The informers decode these kinds even in an empty cluster. */
-  private static void loadModels() {
-    for (Class<?> type :
-        List.of(Namespace.class, Service.class, ClusterRole.class, ServiceAccount.class)) {
-      Json.write(Json.read("{}".getBytes(StandardCharsets.UTF_8), type));
+  /** Builds an HTTP client and the first message of a handshake, but opens no connection. */
+  private static void loadTls() {
+    try {
+      SSLContext tls = SSLContext.getInstance("TLS");
+      tls.init(null, new TrustManager[0], null);
+      SSLEngine engine = tls.createSSLEngine();
+      engine.setUseClientMode(true);
+      engine.wrap(
+          ByteBuffer.allocate(0), ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
+      HttpClient.newBuilder().sslContext(tls).build().close();
+    } catch (GeneralSecurityException | SSLException e) {
+      throw new IllegalStateException("this JDK does not support TLS", e);
     }
   }
 

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.random.RandomGenerator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ElectedProcess;
@@ -45,6 +47,11 @@ final class EmbeddedControllers implements AutoCloseable {
   private final ClusterFiles files;
   private final InstantSource clock = InstantSource.system();
   private final List<Runnable> stopActions = new ArrayList<>();
+  private final FutureTask<Boolean> startup =
+      new FutureTask<>(() -> {
+        startLoops(Polling.TIMEOUT);
+        return true;
+      });
   private boolean closed;
 
   EmbeddedControllers(EmbeddedApiServer server, ClusterFiles files) {
@@ -52,8 +59,24 @@ final class EmbeddedControllers implements AutoCloseable {
     this.files = files;
   }
 
-  /** Returns when the informers have synced and all loops run. */
-  void start(Duration timeout) throws IOException, InterruptedException {
+  /**
+   * Starts in the background. A test need not wait, because controllers catch up with whatever it
+   * has done in the meantime.
+   */
+  void start() {
+    Thread.ofPlatform().daemon().name("kontiki-controllers").start(startup);
+  }
+
+  /** Waits until all loops run, or throws the reason why they do not. */
+  void awaitStarted() throws InterruptedException {
+    try {
+      startup.get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the controllers failed to start: " + e.getCause(), e);
+    }
+  }
+
+  private void startLoops(Duration timeout) throws IOException, InterruptedException {
     List<ElectedProcess.Loops> all = List.of(controllers(), scheduler());
     for (ElectedProcess.Loops loops : all) {
       loops.views().start();
@@ -141,6 +164,7 @@ final class EmbeddedControllers implements AutoCloseable {
     synchronized (this) {
       closed = true;
     }
+    startup.cancel(true);
     stopActions.reversed().forEach(Runnable::run);
   }
 }

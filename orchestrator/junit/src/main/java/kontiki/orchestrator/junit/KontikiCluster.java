@@ -167,6 +167,7 @@ public final class KontikiCluster
     }
     try {
       if (namespace != null) {
+        cluster().awaitControllers();
         if (hasFailed(context)) {
           System.err.print(EventReport.of(cluster().client, namespace));
         }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import kontiki.orchestrator.cli.simulate.SimulatedKubelets;
 import kontiki.orchestrator.client.ApiClient;
+import org.jspecify.annotations.Nullable;
 
 /** Starts the components of one cluster, and stops them in reverse order. Thread-safe. */
 final class RunningCluster implements AutoCloseable {
@@ -12,6 +13,7 @@ final class RunningCluster implements AutoCloseable {
   final EmbeddedApiServer server;
   final AdminClient client;
   final TestNamespaces namespaces;
+  private final @Nullable EmbeddedControllers controllers;
   private final Deque<Runnable> stopActions;
 
   private RunningCluster(ClusterFiles files, ClusterSettings settings, Deque<Runnable> stopActions)
@@ -34,14 +36,21 @@ final class RunningCluster implements AutoCloseable {
       stopActions.push(kubelets::close);
       kubelets.start();
     }
-    if (settings.controllers()) {
-      EmbeddedControllers controllers = new EmbeddedControllers(server, files);
+    this.controllers = settings.controllers() ? new EmbeddedControllers(server, files) : null;
+    if (controllers != null) {
       stopActions.push(controllers::close);
-      controllers.start(Polling.TIMEOUT);
+      controllers.start();
     }
   }
 
-  /** Returns a cluster that is ready. After a failure, nothing is left running. */
+  /** Waits for the controllers and the scheduler, if any, and throws if they failed to start. */
+  void awaitControllers() throws InterruptedException {
+    if (controllers != null) {
+      controllers.awaitStarted();
+    }
+  }
+
+  /** Returns when the API server is ready. After a failure, nothing is left running. */
   static RunningCluster start(ClusterSettings settings) throws IOException, InterruptedException {
     ClassPreloader.start();
     ClusterFiles files = ClusterFiles.create();
