@@ -1,5 +1,6 @@
 package kontiki.orchestrator.junit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,9 +12,21 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.SelfSignedCertificates;
+import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.HttpExchange;
+import kontiki.pki.transport.TlsIdentity;
+import kontiki.pki.transport.TlsServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -140,6 +153,48 @@ class KontikiClusterTest {
     client.pods().withName("web").delete();
     assertThat(client.pods().withName("web").waitUntilCondition(Objects::isNull, 60, SECONDS))
         .isNull();
+  }
+
+  @Test
+  void callsWebhookOnLoopback() throws IOException {
+    var pair =
+        SelfSignedCertificates.generate(
+            CertificateSet.API_SERVER, List.of("127.0.0.1"), Instant.now());
+    try (TlsServer webhook =
+        TlsServer.builder()
+            .listen(new InetSocketAddress("127.0.0.1", 0))
+            .identity(TlsIdentity.ofPem(pair.certificates(), pair.key(), pair.certificates()))
+            .clientAuth(TlsServer.ClientAuth.NONE)
+            .http(KontikiClusterTest::deny)
+            .start()) {
+      create(
+          """
+          apiVersion: admissionregistration.k8s.io/v1
+          kind: ValidatingWebhookConfiguration
+          metadata: {name: deny}
+          webhooks:
+          - name: deny.example.com
+            clientConfig: {url: "https://127.0.0.1:%d/", caBundle: %s}
+            rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [secrets]}]
+            admissionReviewVersions: [v1]
+            sideEffects: None
+          """
+              .formatted(
+                  webhook.addresses().getFirst().getPort(),
+                  Base64.getEncoder().encodeToString(pair.certificates().getBytes(UTF_8))));
+      assertThatThrownBy(() -> create("{apiVersion: v1, kind: Secret, metadata: {name: a}}"))
+          .hasMessageContaining("no secrets");
+    } finally {
+      client.admissionRegistration().v1().validatingWebhookConfigurations().delete();
+    }
+  }
+
+  private static void deny(HttpExchange exchange) throws IOException {
+    JsonObject review = Json.parseObject(exchange.body().readAllBytes());
+    JsonObject status = JsonObject.of("message", "no secrets");
+    String uid = review.stringAt("request", "uid");
+    review.put("response", JsonObject.of("uid", uid, "allowed", false, "status", status));
+    exchange.respond(200, Headers.of("content-type", "application/json"), Json.write(review));
   }
 
   @Test
