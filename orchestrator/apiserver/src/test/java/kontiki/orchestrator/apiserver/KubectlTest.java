@@ -247,7 +247,7 @@ class KubectlTest {
         .ok()
         .outputContains("serviceAccountToken", "kube-root-ca.crt");
     k.run("describe", "pod", "p").ok().outputContains("QoS Class:", "BestEffort");
-    k.run("logs", "p").fails().outputContains("does not have a host assigned");
+    k.run("logs", "p").ok();
     k.run("patch", "pod", "p", "-p", "{\"spec\":{\"dnsPolicy\":\"Default\"}}")
         .fails()
         .outputContains("pod updates may not change fields");

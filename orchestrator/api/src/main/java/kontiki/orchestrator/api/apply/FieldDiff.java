@@ -1,7 +1,6 @@
 package kontiki.orchestrator.api.apply;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -101,24 +100,35 @@ final class FieldDiff {
   }
 
   private void compareItems(MergeSchema shape, JsonArray before, JsonArray after) {
-    Map<String, Object> left = indexByPathElement(shape, before);
-    Map<String, Object> right = indexByPathElement(shape, after);
+    Map<String, List<Object>> left = shape.groupItems(before);
+    Map<String, List<Object>> right = shape.groupItems(after);
     Set<String> steps = new LinkedHashSet<>(left.keySet());
     steps.addAll(right.keySet());
     for (String step : steps) {
       path.add(step);
-      compare(shape.item(), left.getOrDefault(step, ABSENT), right.getOrDefault(step, ABSENT));
+      compareGroups(
+          shape.item(), left.getOrDefault(step, List.of()), right.getOrDefault(step, List.of()));
       path.removeLast();
     }
   }
 
-  /** Indexes list items by path element. If there are duplicates, the last one wins. */
-  private static Map<String, Object> indexByPathElement(MergeSchema shape, JsonArray items) {
-    Map<String, Object> map = new LinkedHashMap<>();
-    for (Object item : items) {
-      map.put(shape.pathElement(item), item);
+  /** Compares the items that have one key. Several items with the same key count as one leaf. */
+  private void compareGroups(MergeSchema shape, List<Object> before, List<Object> after) {
+    if (before.size() > 1 && after.size() > 1) {
+      if (!before.equals(after)) {
+        modified.insert(path);
+      }
+      return;
     }
-    return map;
+    compare(
+        shape,
+        before.size() == 1 ? before.getFirst() : ABSENT,
+        after.size() == 1 ? after.getFirst() : ABSENT);
+    if (before.size() > 1) {
+      removed.insert(path);
+    } else if (after.size() > 1) {
+      added.insert(path);
+    }
   }
 
   private void collectOwned(MergeSchema shape, @Nullable Object value) {

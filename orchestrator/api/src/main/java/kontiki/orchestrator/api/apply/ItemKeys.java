@@ -87,8 +87,7 @@ public final class ItemKeys {
     if (!(item instanceof JsonObject object)) {
       return "associative list with keys may not have non-map elements";
     }
-    JsonObject keys = shape.keys(object);
-    if (keys.keys().stream().anyMatch(name -> keys.get(name) != null)) {
+    if (!shape.keys(object).isEmpty()) {
       return null;
     }
     return "associative list with keys has an element that omits all key fields "
@@ -103,7 +102,6 @@ public final class ItemKeys {
     }
     JsonObject keys = shape.keys(object);
     return keys.keys().stream()
-        .filter(name -> keys.get(name) != null)
         .map(name -> name + "=" + Json.writeText(keys.get(name)))
         .collect(Collectors.joining(",", "[", "]"));
   }

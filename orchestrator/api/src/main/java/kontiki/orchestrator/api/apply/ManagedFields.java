@@ -20,6 +20,7 @@ public final class ManagedFields {
   /** The maximum number of separate Update entries. Older entries are merged. */
   public static final int MAX_UPDATERS = 10;
 
+  private static final List<String> OPERATIONS = List.of("Apply", "Update");
   private static final String ANCIENT_MANAGER = "ancient-changes";
   private static final String[][] UNOWNED_PATHS = {
     {"apiVersion"},
@@ -74,7 +75,7 @@ public final class ManagedFields {
 
   /**
    * Updates the managedFields of an object that is about to be written by any operation other than
-   * apply.
+   * apply. An existing object without entries stays without them until its first apply.
    *
    * @param before the stored object, or null on create
    * @param after the object to be stored, in canonical form; its managedFields are set in place
@@ -91,21 +92,31 @@ public final class ManagedFields {
     boolean reset =
         requested != null && requested.size() == 1 && new JsonObject().equals(requested.getFirst());
     ManagedFields owners = new ManagedFields();
-    if (!reset && !owners.read(requested) && before != null) {
+    boolean mayReplace = manager.subresource().isEmpty();
+    if (!(mayReplace && (reset || owners.read(requested))) && before != null) {
       owners.read(before.listAt("metadata", "managedFields"));
     }
-    VersionedFieldDiffs comparisons = new VersionedFieldDiffs(versions, before, after);
-    FieldDiff comparison = comparisons.forVersion(manager.apiVersion()).orElseThrow();
-    owners.removeFromOtherManagers(manager, comparisons);
-    FieldSet fields =
-        owners
-            .fieldsOf(manager)
-            .difference(comparison.removed)
-            .union(comparison.modified)
-            .union(comparison.added)
-            .difference(UNOWNED);
-    owners.set(manager, withoutManagedFields(fields), now);
+    if (before == null || !owners.isEmpty()) {
+      owners.recordUpdate(manager, new VersionedFieldDiffs(versions, before, after), now);
+    }
     owners.write(after);
+  }
+
+  /** Gives the manager the fields that it added or modified. */
+  void recordUpdate(FieldManager manager, VersionedFieldDiffs comparisons, Instant now) {
+    FieldDiff comparison = comparisons.forVersion(manager.apiVersion()).orElseThrow();
+    removeFromOtherManagers(manager, comparisons);
+    FieldSet changed = stripUnowned(comparison.modified.union(comparison.added));
+    set(manager, fieldsOf(manager).difference(comparison.removed).union(changed));
+    if (!changed.isEmpty()) {
+      setTime(manager, now);
+    }
+  }
+
+  /** Returns whether an object's managedFields, if it has any, can be parsed. */
+  public static boolean isWellFormed(JsonObject object) {
+    JsonArray list = object.listAt("metadata", "managedFields");
+    return list == null || list.isEmpty() || new ManagedFields().read(list);
   }
 
   static FieldSet stripUnowned(FieldSet fields) {
@@ -130,6 +141,9 @@ public final class ManagedFields {
     List<Entry> parsed = new ArrayList<>();
     try {
       for (JsonObject entry : list.objects()) {
+        if (!isComplete(entry)) {
+          return false;
+        }
         JsonObject fields = entry.object("fieldsV1");
         parsed.add(
             new Entry(
@@ -146,6 +160,12 @@ public final class ManagedFields {
     }
     entries.addAll(parsed);
     return true;
+  }
+
+  private static boolean isComplete(JsonObject entry) {
+    return OPERATIONS.contains(entry.string("operation", ""))
+        && !entry.string("apiVersion", "").isEmpty()
+        && entry.string("fieldsType", "").equals("FieldsV1");
   }
 
   boolean isEmpty() {
@@ -236,16 +256,20 @@ public final class ManagedFields {
             .difference(comparison.removed);
   }
 
-  /** Sets the fields that a manager owns. The timestamp is updated only if the entry changes. */
-  void set(FieldManager manager, FieldSet fields, Instant now) {
+  /** Sets the fields that a manager owns. A manager without fields has no entry. */
+  void set(FieldManager manager, FieldSet fields) {
     Entry entry = find(manager);
-    if (fields.isEmpty() && !manager.apply()) {
-      entries.remove(entry);
-    } else if (entry == null) {
-      entries.add(new Entry(manager, fields, Timestamps.seconds(now)));
-    } else if (!entry.fields.equals(fields)
-        || !entry.manager.apiVersion().equals(manager.apiVersion())) {
-      entries.set(entries.indexOf(entry), new Entry(manager, fields, Timestamps.seconds(now)));
+    entries.remove(entry);
+    if (!fields.isEmpty()) {
+      entries.add(new Entry(manager, fields, entry == null ? null : entry.time));
+    }
+  }
+
+  /** Records when a manager last changed the object. Kubernetes records no time for scaling. */
+  void setTime(FieldManager manager, Instant now) {
+    Entry entry = find(manager);
+    if (entry != null && !manager.subresource().equals("scale")) {
+      entry.time = Timestamps.seconds(now);
     }
   }
 

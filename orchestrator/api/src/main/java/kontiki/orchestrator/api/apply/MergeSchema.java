@@ -1,11 +1,17 @@
 package kontiki.orchestrator.api.apply;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
+import kontiki.orchestrator.api.schema.Canonical;
 import kontiki.orchestrator.api.schema.Field;
 import kontiki.orchestrator.api.schema.Schema;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -109,14 +115,40 @@ record MergeSchema(@Nullable StructType struct, @Nullable Schema schema, boolean
     return schema == null ? List.of() : schema.merge().listKeys().stream().sorted().toList();
   }
 
-  /** Returns the key fields of a list item. A key that the item omits is null. */
+  /** Groups the items of a list by path element. Only writes other than apply can repeat one. */
+  Map<String, List<Object>> groupItems(JsonArray items) {
+    Map<String, List<Object>> groups = new LinkedHashMap<>();
+    for (Object item : items) {
+      groups.computeIfAbsent(pathElement(item), step -> new ArrayList<>(1)).add(item);
+    }
+    return groups;
+  }
+
+  /** Returns the key fields of a list item. An omitted key takes its default, or is left out. */
   JsonObject keys(JsonObject item) {
     JsonObject keys = new JsonObject();
     for (String name : listKeys()) {
       Object value = item.get(name);
-      // A port's protocol is the only key field that has a default.
-      keys.append(name, value == null && name.equals("protocol") ? "TCP" : value);
+      JsonFields.putUnlessNull(keys, name, value == null ? item().keyDefault(name) : value);
     }
     return keys;
+  }
+
+  /** Returns the default that the OpenAPI schema of this item type has for a key field. */
+  private @Nullable Object keyDefault(String name) {
+    Field field = struct == null ? null : struct.find(name);
+    if (struct == null || field == null) {
+      return null;
+    }
+    if (field.schema().keyDefault() != null) {
+      return field.schema().keyDefault();
+    }
+    // Of the built-in key fields, only a port's protocol has a default other than its zero value.
+    if (name.equals("protocol")) {
+      return "TCP";
+    }
+    boolean defaultsToZero =
+        (field.always() && !field.pointer()) || struct.name().equals("LocalObjectReference");
+    return defaultsToZero ? Canonical.zero(field.schema()) : null;
   }
 }

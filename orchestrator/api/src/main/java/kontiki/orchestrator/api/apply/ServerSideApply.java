@@ -94,9 +94,9 @@ public final class ServerSideApply {
     JsonObject desired = stripIgnored(config, ignored);
     ManagedFields owners = ManagedFields.of(live == null ? new JsonObject() : live);
     if (live != null && owners.isEmpty()) {
-      owners.set(
-          FieldManager.update("before-first-apply", manager.apiVersion(), ""),
-          ManagedFields.stripUnowned(FieldDiff.allFields(shape, live)),
+      owners.recordUpdate(
+          FieldManager.update("before-first-apply", manager.apiVersion(), manager.subresource()),
+          new VersionedFieldDiffs(versions, null, stripIgnored(live, ignored)),
           now);
     }
     FieldSet last = owners.fieldsOf(manager);
@@ -104,10 +104,13 @@ public final class ServerSideApply {
     FieldSet fields = ManagedFields.stripUnowned(FieldDiff.allFields(shape, desired));
     JsonObject merged =
         StructuredMerge.merge(shape, live == null ? new JsonObject() : live, desired);
-    owners.set(manager, fields, now);
+    owners.set(manager, fields);
     if (!last.isEmpty()) {
       JsonObject pruned = prune(versions, merged, last, lastVersion, owners);
       merged = versions.find(manager.apiVersion()).orElseThrow().convert().apply(pruned);
+    }
+    if (!merged.equals(live)) {
+      owners.setTime(manager, now);
     }
     JsonObject after = canonical.apply(merged);
     VersionedFieldDiffs comparisons = new VersionedFieldDiffs(versions, live, after);

@@ -1,7 +1,9 @@
 package kontiki.orchestrator.api.apply;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -45,25 +47,29 @@ final class StructuredMerge {
     };
   }
 
-  /** Merges two lists in the configuration's order, with live-only items interleaved. */
+  /**
+   * Merges two lists in the configuration's order. A live-only item stays ahead of the next item
+   * that both lists have, so new items follow the existing ones.
+   */
   private static JsonArray mergeItems(MergeSchema shape, JsonArray live, JsonArray config) {
-    Map<String, Integer> positions = new LinkedHashMap<>();
-    for (int i = 0; i < live.size(); i++) {
-      positions.put(shape.pathElement(live.get(i)), i);
-    }
-    Set<String> applied = new HashSet<>();
-    for (Object item : config) {
-      applied.add(shape.pathElement(item));
-    }
+    Map<String, List<Object>> existing = shape.groupItems(live);
+    List<String> steps = config.stream().map(shape::pathElement).toList();
+    Set<String> applied = new HashSet<>(steps);
+    Deque<String> shared = new ArrayDeque<>(steps.stream().filter(existing::containsKey).toList());
     JsonArray result = new JsonArray(live.size() + config.size());
     int next = 0;
-    for (Object item : config) {
-      Integer position = positions.get(shape.pathElement(item));
-      while (position != null && next < position) {
+    for (int i = 0; i < config.size(); i++) {
+      while (next < live.size() && !shape.pathElement(live.get(next)).equals(shared.peek())) {
         addIfLiveOnly(shape, live.get(next++), applied, result);
       }
-      next = position == null ? next : Math.max(next, position + 1);
-      result.append(mergeValue(shape.item(), position == null ? null : live.get(position), item));
+      List<Object> matches = existing.getOrDefault(steps.get(i), List.of());
+      if (!matches.isEmpty()) {
+        shared.remove();
+        next++;
+      }
+      // Live items that share a key are all replaced by the applied item.
+      Object base = matches.size() == 1 ? matches.getFirst() : null;
+      result.append(mergeValue(shape.item(), base, config.get(i)));
     }
     while (next < live.size()) {
       addIfLiveOnly(shape, live.get(next++), applied, result);

@@ -35,7 +35,8 @@ final class CrdMergeTypeBuilder {
       boolean isStandardField = root && List.of("metadata", "apiVersion", "kind").contains(key);
       Schema value = isStandardField ? null : schema(key, property.getValue());
       if (value != null) {
-        fields.add(field(key, fields.size(), value));
+        fields.add(
+            field(key, fields.size(), value.withKeyDefault(property.getValue().defaultValue())));
       }
     }
     return new StructType(HOME, name, root, schema.isAtomicMap(), fields);

@@ -10,7 +10,11 @@ import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
-/** Applies JSON patches (RFC 6902). Pure: neither argument is modified. */
+/**
+ * Applies JSON patches (RFC 6902), with the deviations of Kubernetes: a negative index counts from
+ * the end of a list, a missing value is null, and text before the first slash of a path is ignored.
+ * Pure: neither argument is modified.
+ */
 public final class JsonPatch {
   /** The maximum number of operations in a patch, the same as in kube-apiserver. */
   public static final int MAX_OPERATIONS = 10_000;
@@ -31,6 +35,9 @@ public final class JsonPatch {
    *     fails
    */
   public static JsonObject apply(JsonObject object, @Nullable Object patch) {
+    if (patch == null) {
+      return object.deepCopy();
+    }
     if (!(patch instanceof JsonArray operations)) {
       throw PatchException.malformed("a JSON patch must be a list of operations");
     }
@@ -62,9 +69,9 @@ public final class JsonPatch {
   private static long applyOperation(JsonObject root, JsonObject operation) {
     List<String> path = pointer(operation, "path");
     switch (operation.string("op", "")) {
-      case "add" -> add(root, path, JsonObject.deepCopyOf(value(operation)));
+      case "add" -> add(root, path, JsonObject.deepCopyOf(operation.get("value")));
       case "remove" -> remove(root, path);
-      case "replace" -> replace(root, path, JsonObject.deepCopyOf(value(operation)));
+      case "replace" -> replace(root, path, JsonObject.deepCopyOf(operation.get("value")));
       case "move" -> {
         List<String> from = pointer(operation, "from");
         if (path.size() > from.size() && path.subList(0, from.size()).equals(from)) {
@@ -86,38 +93,31 @@ public final class JsonPatch {
         return Json.write(original).length;
       }
       case "test" -> {
-        Object expected = value(operation);
+        Object expected = operation.get("value");
         if (!Objects.equals(findOrNull(root, path), expected)) {
           throw PatchException.failedTest(
               "testing value %s failed: test failed".formatted(formatPath(path)));
         }
       }
       default ->
-          throw PatchException.malformed("Unexpected kind: " + operation.string("op", "unknown"));
+          throw PatchException.inapplicable(
+              "Unexpected kind: " + operation.string("op", "unknown"));
     }
     return 0;
-  }
-
-  private static @Nullable Object value(JsonObject operation) {
-    if (!operation.has("value")) {
-      throw PatchException.malformed(
-          "%s operation: missing value field".formatted(operation.string("op", "")));
-    }
-    return operation.get("value");
   }
 
   /** Parses a JSON pointer (RFC 6901) into segments, relative to the root wrapper. */
   private static List<String> pointer(JsonObject operation, String key) {
     String text = operation.string(key);
-    if (text == null || !text.isEmpty() && !text.startsWith("/")) {
-      throw PatchException.malformed(
+    if (text == null || !text.isEmpty() && !text.contains("/")) {
+      throw PatchException.inapplicable(
           "%s operation: %s is missing or is not a JSON pointer"
               .formatted(operation.string("op", ""), key));
     }
     List<String> steps = new ArrayList<>();
     steps.add("");
     if (!text.isEmpty()) {
-      for (String step : text.substring(1).split("/", -1)) {
+      for (String step : text.substring(text.indexOf('/') + 1).split("/", -1)) {
         steps.add(step.replace("~1", "/").replace("~0", "~"));
       }
     }
@@ -162,14 +162,15 @@ public final class JsonPatch {
   }
 
   private static int index(String step, int maxIndex, List<String> path, String operation) {
-    if (!step.matches("0|[1-9]\\d{0,8}")) {
+    if (!step.matches("[-+]?\\d{1,9}")) {
       throw missing(path, operation);
     }
-    int index = Integer.parseInt(step);
-    if (index > maxIndex) {
+    int given = Integer.parseInt(step);
+    int index = given < 0 ? maxIndex + 1 + given : given;
+    if (index < 0 || index > maxIndex) {
       throw PatchException.inapplicable(
           "%s operation does not apply: index %d of %s is out of bounds"
-              .formatted(operation, index, formatPath(path)));
+              .formatted(operation, given, formatPath(path)));
     }
     return index;
   }

@@ -11,20 +11,26 @@ public final class PatchException extends RuntimeException {
   }
 
   private final Reason reason;
-  private final boolean failedTest;
+  private final Detail detail;
 
-  private PatchException(Reason reason, String message, boolean failedTest) {
+  private enum Detail {
+    NONE,
+    FAILED_TEST,
+    FAILED_MERGE
+  }
+
+  private PatchException(Reason reason, String message, Detail detail) {
     super(message);
     this.reason = reason;
-    this.failedTest = failedTest;
+    this.detail = detail;
   }
 
   static PatchException malformed(String message) {
-    return new PatchException(Reason.MALFORMED, message, false);
+    return new PatchException(Reason.MALFORMED, message, Detail.NONE);
   }
 
   static PatchException inapplicable(String message) {
-    return new PatchException(Reason.INAPPLICABLE, message, false);
+    return new PatchException(Reason.INAPPLICABLE, message, Detail.NONE);
   }
 
   public Reason reason() {
@@ -32,11 +38,23 @@ public final class PatchException extends RuntimeException {
   }
 
   static PatchException failedTest(String message) {
-    return new PatchException(Reason.INAPPLICABLE, message, true);
+    return new PatchException(Reason.INAPPLICABLE, message, Detail.FAILED_TEST);
+  }
+
+  static PatchException failedMerge(String message) {
+    return new PatchException(Reason.MALFORMED, message, Detail.FAILED_MERGE);
+  }
+
+  /**
+   * Returns whether a strategic merge patch has a list item or a directive that cannot be merged.
+   * Kubernetes responds to these malformed patches with status 500.
+   */
+  public boolean isFailedMerge() {
+    return detail == Detail.FAILED_MERGE;
   }
 
   /** Returns whether the patch failed because of a JSON patch {@code test} operation. */
   public boolean isFailedTest() {
-    return failedTest;
+    return detail == Detail.FAILED_TEST;
   }
 }

@@ -5,8 +5,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import kontiki.orchestrator.api.patch.StrategicMergePatch.PatchSchema;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -43,17 +45,18 @@ final class StrategicListMerger {
   }
 
   /**
-   * Merges the patch's items into the original. Items with an existing key are updated, and the
-   * others are appended.
+   * Merges the patch's items into the original. Items with an existing key are updated. New items
+   * precede those that the patch does not name, as in Kubernetes.
    */
   static JsonArray merge(
       PatchSchema items, @Nullable String mergeKey, JsonArray original, JsonArray patch) {
     boolean objects = patch.stream().anyMatch(JsonObject.class::isInstance);
     if (!objects) {
-      return union(original, patch);
+      return reorder(union(original, patch), original, patch, null);
     }
     if (mergeKey == null) {
-      throw PatchException.malformed("cannot merge lists without merge key for a list of objects");
+      throw PatchException.failedMerge(
+          "cannot merge lists without merge key for a list of objects");
     }
     JsonArray remaining = applyDeletions(mergeKey, original, patch);
     if (patch.objects().stream().anyMatch(StrategicListMerger::isReplaceDirective)) {
@@ -62,16 +65,51 @@ final class StrategicListMerger {
           one -> one instanceof JsonObject item && item.has(StrategicMergePatch.DIRECTIVE));
       return stripDirectives(patch);
     }
+    JsonArray before = JsonArray.copyOf(remaining);
+    JsonArray order = new JsonArray(patch.size());
     Map<@Nullable Object, Integer> positions = indexByKey(remaining, mergeKey);
     for (Object item : patch) {
       if (!(item instanceof JsonObject object)) {
-        throw PatchException.malformed("cannot merge different types");
+        throw PatchException.failedMerge("cannot merge different types");
       }
       if (!object.has(StrategicMergePatch.DIRECTIVE)) {
+        order.append(object);
         mergeItem(items, mergeKey, remaining, positions, object);
       }
     }
-    return remaining;
+    return reorder(remaining, before, order, mergeKey);
+  }
+
+  /** Returns the patch's items for a list that the object does not have yet. Keys may repeat. */
+  static JsonArray create(PatchSchema items, JsonArray patch) {
+    JsonArray result = new JsonArray(patch.size());
+    for (Object item : patch) {
+      if (!(item instanceof JsonObject object)) {
+        result.append(item);
+      } else if (!object.has(StrategicMergePatch.DIRECTIVE)) {
+        result.append(StrategicMergePatch.mergeObject(items, new JsonObject(), object));
+      }
+    }
+    return result;
+  }
+
+  /** Rejects a patch list whose items do not all occur, in order, in its $setElementOrder list. */
+  static void checkOrder(JsonArray patch, JsonArray order, @Nullable String mergeKey) {
+    int next = 0;
+    for (Object item : patch) {
+      if (item instanceof JsonObject object && object.has(StrategicMergePatch.DIRECTIVE)) {
+        continue;
+      }
+      Object key = keyOf(item, mergeKey);
+      while (next < order.size() && !Objects.equals(key, keyOf(order.get(next), mergeKey))) {
+        next++;
+      }
+      if (!order.isEmpty() && next++ == order.size()) {
+        throw PatchException.failedMerge(
+            "The order in patch list doesn't match $setElementOrder list at "
+                + Json.writeText(key));
+      }
+    }
   }
 
   private static JsonArray union(JsonArray original, JsonArray patch) {
@@ -105,7 +143,7 @@ final class StrategicListMerger {
         }
         case "replace" -> {}
         default ->
-            throw PatchException.malformed("merging list cannot yet be specified in the patch");
+            throw PatchException.failedMerge("merging list cannot yet be specified in the patch");
       }
     }
     if (!deleted.isEmpty()) {
@@ -138,7 +176,7 @@ final class StrategicListMerger {
   }
 
   private static PatchException missingMergeKey(String mergeKey) {
-    return PatchException.malformed("map: map does not contain declared merge key: " + mergeKey);
+    return PatchException.failedMerge("map: map does not contain declared merge key: " + mergeKey);
   }
 
   /**

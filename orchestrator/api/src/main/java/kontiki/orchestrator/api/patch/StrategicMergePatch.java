@@ -82,7 +82,7 @@ public final class StrategicMergePatch {
 
   static void checkDirective(Object directive) {
     if (!(directive instanceof String text) || !DIRECTIVES.contains(text)) {
-      throw PatchException.malformed("unknown patch type: " + directive);
+      throw PatchException.failedMerge("unknown patch type: " + directive);
     }
   }
 
@@ -118,6 +118,10 @@ public final class StrategicMergePatch {
               "invalid patch format of setElementOrder: a list is expected");
         }
         Schema schema = patchSchema.field(name);
+        String mergeKey = schema == null ? null : schema.merge().patchKey();
+        if (patch.get(name) instanceof JsonArray items) {
+          StrategicListMerger.checkOrder(items, order, mergeKey);
+        }
         JsonArray before =
             original.get(name) instanceof JsonArray list ? list.deepCopy() : new JsonArray();
         Object deletions = patch.remove(DELETE_PREFIX + name);
@@ -129,7 +133,7 @@ public final class StrategicMergePatch {
           mergeField(patchSchema, original, name, value);
         }
         if (original.get(name) instanceof JsonArray merged) {
-          String mergeKey = schema == null ? null : schema.merge().patchKey();
+
           original.put(name, StrategicListMerger.reorder(merged, before, order, mergeKey));
         }
       }
@@ -163,20 +167,19 @@ public final class StrategicMergePatch {
             present instanceof JsonObject existing && !replaces ? existing : new JsonObject();
         original.put(key, mergeObject(PatchSchema.of(schema), target, patch));
       }
-      case JsonArray patch -> {
-        JsonArray target = present instanceof JsonArray existing ? existing : new JsonArray();
-        original.put(key, mergeList(schema, merge, target, patch));
-      }
+      case JsonArray patch -> original.put(key, mergeList(schema, merge, present, patch));
       default -> original.put(key, value);
     }
   }
 
   private static List<Object> mergeList(
-      @Nullable Schema schema, Merge merge, JsonArray target, JsonArray patch) {
+      @Nullable Schema schema, Merge merge, @Nullable Object present, JsonArray patch) {
     if (schema == null || schema.kind() != Schema.Kind.LIST || !merge.patchMerges()) {
       return StrategicListMerger.stripDirectives(patch);
     }
-    return StrategicListMerger.merge(
-        PatchSchema.of(schema.element()), merge.patchKey(), target, patch);
+    PatchSchema items = PatchSchema.of(schema.element());
+    return present instanceof JsonArray existing
+        ? StrategicListMerger.merge(items, merge.patchKey(), existing, patch)
+        : StrategicListMerger.create(items, patch);
   }
 }

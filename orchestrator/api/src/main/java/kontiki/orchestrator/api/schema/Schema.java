@@ -50,13 +50,27 @@ public final class Schema {
   private final Merge merge;
   private final @Nullable Schema element;
   private final @Nullable Supplier<StructType> structSupplier;
+  private final Overrides overrides;
   private @Nullable StructType struct;
+
+  /** Settings of one field that take precedence over those of its type. */
+  private record Overrides(boolean granular, @Nullable Object keyDefault) {}
 
   private Schema(
       Kind kind,
       Merge merge,
       @Nullable Schema element,
       @Nullable Supplier<StructType> structSupplier) {
+    this(kind, merge, element, structSupplier, new Overrides(false, null));
+  }
+
+  private Schema(
+      Kind kind,
+      Merge merge,
+      @Nullable Schema element,
+      @Nullable Supplier<StructType> structSupplier,
+      Overrides overrides) {
+    this.overrides = overrides;
     this.kind = kind;
     this.merge = merge;
     this.element = element;
@@ -85,7 +99,23 @@ public final class Schema {
   }
 
   public Schema merging(Merge strategy) {
-    return new Schema(kind, strategy, element, structSupplier);
+    return new Schema(kind, strategy, element, structSupplier, overrides);
+  }
+
+  /** Returns a copy that server-side apply merges by field even if its struct type is atomic. */
+  Schema granular() {
+    return new Schema(kind, merge, element, structSupplier, new Overrides(true, keyDefault()));
+  }
+
+  /** Returns a copy with the value that identifies a list item if it omits this key field. */
+  public Schema withKeyDefault(@Nullable Object value) {
+    return new Schema(
+        kind, merge, element, structSupplier, new Overrides(overrides.granular(), value));
+  }
+
+  /** Returns the value set by {@link #withKeyDefault}, or null if there is none. */
+  public @Nullable Object keyDefault() {
+    return overrides.keyDefault();
   }
 
   public Kind kind() {
@@ -119,7 +149,7 @@ public final class Schema {
 
   /** Returns whether server-side apply replaces the value as a whole. */
   public boolean atomic() {
-    return merge.atomic() || kind == Kind.STRUCT && struct().atomic();
+    return merge.atomic() || kind == Kind.STRUCT && struct().atomic() && !overrides.granular();
   }
 
   /** Returns the Go type name used in messages: {@code int32}, {@code []string}, {@code v1.Pod}. */

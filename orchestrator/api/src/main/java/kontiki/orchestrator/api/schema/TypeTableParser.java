@@ -85,6 +85,9 @@ final class TypeTableParser {
   private void parseField(String[] cells) {
     String flags = cells[2];
     Schema schema = parseSchema(cells[3]);
+    if (cells.length > 4 && cells[4].equals("granular")) {
+      schema = schema.granular();
+    }
     boolean inline = flags.indexOf('I') >= 0;
     fields.add(
         new Field(

@@ -66,7 +66,10 @@ public record FieldSelector(List<Term> terms) {
     StringBuilder result = new StringBuilder(text.length());
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (c != '\\') {
+      if (c == '=') {
+        throw new IllegalArgumentException(
+            "invalid field selector: unescaped character in value: " + (int) c);
+      } else if (c != '\\') {
         result.append(c);
       } else if (i + 1 < text.length() && "\\,=".indexOf(text.charAt(i + 1)) >= 0) {
         result.append(text.charAt(++i));

@@ -97,6 +97,8 @@ final class MetadataValidation {
     }
     metadata.checkImmutable("name", old);
     metadata.checkImmutable("namespace", old);
+    metadata.checkImmutable("deletionTimestamp", old);
+    metadata.checkImmutable("deletionGracePeriodSeconds", old);
     common(metadata);
     finalizers(type, metadata);
   }

@@ -14,9 +14,9 @@ class ItemKeysTest {
       quoteCharacter = '`',
       value = {
         "{'containers':[{'name':'c','ports':[{'containerPort':80}]}]}|",
-        "{'containers':[{'name':'a'},{'image':'i'}]}|.spec.containers: element 1: associative list"
-            + " with keys has an element that omits all key fields [\"name\"] (and doesn't have"
-            + " default values for any key fields)",
+        "{'containers':[{'name':'a'},{'image':'i'}]}|",
+        "{'containers':[{'image':'i'},{'image':'j'}]}|.spec.containers: duplicate entries for key"
+            + " [name=\"\"]",
         "{'containers':[null]}|.spec.containers: element 0: associative list with keys may not have"
             + " a null element",
         "{'containers':[{'name':'c'},{'name':'c'}]}|.spec.containers: duplicate entries for key"

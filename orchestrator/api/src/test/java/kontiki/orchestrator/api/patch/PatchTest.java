@@ -77,9 +77,9 @@ class PatchTest {
         "[{'op':'test','path':'/a','value':2}]|INAPPLICABLE",
         "[{'op':'move','from':'/a','path':'/a/0'}]|INAPPLICABLE",
         "[{'op':'replace','path':'','value':1}]|INAPPLICABLE",
-        "[{'op':'add','path':'/x'}]|MALFORMED",
-        "[{'op':'jump','path':'/x'}]|MALFORMED",
-        "[{'op':'add','path':'x','value':1}]|MALFORMED",
+        "[{'op':'remove','path':'/a/-2'}]|INAPPLICABLE",
+        "[{'op':'jump','path':'/x'}]|INAPPLICABLE",
+        "[{'op':'add','path':'x','value':1}]|INAPPLICABLE",
         "{}|MALFORMED",
         "[1]|MALFORMED"
       })
@@ -98,7 +98,9 @@ class PatchTest {
       quoteCharacter = '`',
       value = {
         "{'containers':[{'name':'a','image':'1'},{'name':'b'}]}|{'containers':[{'name':'a','image':'2'},{'name':'c'}]}"
-            + "|{'containers':[{'name':'a','image':'2'},{'name':'b'},{'name':'c'}]}",
+            + "|{'containers':[{'name':'a','image':'2'},{'name':'c'},{'name':'b'}]}",
+        "{}|{'containers':[{'name':'a','ports':[{'containerPort':53},{'containerPort':53,'protocol':'UDP'}]}]}"
+            + "|{'containers':[{'name':'a','ports':[{'containerPort':53},{'containerPort':53,'protocol':'UDP'}]}]}",
         "{'containers':[{'name':'a'},{'name':'b'}]}|{'containers':[{'name':'a','$patch':'delete'}]}|{'containers':[{'name':'b'}]}",
         "{'containers':[{'name':'a'},{'name':'b'}]}|{'containers':[{'$patch':'replace'},{'name':'c'}]}|{'containers':[{'name':'c'}]}",
         "{'tolerations':[{'key':'a'}]}|{'tolerations':[{'key':'b'}]}|{'tolerations':[{'key':'b'}]}",
@@ -146,7 +148,7 @@ class PatchTest {
     assertThatThrownBy(() ->
             StrategicMergePatch.apply(
                 BuiltinSchemas.struct("core/v1", "PodSpec"),
-                object("{'volumes':[{'name':'v'}]}"),
+                object("{'containers':[],'volumes':[{'name':'v'}]}"),
                 object(patch)))
         .isInstanceOf(PatchException.class)
         .hasMessageContaining(message);

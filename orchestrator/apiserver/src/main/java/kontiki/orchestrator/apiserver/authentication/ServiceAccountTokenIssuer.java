@@ -3,8 +3,10 @@ package kontiki.orchestrator.apiserver.authentication;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.JWSSigner;
 import com.nimbusds.jose.JWSVerifier;
+import com.nimbusds.jose.Payload;
 import com.nimbusds.jose.crypto.ECDSASigner;
 import com.nimbusds.jose.crypto.ECDSAVerifier;
 import com.nimbusds.jose.crypto.RSASSASigner;
@@ -76,11 +78,12 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
    * An object that a token is bound to, in addition to its service account.
    *
    * @param kind Pod, Secret or Node
-   * @param node the pod's node; null for other kinds and for unscheduled pods
+   * @param node the pod's node; its uid is empty if the Node does not exist; null for other kinds
+   *     and for unscheduled pods
    */
   public record BoundObject(String kind, String name, String uid, @Nullable BoundObject node) {
     Map<String, String> claim() {
-      return Map.of("name", name, "uid", uid);
+      return uid.isEmpty() ? Map.of("name", name) : Map.of("name", name, "uid", uid);
     }
   }
 
@@ -214,7 +217,6 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
                     + requested.namespace()
                     + ":"
                     + requested.account())
-            .audience(requested.audiences())
             .issueTime(Date.from(now))
             .notBeforeTime(Date.from(now))
             .expirationTime(
@@ -228,8 +230,12 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
           key instanceof ECPrivateKey ec ? new ECDSASigner(ec) : new RSASSASigner(key);
       JWSAlgorithm algorithm =
           elliptic ? signer.supportedJWSAlgorithms().iterator().next() : JWSAlgorithm.RS256;
-      SignedJWT token =
-          new SignedJWT(new JWSHeader.Builder(algorithm).keyID(signingKeyId).build(), claims);
+      // Kubernetes writes a single audience as a list too, and some verifiers expect that.
+      Map<String, Object> payload = claims.toJSONObject();
+      payload.put("aud", requested.audiences());
+      JWSObject token =
+          new JWSObject(
+              new JWSHeader.Builder(algorithm).keyID(signingKeyId).build(), new Payload(payload));
       token.sign(signer);
       return new SignedToken(token.serialize(), expires);
     } catch (JOSEException e) {
@@ -323,7 +329,9 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
     }
     if (node != null) {
       extra.put(NODE_NAME, List.of(node.name()));
-      extra.put(NODE_UID, List.of(node.uid()));
+      if (!node.uid().isEmpty()) {
+        extra.put(NODE_UID, List.of(node.uid()));
+      }
     }
     return Optional.of(
         new ApiUserInfo(
@@ -340,10 +348,8 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
 
   private record Reference(String name, String uid) {
     static @Nullable Reference of(@Nullable Object claim) {
-      return claim instanceof Map<?, ?> map
-              && map.get("name") instanceof String name
-              && map.get("uid") instanceof String uid
-          ? new Reference(name, uid)
+      return claim instanceof Map<?, ?> map && map.get("name") instanceof String name
+          ? new Reference(name, map.get("uid") instanceof String uid ? uid : "")
           : null;
     }
   }

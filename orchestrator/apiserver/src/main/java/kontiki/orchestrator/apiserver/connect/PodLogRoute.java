@@ -6,9 +6,11 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.apiserver.http.ApiRequest;
 import kontiki.orchestrator.apiserver.http.QueryParameters;
 import kontiki.orchestrator.apiserver.http.SubresourceHandlers;
@@ -41,9 +43,14 @@ record PodLogRoute(ResourceRegistry registry, KubeletConnector kubelets)
   public void serve(ApiRequest request, ResourceCall call, @Nullable Subresource subresource)
       throws IOException, InterruptedException {
     request.requireVerb("get");
+    validateOptions(request.query(), call.name());
     JsonObject pod = registry.reader().get(call.ofSubresource(""), "").tree();
     String container =
         PodSubresourceTargetResolver.resolveContainer(request.query().get("container"), pod);
+    if (pod.stringAt("spec", "nodeName") == null) {
+      request.respond(204, "text/plain", new byte[0]);
+      return;
+    }
     String path = "/containerLogs/" + call.namespace() + "/" + call.name() + "/" + container;
     URI address =
         kubelets.address(
@@ -59,6 +66,28 @@ record PodLogRoute(ResourceRegistry registry, KubeletConnector kubelets)
       } else {
         StreamCopier.copyResponse(request, 200, Headers.of("content-type", "text/plain"), log);
       }
+    }
+  }
+
+  private static void validateOptions(QueryParameters query, String pod) {
+    List<FieldError> errors = new ArrayList<>();
+    Long tailLines = query.number("tailLines");
+    if (tailLines != null && tailLines < 0) {
+      errors.add(FieldError.invalid("tailLines", tailLines, "must be greater than or equal to 0"));
+    }
+    for (String key : List.of("limitBytes", "sinceSeconds")) {
+      Long value = query.number(key);
+      if (value != null && value < 1) {
+        errors.add(FieldError.invalid(key, value, "must be greater than 0"));
+      }
+    }
+    if (!query.get("sinceSeconds").isEmpty() && !query.get("sinceTime").isEmpty()) {
+      errors.add(
+          FieldError.forbidden(
+              "", "at most one of `sinceTime` or `sinceSeconds` may be specified"));
+    }
+    if (!errors.isEmpty()) {
+      throw ApiErrors.invalid("", "PodLogOptions", pod, errors);
     }
   }
 

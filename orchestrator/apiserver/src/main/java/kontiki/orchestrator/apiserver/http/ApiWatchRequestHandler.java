@@ -110,6 +110,12 @@ final class ApiWatchRequestHandler {
       throw ApiErrors.invalidListOptions(
           "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
     }
+    // Without a resource version, Kubernetes defaults resourceVersionMatch to NotOlderThan.
+    boolean hasMatch = !match.isEmpty() || version.isEmpty() || version.equals("0");
+    if (hasMatch && !query.get("continue").isEmpty()) {
+      throw ApiErrors.invalidListOptions(
+          "resourceVersionMatch is forbidden when continue is provided");
+    }
     long revision = ResourceVersions.parse(version);
     WatchCache cache = call.resource().cache();
     String keyPrefix = call.namespace().isEmpty() ? "" : call.namespace() + "/";

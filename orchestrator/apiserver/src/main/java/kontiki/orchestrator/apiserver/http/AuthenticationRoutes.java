@@ -140,9 +140,8 @@ record AuthenticationRoutes(
       return null;
     }
     JsonObject node = registry.resource("nodes").cachedTree("", name);
-    return node == null
-        ? null
-        : new BoundObject("Node", name, ObjectMetadataAccessor.uid(node), null);
+    return new BoundObject(
+        "Node", name, node == null ? "" : ObjectMetadataAccessor.uid(node), null);
   }
 
   void tokenReview(ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {

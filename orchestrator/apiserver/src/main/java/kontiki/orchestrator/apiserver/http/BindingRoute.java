@@ -28,12 +28,14 @@ record BindingRoute(ResourceRegistry registry, ResponseWriter responses, Instant
     JsonObject target = binding.ensureObject("target");
     String kind = target.string("kind", "");
     if (!kind.isEmpty() && !kind.equals("Node")) {
-      throw ApiErrors.badRequest(
-          "target.kind: Unsupported value: \"" + kind + "\": supported values: \"Node\"");
+      throw ApiErrors.unclassified(
+          "target.kind: Unsupported value: \""
+              + kind
+              + "\": supported values: \"Node\", \"<empty>\"");
     }
     String node = target.string("name", "");
     if (node.isEmpty()) {
-      throw ApiErrors.badRequest("target.name: Required value");
+      throw ApiErrors.unclassified("target.name: Required value");
     }
     registry.admissionAdapter().validate(bindingCall, binding);
     registry

@@ -3,20 +3,19 @@ package kontiki.orchestrator.apiserver.http;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.catalog.GroupVersion;
+import kontiki.orchestrator.api.schema.StructType;
+import kontiki.orchestrator.api.schema.TypeMismatchException;
+import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.orchestrator.api.yaml.Yaml;
-import kontiki.orchestrator.apiserver.registry.DryRun;
-import kontiki.orchestrator.apiserver.registry.ObjectPatcher;
 import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
-import kontiki.orchestrator.apiserver.registry.WriteOptions;
-import kontiki.orchestrator.apiserver.registry.WriteOptions.FieldValidation;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 
-/** Decodes request bodies and options. Stateless. */
+/** Decodes request bodies. Stateless. */
 final class RequestDecoder {
   static final String ACCEPTED =
       "application/json, application/yaml, application/vnd.kubernetes.protobuf";
@@ -40,6 +39,9 @@ final class RequestDecoder {
         Object value = ObjectPruningAndDefaulting.parseJson(body, duplicates);
         if (value instanceof JsonObject object) {
           yield new Decoded(object, duplicates);
+        }
+        if (value == null) {
+          yield new Decoded(new JsonObject(), duplicates);
         }
         throw ApiErrors.badRequest("the request body must be an object, got " + Json.kindOf(value));
       }
@@ -94,54 +96,12 @@ final class RequestDecoder {
     }
   }
 
-  static WriteOptions writeOptions(ApiRequest request) {
-    QueryParameters query = request.query();
-    return new WriteOptions(
-        isDryRun(request),
-        fieldManager(request),
-        fieldValidation(query.get("fieldValidation")),
-        mediaType(request).equals(ObjectPatcher.APPLY_PATCH),
-        query.isTrue("force"),
-        false,
-        false);
-  }
-
-  static boolean isDryRun(ApiRequest request) {
-    DryRun.checkNames(request.query().keys());
-    String optionsKind =
-        switch (request.info().verb()) {
-          case "create" -> "CreateOptions";
-          case "update" -> "UpdateOptions";
-          case "patch" -> "PatchOptions";
-          default -> "DeleteOptions";
-        };
-    return DryRun.isRequested(
-        optionsKind,
-        request.query().all("dryRun").stream().filter(value -> !value.isEmpty()).toList());
-  }
-
-  private static FieldValidation fieldValidation(String text) {
-    return switch (text) {
-      case "", "Warn" -> FieldValidation.WARN;
-      case "Strict" -> FieldValidation.STRICT;
-      case "Ignore" -> FieldValidation.IGNORE;
-      default ->
-          throw ApiErrors.badRequest(
-              "fieldValidation: Unsupported value: \""
-                  + text
-                  + "\": supported values: \"Ignore\", \"Warn\", \"Strict\"");
-    };
-  }
-
-  /** Returns the fieldManager parameter or else the user agent's first part, as in Kubernetes. */
-  private static String fieldManager(ApiRequest request) {
-    String given = request.query().get("fieldManager");
-    if (!given.isEmpty()) {
-      return given;
+  /** Rejects an object that has a value of the wrong type. */
+  static void checkTypes(StructType type, JsonObject object) {
+    try {
+      TypedReader.read(type, object);
+    } catch (TypeMismatchException e) {
+      throw ApiErrors.badRequest("cannot parse " + type.name() + ": " + e.getMessage());
     }
-    String agent = request.header("user-agent");
-    int slash = agent.indexOf('/');
-    String name = slash < 0 ? agent : agent.substring(0, slash);
-    return name.isEmpty() ? "unknown" : name;
   }
 }

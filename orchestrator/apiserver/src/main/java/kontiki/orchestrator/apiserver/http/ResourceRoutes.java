@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.http;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import kontiki.orchestrator.api.catalog.ResourceType;
@@ -11,8 +10,10 @@ import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.registry.DeleteOptions;
+import kontiki.orchestrator.apiserver.registry.DeletionRules;
 import kontiki.orchestrator.apiserver.registry.ListOptions;
 import kontiki.orchestrator.apiserver.registry.ObjectDeleter;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
@@ -85,7 +86,7 @@ public final class ResourceRoutes {
     RequestInfo info = request.info();
     boolean acrossNamespaces = info.verb().equals("list") || info.verb().equals("watch");
     if (type.namespaced() && info.namespace().isEmpty() && !acrossNamespaces) {
-      throw ApiErrors.methodNotAllowed();
+      throw info.name().isEmpty() ? ApiErrors.methodNotAllowed() : ApiErrors.noSuchPath();
     }
     // The request was authorized for its namespace. The only cluster-scoped object in that scope is
     // the namespace itself.
@@ -98,6 +99,7 @@ public final class ResourceRoutes {
     if (info.verb().equals("create") && !info.name().isEmpty() && info.subresource().isEmpty()) {
       throw ApiErrors.methodNotAllowed();
     }
+    checkRequest(request, acrossNamespaces);
     StoredResource resource = registry.resource(type);
     CustomVersion custom = type.custom();
     String deprecation =
@@ -113,9 +115,30 @@ public final class ResourceRoutes {
         acrossNamespaces ? "" : info.name(),
         info.subresource(),
         info.isMutating() && !info.isLongRunning()
-            ? RequestDecoder.writeOptions(request)
+            ? RequestOptionsParser.writeOptions(request)
             : WriteOptions.INTERNAL,
         request.warnings());
+  }
+
+  /** Rejects a method, name or timeout that no resource accepts. */
+  private static void checkRequest(ApiRequest request, boolean isCollectionRead) {
+    RequestInfo info = request.info();
+    boolean needsName = info.verb().equals("update") || info.verb().equals("patch");
+    if ((needsName && info.name().isEmpty())
+        || (request.method().equals("HEAD") && !info.subresource().equals("proxy"))) {
+      throw ApiErrors.methodNotAllowed();
+    }
+    if (!isCollectionRead && info.name().contains("%")) {
+      throw ApiErrors.badRequest(
+          "Name parameter invalid: \"" + info.name() + "\": may not contain '%'");
+    }
+    String timeout = request.query().get("timeout");
+    if (!timeout.isEmpty() && !info.isLongRunning() && GoDuration.parse(timeout) == null) {
+      throw ApiErrors.badRequest(
+          "invalid timeout specified in the request URL - time: invalid duration \""
+              + timeout
+              + "\"");
+    }
   }
 
   private void subresource(ApiRequest request, ResourceCall call)
@@ -189,6 +212,12 @@ public final class ResourceRoutes {
 
     ListOptions options(QueryParameters query) {
       Long limit = query.number("limit");
+      // A list does not use timeoutSeconds, but it must still be a number.
+      var _ = query.number("timeoutSeconds");
+      if (query.has("sendInitialEvents")) {
+        throw ApiErrors.invalidListOptions(
+            FieldError.forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list"));
+      }
       return new ListOptions(
           !labels.isEverything() || !fields.isEverything(),
           limit == null ? 0 : Math.clamp(limit, 0, Integer.MAX_VALUE),
@@ -207,15 +236,7 @@ public final class ResourceRoutes {
 
   private void update(ApiRequest request, ResourceCall call) {
     JsonObject object = validateAndNormalize(call, RequestDecoder.readObject(request));
-    String name = ObjectMetadataAccessor.name(object);
-    if (name.isEmpty()) {
-      throw ApiErrors.invalid(
-          call.type().group(),
-          call.type().kind(),
-          "",
-          List.of(FieldError.required("metadata.name", "name must be provided")));
-    }
-    call.checkName(name);
+    call.requireName(object);
     ObjectWriter.Written written = registry.writer().update(call, object);
     responses.sendObject(request, written.created() ? 201 : 200, call.type(), written.object());
   }
@@ -227,8 +248,10 @@ public final class ResourceRoutes {
       checkCustomKind(call.type(), object);
     }
     RequestDecoder.checkKind(call, call.type().apiVersion(), call.type().kind(), object);
-    call.checkNamespace(object);
-    return ObjectPruningAndDefaulting.normalizeInput(call, object, decoded.duplicates());
+    JsonObject normalized =
+        ObjectPruningAndDefaulting.normalizeInput(call, object, decoded.duplicates());
+    call.checkNamespace(normalized);
+    return normalized;
   }
 
   /** A custom resource must state its kind, which a built-in object may leave to the path. */
@@ -254,30 +277,14 @@ public final class ResourceRoutes {
     responses.sendObject(request, written.created() ? 201 : 200, call.type(), written.object());
   }
 
-  private DeleteOptions deleteOptions(ApiRequest request) {
-    QueryParameters query = request.query();
-    DeleteOptions options = DeleteOptions.of(RequestDecoder.readOptionalObject(request));
-    Long grace = query.number("gracePeriodSeconds");
-    if (grace != null) {
-      options = options.withGracePeriod(grace);
-    }
-    if (query.has("propagationPolicy")) {
-      options = options.withPropagation(DeleteOptions.propagation(query.get("propagationPolicy")));
-    }
-    if (query.has("orphanDependents")
-        && options.propagation() == DeleteOptions.Propagation.DEFAULT) {
-      options =
-          options.withPropagation(
-              DeleteOptions.propagation(
-                  query.isTrue("orphanDependents") ? "Orphan" : "Background"));
-    }
-    return options.asDryRun(options.dryRun() || RequestDecoder.isDryRun(request));
-  }
-
   private void delete(ApiRequest request, ResourceCall call) {
-    DeleteOptions options = deleteOptions(request);
+    DeleteOptions options = RequestOptionsParser.deleteOptions(request);
+    DeletionRules.check(call, options);
     ObjectDeleter.Deletion deletion = registry.deleter().delete(withDryRun(call, options), options);
-    if (!deletion.removed() || call.resource().strategy().returnsDeletedObject()) {
+    if (!deletion.removed()) {
+      boolean legacy = options.propagation() == DeleteOptions.Propagation.LEGACY_BACKGROUND;
+      responses.sendObject(request, legacy ? 202 : 200, call.type(), deletion.object());
+    } else if (DeletionRules.returnsObject(call)) {
       responses.sendObject(request, 200, call.type(), deletion.object());
     } else {
       responses.sendOtherKind(request, 200, success(call, deletion.object()));
@@ -298,7 +305,8 @@ public final class ResourceRoutes {
 
   private void deleteCollection(ApiRequest request, ResourceCall call)
       throws IOException, InterruptedException {
-    DeleteOptions options = deleteOptions(request);
+    DeleteOptions options = RequestOptionsParser.deleteOptions(request);
+    DeletionRules.check(call, options);
     Selection selection = Selection.of(request.query(), call);
     ObjectReader.ObjectList list =
         registry.reader().list(call, selection.options(request.query()), selection.filter());

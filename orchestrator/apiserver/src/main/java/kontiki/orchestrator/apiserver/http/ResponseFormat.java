@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.http;
 import java.util.List;
 import kontiki.orchestrator.api.wire.KubernetesProtobuf;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public record ResponseFormat(Media media, View view, String version, boolean pre
   static final ResponseFormat PLAIN = new ResponseFormat(Media.JSON, View.WHOLE, "", false);
   static final ResponseFormat PROTOBUF = new ResponseFormat(Media.PROTOBUF, View.WHOLE, "", false);
 
+  private static final List<String> INCLUDE_OBJECT = List.of("", "Metadata", "Object", "None");
   private static final List<String> VERSIONS = List.of("v1", "v1beta1");
 
   /** Returns the client's most preferred format that the server supports. */
@@ -51,10 +53,29 @@ public record ResponseFormat(Media media, View view, String version, boolean pre
     for (MediaRange range : MediaRange.parseAll(accept)) {
       ResponseFormat format = format(range, supportsProtobuf, pretty);
       if (format != null) {
+        checkView(request, format.view(), range.parameter("as"));
         return format;
       }
     }
     throw ApiErrors.notAcceptable(RequestDecoder.ACCEPTED);
+  }
+
+  /** Rejects an invalid Table option, and metadata of a list for one object or the reverse. */
+  private static void checkView(ApiRequest request, View view, String as) {
+    String include = request.query().get("includeObject");
+    if (view == View.TABLE && !INCLUDE_OBJECT.contains(include)) {
+      throw ApiErrors.badRequest(
+          ("Unable to convert to Table as requested: includeObject: Invalid value: \"%s\": must be"
+                  + " 'Metadata', 'Object', 'None', or empty")
+              .formatted(include));
+    }
+    String wrongVerb = as.endsWith("List") ? "get" : "list";
+    if (view == View.PARTIAL && request.info().verb().equals(wrongVerb)) {
+      throw new StatusException(
+          406,
+          "NotAcceptable",
+          "you requested %s, but the request is a %s".formatted(as, wrongVerb));
+    }
   }
 
   /** Rejects a request that accepts only Table or metadata, which kinds such as reviews lack. */
@@ -69,7 +90,8 @@ public record ResponseFormat(Media media, View view, String version, boolean pre
       MediaRange range, boolean supportsProtobuf, boolean pretty) {
     for (Media media : Media.values()) {
       boolean possible = media != Media.PROTOBUF || supportsProtobuf;
-      if (possible && range.accepts(media.type())) {
+      // Kubernetes accepts no wildcard other than */* for resources.
+      if (possible && (range.type().equals(media.type()) || range.type().equals("*/*"))) {
         String as = range.parameter("as");
         if (as.isEmpty()) {
           return new ResponseFormat(media, View.WHOLE, "", pretty);

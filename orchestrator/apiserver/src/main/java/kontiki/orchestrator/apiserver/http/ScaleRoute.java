@@ -7,12 +7,12 @@ import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.custom.CustomVersion.ScalePaths;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
-import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ObjectPatcher;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
@@ -50,6 +50,7 @@ record ScaleRoute(ResourceRegistry registry, ResponseWriter responses)
       }
       case "update" -> {
         JsonObject scale = RequestDecoder.readKind(request, call, "autoscaling/v1", "Scale");
+        RequestDecoder.checkTypes(BuiltinSchemas.struct("autoscaling/v1", "Scale"), scale);
         change(request, call, workload -> ScaleConversion.apply(workload, scale, paths));
       }
       case "patch" -> {
@@ -67,7 +68,7 @@ record ScaleRoute(ResourceRegistry registry, ResponseWriter responses)
               StructType struct = BuiltinSchemas.struct("autoscaling/v1", "Scale");
               JsonObject before = ScaleConversion.of(workload, paths);
               JsonObject after = ObjectPatcher.patchInMemory(call, type, body, before, struct);
-              return ScaleConversion.apply(workload, TypedReader.read(struct, after), paths);
+              return ScaleConversion.apply(workload, after, paths);
             });
       }
       default -> throw ApiErrors.methodNotAllowed();
@@ -80,6 +81,7 @@ record ScaleRoute(ResourceRegistry registry, ResponseWriter responses)
     RequestDecoder.checkKind(call, "autoscaling/v1", "Scale", scale);
     JsonObject workload =
         JsonObject.of("apiVersion", call.type().apiVersion(), "kind", call.type().kind());
+    ObjectMetadataAccessor.of(workload).put("name", call.name());
     JsonObject config = ScaleConversion.apply(workload, scale, call.scalePaths());
     return registry
         .patcher()

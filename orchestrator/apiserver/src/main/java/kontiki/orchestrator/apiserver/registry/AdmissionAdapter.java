@@ -1,5 +1,7 @@
 package kontiki.orchestrator.apiserver.registry;
 
+import java.time.InstantSource;
+import kontiki.orchestrator.api.apply.FieldManager;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.custom.CustomVersion.ScalePaths;
@@ -20,8 +22,10 @@ public final class AdmissionAdapter {
   private static final String SCALE = "scale";
 
   private final AdmissionChain admission;
+  private final InstantSource clock;
 
-  AdmissionAdapter(AdmissionChain admission) {
+  AdmissionAdapter(AdmissionChain admission, InstantSource clock) {
+    this.clock = clock;
     this.admission = admission;
   }
 
@@ -71,6 +75,12 @@ public final class AdmissionAdapter {
     } catch (TypeMismatchException e) {
       throw ApiErrors.badRequest(
           "cannot parse " + requested.string("kind", "") + ": " + String.valueOf(e.getMessage()));
+    }
+    if (!ManagedFieldsTracker.UNTRACKED_SUBRESOURCES.contains(call.subresource())) {
+      FieldManager manager =
+          FieldManager.update(
+              call.options().fieldManager(), version.toString(), call.subresource());
+      ManagedFieldsTracker.recordCreation(schema.shape(), object, manager, clock.instant());
     }
     admission.admit(new AdmissionRequest(Operation.CREATE, call, object, null));
     return object;

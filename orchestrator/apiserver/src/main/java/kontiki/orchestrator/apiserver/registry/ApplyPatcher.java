@@ -8,7 +8,6 @@ import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
@@ -26,17 +25,12 @@ final class ApplyPatcher {
   }
 
   ObjectWriter.Written apply(ResourceCall call, byte[] body) {
-    if (call.options().fieldManager().isEmpty()) {
-      throw ApiErrors.invalid(
-          "meta.k8s.io",
-          "PatchOptions",
-          "",
-          List.of(FieldError.required("fieldManager", "is required for apply patch")));
-    }
+
     List<String> duplicates = new ArrayList<>();
     JsonObject config = Yaml.parseObject(body, JsonLimits.REQUEST, duplicates::add);
     check(call, config);
     ObjectPruningAndDefaulting.checkApplied(call, config, duplicates);
+    call.requireName(config);
     for (int attempt = 1; ; attempt++) {
       JsonObject changed = writer.guaranteedUpdate(call, live -> merge(call, live, config));
       if (changed != null) {
@@ -57,7 +51,7 @@ final class ApplyPatcher {
   }
 
   private static void check(ResourceCall call, JsonObject config) {
-    String name = ObjectMetadataAccessor.name(config);
+
     if (config.string("kind", "").isEmpty() || config.string("apiVersion", "").isEmpty()) {
       throw ApiErrors.badRequest("the applied configuration must have apiVersion and kind");
     }
@@ -71,16 +65,14 @@ final class ApplyPatcher {
                   call.type().apiVersion(),
                   call.type().kind()));
     }
-    call.checkName(name);
-    call.checkNamespace(config);
-    if (ObjectMetadataAccessor.of(config).get("managedFields") != null) {
+    if (config.at("metadata", "managedFields") != null) {
       throw ApiErrors.badRequest("metadata.managedFields must be nil");
     }
   }
 
   private JsonObject merge(ResourceCall call, @Nullable JsonObject live, JsonObject config) {
     JsonObject desired = config.deepCopy();
-    ObjectMetadataAccessor.of(desired).put("name", call.name());
+
     String version = ObjectMetadataAccessor.resourceVersion(desired);
     ObjectMetadataAccessor.of(desired).remove("resourceVersion");
     JsonObject lastApplied = LastAppliedAnnotation.of(live, call.options().fieldManager());
@@ -102,10 +94,28 @@ final class ApplyPatcher {
         if (!version.isEmpty()) {
           ObjectMetadataAccessor.of(object).put("resourceVersion", version);
         }
+        if (live == null) {
+          checkNew(call, object);
+        } else {
+          ObjectPatcher.checkIdentity(call, object, live);
+        }
         yield object;
       }
       case ServerSideApply.Conflicts conflicts -> throw conflict(call, conflicts);
     };
+  }
+
+  private static void checkNew(ResourceCall call, JsonObject object) {
+    call.checkNamespace(object);
+    String uid = ObjectMetadataAccessor.uid(object);
+    if (!uid.isEmpty()) {
+      throw ApiErrors.conflict(
+          call.type().group(),
+          call.type().plural(),
+          call.name(),
+          "uid mismatch: the provided object specified UID %s, and no existing object was found"
+              .formatted(uid));
+    }
   }
 
   private ServerSideApply.Outcome apply(

@@ -1,11 +1,13 @@
 package kontiki.orchestrator.apiserver.registry;
 
-import java.util.Objects;
+import java.util.List;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.TypeMismatchException;
 import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,8 @@ public record DeleteOptions(
   public enum Propagation {
     DEFAULT,
     BACKGROUND,
+    /** Like BACKGROUND, but requested with the deprecated {@code orphanDependents: false}. */
+    LEGACY_BACKGROUND,
     FOREGROUND,
     ORPHAN
   }
@@ -44,43 +48,44 @@ public record DeleteOptions(
       throw ApiErrors.badRequest("cannot parse the delete options: " + e.getMessage());
     }
     JsonObject preconditions = body.object("preconditions");
-    Propagation propagation = propagation(body.string("propagationPolicy", ""));
-    Object orphan = body.get("orphanDependents");
-    if (orphan != null) {
-      if (propagation != Propagation.DEFAULT) {
-        throw ApiErrors.badRequest("orphanDependents and deletionPropagation cannot be both set");
-      }
-      propagation =
-          Objects.equals(orphan, Boolean.TRUE) ? Propagation.ORPHAN : Propagation.BACKGROUND;
-    }
+
     return new DeleteOptions(
         body.integer("gracePeriodSeconds"),
         preconditions == null ? null : preconditions.string("uid"),
         preconditions == null ? null : preconditions.string("resourceVersion"),
-        propagation,
+        propagation(body),
         DryRun.isRequested("DeleteOptions", body.strings("dryRun")));
   }
 
-  public static Propagation propagation(String text) {
-    return switch (text) {
-      case "" -> Propagation.DEFAULT;
+  private static Propagation propagation(JsonObject body) {
+    String policy = body.string("propagationPolicy");
+    if (body.get("orphanDependents") != null) {
+      if (policy != null) {
+        throw invalid(
+            FieldError.invalid(
+                "propagationPolicy",
+                policy,
+                "orphanDependents and deletionPropagation cannot be both set"));
+      }
+      return body.bool("orphanDependents") ? Propagation.ORPHAN : Propagation.LEGACY_BACKGROUND;
+    }
+    return switch (policy) {
+      case null -> Propagation.DEFAULT;
       case "Background" -> Propagation.BACKGROUND;
       case "Foreground" -> Propagation.FOREGROUND;
       case "Orphan" -> Propagation.ORPHAN;
       default ->
-          throw ApiErrors.badRequest(
-              "invalid propagationPolicy \""
-                  + text
-                  + "\": must be Background, Foreground or Orphan");
+          throw invalid(
+              new FieldError(
+                  FieldError.Type.NOT_SUPPORTED,
+                  "propagationPolicy",
+                  policy,
+                  "supported values: \"Foreground\", \"Background\", \"Orphan\", \"nil\""));
     };
   }
 
-  public DeleteOptions withGracePeriod(@Nullable Long seconds) {
-    return new DeleteOptions(seconds, uid, resourceVersion, propagation, dryRun);
-  }
-
-  public DeleteOptions withPropagation(Propagation other) {
-    return new DeleteOptions(gracePeriodSeconds, uid, resourceVersion, other, dryRun);
+  private static StatusException invalid(FieldError error) {
+    return ApiErrors.invalid("meta.k8s.io", "DeleteOptions", "", List.of(error));
   }
 
   /** Returns a copy with another resource version precondition; null for none. */

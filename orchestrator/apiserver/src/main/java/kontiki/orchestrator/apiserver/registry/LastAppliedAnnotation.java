@@ -1,7 +1,9 @@
 package kontiki.orchestrator.apiserver.registry;
 
 import java.nio.charset.StandardCharsets;
+import kontiki.orchestrator.api.schema.Canonical;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
@@ -45,11 +47,26 @@ final class LastAppliedAnnotation {
     if (appliedAnnotations != null) {
       appliedAnnotations.remove(ANNOTATION);
     }
-    String text = Json.writeText(applied) + "\n";
+    String text = Json.writeText(sortKeys(applied)) + "\n";
     if (text.length() > MAX_ANNOTATION_BYTES) {
       annotations.remove(ANNOTATION);
     } else {
       annotations.put(ANNOTATION, text);
     }
+  }
+
+  /** Returns the value with the keys of all its objects sorted, as kubectl writes them. */
+  private static @Nullable Object sortKeys(@Nullable Object value) {
+    if (value instanceof JsonObject object) {
+      JsonObject copy = new JsonObject(object.size());
+      Canonical.sorted(object).forEach((key, child) -> copy.append(key, sortKeys(child)));
+      return copy;
+    }
+    if (value instanceof JsonArray items) {
+      JsonArray copy = new JsonArray(items.size());
+      items.forEach(item -> copy.append(sortKeys(item)));
+      return copy;
+    }
+    return value;
   }
 }

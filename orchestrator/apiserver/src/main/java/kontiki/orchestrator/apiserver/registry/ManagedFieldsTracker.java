@@ -2,12 +2,17 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import kontiki.orchestrator.api.apply.FieldManager;
 import kontiki.orchestrator.api.apply.ManagedFields;
 import kontiki.orchestrator.api.apply.Versions;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.internal.JsonFields;
+import kontiki.orchestrator.api.schema.StructType;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
@@ -15,28 +20,112 @@ import org.jspecify.annotations.Nullable;
 /** Maintains metadata.managedFields, which records the manager of each field. Pure. */
 final class ManagedFieldsTracker {
   private static final String KEY = "managedFields";
+  private static final String STATUS = "status";
+
+  /** Subresources whose request is not the object, so the server chooses the fields to change. */
+  static final Set<String> UNTRACKED_SUBRESOURCES = Set.of("binding", "eviction");
 
   private ManagedFieldsTracker() {}
 
   /**
-   * Records the call's manager as the owner of the changed fields, in the request's API version.
-   * Does nothing for an apply, which has already recorded them, or for a no-op write.
+   * Records the call's manager as the owner of the fields that its request changes. Runs before
+   * admission, so nobody owns what admission and the strategies add. Does nothing for an apply,
+   * which has already recorded its fields.
    *
-   * @param object in canonical form
-   * @param old null for a new object
+   * @param object in the call's version; its managedFields are set in place
+   * @param old in the call's version; null for a new object
    */
   static void recordWrite(
       ResourceCall call, JsonObject object, @Nullable JsonObject old, Instant now) {
-    if (call.options().apply() || (old != null && isSame(object, old))) {
+    if (call.options().apply() || UNTRACKED_SUBRESOURCES.contains(call.subresource())) {
       return;
     }
+    // Only a client's own document is already in canonical form.
+    boolean canonical =
+        !call.options().internal()
+            && (call.subresource().isEmpty() || call.subresource().equals(STATUS));
+    JsonObject requested =
+        ownableChanges(
+            call,
+            canonical ? object : ObjectPruningAndDefaulting.normalize(call.type(), object),
+            old);
     ManagedFields.track(
         lenientVersions(call),
         old,
-        object,
+        requested,
         FieldManager.update(
             call.options().fieldManager(), call.type().apiVersion(), call.subresource()),
         now);
+    JsonFields.putOrRemove(ObjectMetadataAccessor.of(object), KEY, requested.at("metadata", KEY));
+  }
+
+  /** Records the owner of an object that bypasses {@link ObjectWriter}, such as a review. */
+  static void recordCreation(
+      StructType shape, JsonObject object, FieldManager manager, Instant now) {
+    Versions.Version only = new Versions.Version(shape, UnaryOperator.identity());
+    ManagedFields.track(apiVersion -> Optional.of(only), null, object, manager, now);
+  }
+
+  /** Returns the object without the changes that the request cannot make. Shares its values. */
+  private static JsonObject ownableChanges(
+      ResourceCall call, JsonObject object, @Nullable JsonObject old) {
+    if (old != null && call.subresource().equals(STATUS)) {
+      JsonObject metadata = shallowCopy(ObjectMetadataAccessor.of(object));
+      StatusRules.protectedMetadata(call.type())
+          .forEach(key -> JsonFields.putOrRemove(metadata, key, old.at("metadata", key)));
+      JsonObject result = shallowCopy(old).put("metadata", metadata);
+      JsonFields.putOrRemove(result, STATUS, object.get(STATUS));
+      return result;
+    }
+    if (old != null && !call.subresource().isEmpty()) {
+      return SubresourceRules.restrictUpdate(call.subresource(), object, old);
+    }
+    JsonObject result = shallowCopy(object);
+    if (call.type().hasSubresource(STATUS)) {
+      JsonFields.putOrRemove(result, STATUS, old == null ? null : old.get(STATUS));
+    }
+    if (call.type().groupResource().equals("certificatesigningrequests.certificates.k8s.io")) {
+      JsonFields.putOrRemove(result, "spec", old == null ? null : old.get("spec"));
+    }
+    return result;
+  }
+
+  private static JsonObject shallowCopy(JsonObject object) {
+    JsonObject copy = new JsonObject(object.size());
+    object.forEach(copy::append);
+    return copy;
+  }
+
+  /** Restores the managedFields from before admission if a webhook or policy has corrupted them. */
+  static void restoreIfMalformed(ResourceCall call, JsonObject admitted, @Nullable Object before) {
+    if (!Json.equal(admitted.at("metadata", KEY), before)
+        && !ManagedFields.isWellFormed(admitted)) {
+      JsonFields.putOrRemove(ObjectMetadataAccessor.of(admitted), KEY, before);
+      call.warn(
+          ".metadata.managedFields was in an invalid state after admission; this could be caused by"
+              + " an outdated mutating admission controller; please fix your requests");
+    }
+  }
+
+  /** Keeps the old timestamps if nothing else has changed, so that the write remains a no-op. */
+  static void keepTimesIfUnchanged(JsonObject object, JsonObject old) {
+    if (withoutVolatileMetadata(object).equals(withoutVolatileMetadata(old))
+        && entriesWithoutTimes(object).equals(entriesWithoutTimes(old))) {
+      JsonFields.putOrRemove(ObjectMetadataAccessor.of(object), KEY, old.at("metadata", KEY));
+    }
+  }
+
+  private static JsonObject withoutVolatileMetadata(JsonObject object) {
+    JsonObject metadata = shallowCopy(ObjectMetadataAccessor.of(object));
+    metadata.remove(KEY);
+    metadata.remove("resourceVersion");
+    return shallowCopy(object).put("metadata", metadata);
+  }
+
+  private static Set<JsonObject> entriesWithoutTimes(JsonObject object) {
+    return ObjectMetadataAccessor.of(object).objects(KEY).stream()
+        .map(entry -> shallowCopy(entry).put("time", ""))
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -72,18 +161,5 @@ final class ManagedFieldsTracker {
           new Versions.Version(
               ObjectSchema.of(found).shape(), object -> ObjectConverter.convert(object, found)));
     };
-  }
-
-  private static boolean isSame(JsonObject object, JsonObject old) {
-    JsonObject given = ObjectMetadataAccessor.of(object);
-    JsonObject before = ObjectMetadataAccessor.of(old);
-    if (given.get(KEY) == null && before.get(KEY) != null) {
-      given.put(KEY, before.get(KEY));
-    }
-    Object version = given.get("resourceVersion");
-    given.put("resourceVersion", before.get("resourceVersion"));
-    boolean same = object.equals(old);
-    JsonFields.putOrRemove(given, "resourceVersion", version);
-    return same;
   }
 }

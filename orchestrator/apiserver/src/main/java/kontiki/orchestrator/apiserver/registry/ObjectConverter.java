@@ -49,7 +49,8 @@ public final class ObjectConverter {
 
   private static JsonObject convertBuiltin(JsonObject object, ResourceType to) {
     return switch (to.kind()) {
-      case "Event" -> EventConversion.convert(object, to.group());
+      case "Event" ->
+          ObjectPruningAndDefaulting.normalize(to, EventConversion.convert(object, to.group()));
       case "HorizontalPodAutoscaler" -> HpaConversion.convert(object, to.version());
       default -> object.deepCopy().put("apiVersion", to.apiVersion());
     };

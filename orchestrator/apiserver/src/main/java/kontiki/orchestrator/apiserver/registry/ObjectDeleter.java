@@ -14,7 +14,6 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.Storage.WriteResult;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes objects of any kind. An object with a grace period, finalizers or another reason to wait
@@ -54,12 +53,13 @@ public final class ObjectDeleter {
       admission.admit(request);
       admission.validate(request);
       WriteResult result;
-      JsonObject marked = markForDeletion(call, options, old);
-      boolean remove = marked == null;
+      Deletion planned = plan(call, options, old);
+      JsonObject marked = planned.object();
+      boolean remove = planned.removed();
       if (call.options().dryRun()) {
-        return new Deletion(marked == null ? old : marked, remove);
+        return new Deletion(ObjectConverter.convert(marked, call.type()), remove);
       }
-      if (marked == null) {
+      if (remove) {
         result = storage.delete(entry.key(), entry.revision());
       } else {
         byte[] bytes = StorageCodec.encode(marked);
@@ -73,8 +73,7 @@ public final class ObjectDeleter {
           if (remove) {
             call.resource().strategy().release(null, old);
           }
-          JsonObject object =
-              StorageCodec.withRevision(marked == null ? old : marked, written.revision());
+          JsonObject object = StorageCodec.withRevision(marked, written.revision());
           return new Deletion(ObjectConverter.convert(object, call.type()), remove);
         }
         case WriteResult.Conflict conflict -> entry = conflict.current();
@@ -94,9 +93,8 @@ public final class ObjectDeleter {
     }
   }
 
-  /** Returns the object marked for deletion, or null if it can be removed immediately. */
-  private @Nullable JsonObject markForDeletion(
-      ResourceCall call, DeleteOptions options, JsonObject old) {
+  /** Decides whether the object is removed immediately, and what its last or next state is. */
+  private Deletion plan(ResourceCall call, DeleteOptions options, JsonObject old) {
     ResourceStrategy strategy = call.resource().strategy();
     Instant now = clock.instant();
     JsonObject next = old.deepCopy();
@@ -113,14 +111,16 @@ public final class ObjectDeleter {
       long newGrace = options.gracePeriodSeconds() == null ? oldGrace : Math.min(grace, oldGrace);
       Instant deadline = Timestamps.parse(metadata.string("deletionTimestamp", ""));
       if (newGrace < oldGrace && deadline != null) {
-        metadata.put("deletionGracePeriodSeconds", newGrace);
-        metadata.put(
-            "deletionTimestamp", Timestamps.seconds(deadline.minusSeconds(oldGrace - newGrace)));
+        Instant shortened = deadline.minusSeconds(oldGrace - newGrace);
+        boolean overdue = shortened.isBefore(now);
+        metadata.put("deletionGracePeriodSeconds", overdue ? Math.min(newGrace, 1) : newGrace);
+        metadata.put("deletionTimestamp", Timestamps.seconds(overdue ? now : shortened));
       }
-      return !blocked && newGrace == 0 ? null : next;
+      return new Deletion(next, !blocked && newGrace == 0);
     }
-    if (!blocked && grace == 0) {
-      return null;
+    boolean remove = !blocked && grace == 0;
+    if (remove && !DeletionRules.isGraceful(call.type())) {
+      return new Deletion(old, true);
     }
     metadata.put("deletionTimestamp", Timestamps.seconds(now.plusSeconds(grace)));
     metadata.put("deletionGracePeriodSeconds", grace);
@@ -128,7 +128,7 @@ public final class ObjectDeleter {
       metadata.put("generation", metadata.integer("generation", 0) + 1);
     }
     strategy.prepareForDelete(next);
-    return ObjectPruningAndDefaulting.normalize(call.resource().type(), next);
+    return new Deletion(ObjectPruningAndDefaulting.normalize(call.resource().type(), next), remove);
   }
 
   private static void setFinalizers(
@@ -143,7 +143,7 @@ public final class ObjectDeleter {
         finalizers.remove(FOREGROUND_FINALIZER);
         add(finalizers, ORPHAN_FINALIZER);
       }
-      case BACKGROUND -> {
+      case BACKGROUND, LEGACY_BACKGROUND -> {
         finalizers.remove(FOREGROUND_FINALIZER);
         finalizers.remove(ORPHAN_FINALIZER);
       }

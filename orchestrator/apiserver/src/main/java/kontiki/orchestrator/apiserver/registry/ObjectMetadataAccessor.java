@@ -61,15 +61,14 @@ public final class ObjectMetadataAccessor {
   static void preserveSystemFields(JsonObject object, JsonObject old) {
     JsonObject metadata = of(object);
     JsonObject before = of(old);
-    for (String key :
-        List.of(
-            "uid",
-            "creationTimestamp",
-            "deletionTimestamp",
-            "deletionGracePeriodSeconds",
-            "generateName",
-            "generation")) {
+    for (String key : List.of("uid", "creationTimestamp", "generation")) {
       JsonFields.putOrRemove(metadata, key, before.get(key));
+    }
+    // Validation rejects any other change to these two fields.
+    JsonFields.putUnlessNull(metadata, "deletionTimestamp", before.get("deletionTimestamp"));
+    if (metadata.get("deletionGracePeriodSeconds") == null) {
+      JsonFields.putUnlessNull(
+          metadata, "deletionGracePeriodSeconds", before.get("deletionGracePeriodSeconds"));
     }
     metadata.remove("selfLink");
   }

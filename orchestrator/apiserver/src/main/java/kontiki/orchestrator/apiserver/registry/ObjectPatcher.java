@@ -9,8 +9,12 @@ import kontiki.orchestrator.api.patch.PatchException;
 import kontiki.orchestrator.api.patch.StrategicMergePatch;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
+import kontiki.orchestrator.api.schema.TypeMismatchException;
+import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
@@ -46,17 +50,42 @@ public final class ObjectPatcher {
     JsonObject changed =
         writer.updateExisting(
             call,
-            old ->
-                ObjectPruningAndDefaulting.normalizePatched(
-                    call, apply(call, change, old), duplicates, body));
+            old -> {
+              JsonObject patched =
+                  ObjectPruningAndDefaulting.normalizePatched(
+                      call, apply(call, change, old), duplicates, body);
+              checkIdentity(call, patched, old);
+              return patched;
+            });
 
     return new ObjectWriter.Written(changed, false);
+  }
+
+  /** Rejects a patch that changes the name, namespace or UID. */
+  static void checkIdentity(ResourceCall call, JsonObject patched, JsonObject old) {
+    call.checkNamespace(patched);
+    call.requireName(patched);
+    String uid = ObjectMetadataAccessor.uid(patched);
+    if (!uid.isEmpty() && !uid.equals(ObjectMetadataAccessor.uid(old))) {
+      ResourceVersions.checkCurrent(call, patched, old);
+      throw ApiErrors.invalid(
+          call.type().group(),
+          call.type().kind(),
+          call.name(),
+          List.of(FieldError.invalid("metadata.uid", uid, "field is immutable")));
+    }
   }
 
   /** Applies a JSON, merge or strategic merge patch to an object that is not itself stored. */
   public static JsonObject patchInMemory(
       ResourceCall call, String mediaType, byte[] body, JsonObject object, StructType struct) {
-    return apply(call, operator(call, mediaType, body, struct, new ArrayList<>()), object);
+    JsonObject patched =
+        apply(call, operator(call, mediaType, body, struct, new ArrayList<>()), object);
+    try {
+      return TypedReader.read(struct, patched);
+    } catch (TypeMismatchException e) {
+      throw ObjectPruningAndDefaulting.invalidPatch(body, e);
+    }
   }
 
   private static UnaryOperator<JsonObject> operator(
@@ -71,14 +100,15 @@ public final class ObjectPatcher {
         yield old -> JsonPatch.apply(old, patch);
       }
       case MERGE_PATCH -> {
-        JsonObject patch = parseObject(body, duplicates);
+        JsonObject patch = asObject(ObjectPruningAndDefaulting.parseJson(body, duplicates));
         yield old -> MergePatch.apply(old, patch);
       }
       case STRATEGIC_PATCH -> {
         if (struct == null) {
           throw unsupported(call);
         }
-        JsonObject patch = parseObject(body, duplicates);
+        Object parsed = ObjectPruningAndDefaulting.parseJson(body, duplicates);
+        JsonObject patch = parsed == null ? new JsonObject() : asObject(wholeNumbers(parsed));
         yield old -> StrategicMergePatch.apply(struct, old, patch);
       }
       default -> throw unsupported(call);
@@ -95,6 +125,9 @@ public final class ObjectPatcher {
   }
 
   private static StatusException toStatusException(ResourceCall call, PatchException failure) {
+    if (failure.isFailedMerge()) {
+      return ApiErrors.unclassified(String.valueOf(failure.getMessage()));
+    }
     return switch (failure.reason()) {
       case MALFORMED -> ApiErrors.badRequest(String.valueOf(failure.getMessage()));
       case INAPPLICABLE ->
@@ -107,8 +140,23 @@ public final class ObjectPatcher {
     };
   }
 
-  private static JsonObject parseObject(byte[] body, List<String> duplicates) {
-    @Nullable Object patch = ObjectPruningAndDefaulting.parseJson(body, duplicates);
+  /**
+   * Converts numbers such as 2.0 to integers, in place. Only strategic merge patches allow them.
+   */
+  private static @Nullable Object wholeNumbers(@Nullable Object value) {
+    if (value instanceof JsonObject object) {
+      for (int i = 0; i < object.size(); i++) {
+        object.setValueAt(i, wholeNumbers(object.valueAt(i)));
+      }
+    } else if (value instanceof JsonArray items) {
+      items.forEach(ObjectPatcher::wholeNumbers);
+    } else if (value instanceof Double real && real == (double) real.longValue()) {
+      return real.longValue();
+    }
+    return value;
+  }
+
+  private static JsonObject asObject(@Nullable Object patch) {
     if (patch instanceof JsonObject object) {
       return object;
     }

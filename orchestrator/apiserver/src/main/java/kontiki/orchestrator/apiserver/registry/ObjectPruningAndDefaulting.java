@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.registry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import kontiki.orchestrator.api.apply.ItemKeys;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.CustomVersion;
@@ -12,12 +11,14 @@ import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.schema.TypeMismatchException;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.Validation;
 import kontiki.orchestrator.api.validation.Warnings;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /** Applies schemas to objects: unknown fields, types, defaults and canonical form. Pure. */
@@ -48,31 +49,32 @@ public final class ObjectPruningAndDefaulting {
     try {
       return normalizeAndReport(call, object, duplicates);
     } catch (TypeMismatchException e) {
-      String text = new String(patch, StandardCharsets.UTF_8);
-      throw ApiErrors.invalid(
-          "", "", "", List.of(FieldError.invalid("patch", text, e.conversion())));
+      throw invalidPatch(patch, e);
     }
+  }
+
+  /** Returns the error for a patch that gives a field a value of the wrong type. */
+  static StatusException invalidPatch(byte[] patch, TypeMismatchException cause) {
+    String text = new String(patch, StandardCharsets.UTF_8);
+    return ApiErrors.invalid(
+        "", "", "", List.of(FieldError.invalid("patch", text, cause.conversion())));
   }
 
   private static JsonObject normalizeAndReport(
       ResourceCall call, JsonObject object, List<String> duplicates) {
     object.put("apiVersion", call.type().apiVersion());
     object.put("kind", call.type().kind());
+    JsonArray managedFields = object.listAt("metadata", "managedFields");
+    if (managedFields != null && managedFields.isEmpty()) {
+      // Both [] and [{}] reset the managers, but only the latter survives in canonical form.
+      managedFields.append(new JsonObject());
+    }
     ObjectSchema schema = ObjectSchema.of(call.type());
     List<String> unknown = new ArrayList<>();
     JsonObject canonical =
         schema.read(object, field -> unknown.add(fieldMessage("unknown", field)));
     report(call, problems(call, unknown, duplicates));
     return schema.complete(canonical);
-  }
-
-  private static JsonObject read(
-      ResourceType type, JsonObject object, Consumer<String> unknownField) {
-    try {
-      return ObjectSchema.of(type).read(object, unknownField);
-    } catch (TypeMismatchException e) {
-      throw ApiErrors.badRequest(cannotHandle(type) + e.getMessage());
-    }
   }
 
   /**
@@ -98,10 +100,15 @@ public final class ObjectPruningAndDefaulting {
    */
   static void checkApplied(ResourceCall call, JsonObject config, List<String> duplicates) {
     List<String> errors = new ArrayList<>();
-    read(call.type(), config, field -> errors.add("." + field + ": field not declared in schema"));
+    try {
+      ObjectSchema.of(call.type())
+          .read(config, field -> errors.add("." + field + ": field not declared in schema"));
+    } catch (TypeMismatchException e) {
+      errors.add(e.getMessage());
+    }
     errors.addAll(ItemKeys.problems(ObjectSchema.of(call.type()).shape(), config));
     if (!errors.isEmpty()) {
-      throw ApiErrors.notMergeable(
+      throw ApiErrors.unclassified(
           "failed to create typed patch object ("
               + (call.type().namespaced() ? call.namespace() : "")
               + "/"
@@ -175,7 +182,11 @@ public final class ObjectPruningAndDefaulting {
 
   /** Returns the object in the canonical form used for storage. */
   static JsonObject normalize(ResourceType type, JsonObject object) {
-    return read(type, object, field -> {});
+    try {
+      return ObjectSchema.of(type).read(object, field -> {});
+    } catch (TypeMismatchException e) {
+      throw ApiErrors.badRequest(cannotHandle(type) + e.getMessage());
+    }
   }
 
   /**

@@ -117,7 +117,7 @@ public final class ObjectReader {
     if (version.isEmpty()) {
       return latest(resource, call.namespace());
     }
-    long requested = ResourceVersions.parse(version);
+    long requested = ResourceVersions.parseForList(version);
     boolean exact =
         options.isExact() || (options.limit() > 0 && options.match().isEmpty() && requested > 0);
     if (exact) {

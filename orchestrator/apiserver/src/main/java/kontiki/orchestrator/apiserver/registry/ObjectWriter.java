@@ -56,7 +56,7 @@ public final class ObjectWriter {
       RandomGenerator random) {
     this.storage = storage;
     this.admission = admission;
-    this.admissionAdapter = new AdmissionAdapter(admission);
+    this.admissionAdapter = new AdmissionAdapter(admission, clock);
     this.heapGuard = heapGuard;
     this.clock = clock;
     this.random = random;
@@ -110,10 +110,14 @@ public final class ObjectWriter {
     StoredResource resource = call.resource();
     ResourceStrategy strategy = resource.strategy();
     Instant now = clock.instant();
-    boolean hasResourceVersion = !ObjectMetadataAccessor.resourceVersion(object).isEmpty();
+    boolean hasResourceVersion =
+        ObjectMetadataAccessor.resourceVersion(object).matches("0*[1-9]\\d*");
     ObjectPruningAndDefaulting.setTypeAndNamespace(call, object);
     ObjectMetadataAccessor.fillForCreate(object, newUid(), Timestamps.seconds(now));
+    ManagedFieldsTracker.recordWrite(call, object, null, now);
+    Object managedFields = object.at("metadata", "managedFields");
     admission.admit(new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, object, null));
+    ManagedFieldsTracker.restoreIfMalformed(call, object, managedFields);
     JsonObject stored = ObjectConverter.convert(object, resource.type());
     StatusRules.clearForCreate(call.type(), stored);
     strategy.prepareForCreate(stored, now);
@@ -122,14 +126,14 @@ public final class ObjectWriter {
       ObjectMetadataAccessor.of(stored).put("generation", 1L);
     }
     stored = ObjectPruningAndDefaulting.normalize(resource.type(), stored);
-    ManagedFieldsTracker.recordWrite(call, stored, null, now);
+
     List<FieldError> errors = ObjectPruningAndDefaulting.validate(call, stored, null);
     errors.addAll(strategy.validate(stored));
     rejectIfInvalid(call, ObjectMetadataAccessor.name(stored), errors);
     admission.validate(new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, stored, null));
     ObjectPruningAndDefaulting.warnings(call, stored, null).forEach(call::warn);
     if (hasResourceVersion && !call.options().dryRun() && !call.options().createOnUpdate()) {
-      throw ApiErrors.badRequest("resourceVersion should not be set on objects to be created");
+      throw ApiErrors.unclassified("resourceVersion should not be set on objects to be created");
     }
     Runnable undo = strategy.allocate(stored, null, call.options().dryRun());
     boolean done = false;
@@ -249,15 +253,19 @@ public final class ObjectWriter {
   private Attempt tryUpdate(
       ResourceCall call, Storage.Entry entry, JsonObject old, UnaryOperator<JsonObject> change) {
     StoredResource resource = call.resource();
-    JsonObject next = change.apply(ObjectConverter.convert(old.deepCopy(), call.type()));
+    JsonObject live = ObjectConverter.convert(old, call.type());
+    JsonObject next = change.apply(live.deepCopy());
     checkPreconditions(call, next, old);
     ObjectPruningAndDefaulting.setTypeAndNamespace(call, next);
     ObjectMetadataAccessor.preserveSystemFields(next, old);
+    ManagedFieldsTracker.recordWrite(call, next, live, clock.instant());
+    Object managedFields = next.at("metadata", "managedFields");
     next = admissionAdapter.admitUpdate(call, next, old);
+    ManagedFieldsTracker.restoreIfMalformed(call, next, managedFields);
     JsonObject stored = ObjectConverter.convert(next, resource.type());
     stored = prepareForUpdate(call, stored, old);
     stored = ObjectPruningAndDefaulting.normalize(resource.type(), stored);
-    ManagedFieldsTracker.recordWrite(call, stored, old, clock.instant());
+    ManagedFieldsTracker.keepTimesIfUnchanged(stored, old);
     List<FieldError> errors = ObjectPruningAndDefaulting.validate(call, stored, old);
     errors.addAll(SubresourceRules.validate(call.subresource(), stored, old));
     if (!call.subresource().equals("status")
@@ -353,12 +361,7 @@ public final class ObjectWriter {
   }
 
   private static void checkPreconditions(ResourceCall call, JsonObject next, JsonObject old) {
-    String expected = ObjectMetadataAccessor.resourceVersion(next);
-    if (!expected.isEmpty()
-        && !expected.equals("0")
-        && !expected.equals(ObjectMetadataAccessor.resourceVersion(old))) {
-      throw call.modified();
-    }
+    ResourceVersions.checkCurrent(call, next, old);
     String uid = ObjectMetadataAccessor.uid(next);
     if (!uid.isEmpty() && !uid.equals(ObjectMetadataAccessor.uid(old))) {
       throw ObjectDeleter.preconditionFailed(call, "UID", uid, ObjectMetadataAccessor.uid(old));

@@ -117,6 +117,17 @@ public record ResourceCall(
     }
   }
 
+  /** Rejects an object whose name is not that of the request. */
+  public void requireName(JsonObject object) {
+    String given = ObjectMetadataAccessor.name(object);
+    if (given.isEmpty()) {
+      throw ApiErrors.badRequest(
+          "the name of the object (%s based on URL) was undeterminable: name must be provided"
+              .formatted(name));
+    }
+    checkName(given);
+  }
+
   /** Rejects an object name that is neither empty nor that of the request. */
   public void checkName(String given) {
     if (!given.isEmpty() && !given.equals(name)) {

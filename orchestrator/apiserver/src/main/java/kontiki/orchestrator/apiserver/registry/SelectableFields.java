@@ -50,7 +50,6 @@ final class SelectableFields {
           Map.entry("namespaces", List.of("status.phase")),
           Map.entry("services", List.of("spec.clusterIP", "spec.type")),
           Map.entry("replicationcontrollers", List.of("status.replicas")),
-          Map.entry("replicasets.apps", List.of("status.replicas")),
           Map.entry("jobs.batch", List.of("status.successful")),
           Map.entry("resourceslices.resource.k8s.io", List.of("spec.nodeName", "spec.driver")),
           Map.entry("certificatesigningrequests.certificates.k8s.io", List.of("spec.signerName")));
@@ -76,15 +75,23 @@ final class SelectableFields {
 
   /** Returns the name of a field in the storage version. */
   static String storedName(ResourceType type, String field) {
+    if (isHostAlias(type, field)) {
+      return "spec.nodeName";
+    }
     return type.groupResource().equals("events.events.k8s.io")
         ? EVENT_FIELDS.getOrDefault(field, field)
         : field;
+  }
+
+  private static boolean isHostAlias(ResourceType type, String field) {
+    return field.equals("spec.host") && type.groupResource().equals("pods");
   }
 
   static boolean allows(ResourceType type, String field) {
     CustomVersion custom = type.custom();
     return custom != null && custom.selectableFields().containsKey(field)
         || field.equals("metadata.name")
+        || isHostAlias(type, field)
         || (field.equals("metadata.namespace") && type.namespaced())
         || (field.equals("source") && type.groupResource().equals("events"))
         || (type.groupResource().equals("events.events.k8s.io") && EVENT_FIELDS.containsKey(field))

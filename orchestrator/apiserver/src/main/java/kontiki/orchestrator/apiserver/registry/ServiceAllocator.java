@@ -14,6 +14,8 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.orchestrator.api.apply.FieldManager;
+import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -290,10 +292,17 @@ public final class ServiceAllocator {
             .put("labels", labels);
     JsonObject parent =
         JsonObject.of("resource", "services", "namespace", namespace, "name", service);
-    return new JsonObject()
-        .put("kind", "IPAddress")
-        .put("apiVersion", "networking.k8s.io/v1")
-        .put("metadata", metadata)
-        .put("spec", JsonObject.of("parentRef", parent));
+    JsonObject object =
+        new JsonObject()
+            .put("kind", "IPAddress")
+            .put("apiVersion", "networking.k8s.io/v1")
+            .put("metadata", metadata)
+            .put("spec", JsonObject.of("parentRef", parent));
+    ManagedFieldsTracker.recordCreation(
+        BuiltinSchemas.struct("networking/v1", "IPAddress"),
+        object,
+        FieldManager.update(WriteOptions.INTERNAL.fieldManager(), "networking.k8s.io/v1", ""),
+        clock.instant());
+    return object;
   }
 }

@@ -217,8 +217,8 @@ public final class ApiErrors {
             + " KONTIKI_JVM_OPTIONS");
   }
 
-  /** An apply configuration cannot be merged. Kubernetes sets no reason for this error. */
-  public static StatusException notMergeable(String message) {
+  /** Status 500 without a reason, which Kubernetes also returns for some invalid requests. */
+  public static StatusException unclassified(String message) {
     return new StatusException(500, "", message);
   }
 
