@@ -2,7 +2,11 @@ package kontiki.orchestrator.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -102,6 +106,19 @@ class ApiServerCommandFlagsTest {
             "service IP family \"fd00:10:96::/112\" must match public address family \"10.0.0.5\"");
     assertThatThrownBy(() -> parse("--advertise-address=fd00::5"))
         .hasMessageContaining("must match public address family");
+  }
+
+  @Test
+  void listensOnAdvertisedAddressOfThisHost() throws Exception {
+    InetSocketAddress loopback = new InetSocketAddress("127.0.0.1", 6443);
+    assertThat(parse().listen()).containsExactly(loopback);
+    assertThat(parse("--advertise-address=203.0.113.9").listen()).containsExactly(loopback);
+    assumeTrue(NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) != null);
+    String services = "--service-cluster-ip-range=fd00:10:96::/112";
+    assertThat(parse(services, "--advertise-address=::1").listen())
+        .containsExactly(loopback, new InetSocketAddress("::1", 6443));
+    assertThat(parse(services, "--advertise-address=::1", "--bind-address=127.0.0.1").listen())
+        .containsExactly(loopback);
   }
 
   @ParameterizedTest

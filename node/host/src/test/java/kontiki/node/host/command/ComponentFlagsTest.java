@@ -51,6 +51,16 @@ class ComponentFlagsTest {
             .command();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "--apiserver-arg=service-account-max-token-expiration=1h, is not supported",
+    "--apiserver-arg=enable-admission-plugins=PodNodeSelector, is not implemented",
+    "--controllers-arg=controllers=-jobs, not in the list of known controllers"
+  })
+  void refusesKubernetesFlagBeforeAnythingStarts(String argument, String message) {
+    assertThatThrownBy(() -> choose(cluster(), argument)).hasMessageContaining(message);
+  }
+
   @Test
   void flagReplacesDefaultAndPersists() throws IOException {
     choose(

@@ -116,6 +116,7 @@ class KubeadmFileTest {
           - {name: oidc-required-claim, value: a=1}
           - {name: oidc-required-claim, value: b=2}
           - {name: profiling, value: "false"}
+          - {name: service-account-max-token-expiration, value: 1h}
         scheduler: {extraArgs: {bind-address: 0.0.0.0, scheduler-name: second}}
         etcd: {local: {extraArgs: {quota-backend-bytes: 4000000000}}}
         ---
@@ -129,6 +130,7 @@ class KubeadmFileTest {
             "--apiserver-arg=anonymous-auth=false",
             "--apiserver-arg=oidc-required-claim=a=1",
             "--apiserver-arg=oidc-required-claim=b=2",
+            "--apiserver-arg=service-account-max-token-expiration=1h",
             "--etcd-arg=quota-backend-bytes=4000000000",
             "--kubelet-arg=pod-max-pids=100",
             "--scheduler-arg=scheduler-name=second");

@@ -1,7 +1,11 @@
 package kontiki.orchestrator.apiserver.options;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
@@ -24,6 +28,7 @@ import picocli.CommandLine.Option;
 /** Flags for the listen addresses, the serving certificate and the client CAs. */
 public final class ServingOptions {
   private static final int PORT_MAX = 65_535;
+  private static final String LOOPBACK = "127.0.0.1";
   private static final List<String> SELF_SIGNED_HOSTS =
       List.of(
           "localhost", "127.0.0.1", "kubernetes", "kubernetes.default", "kubernetes.default.svc");
@@ -32,8 +37,9 @@ public final class ServingOptions {
       names = "--bind-address",
       split = ",",
       paramLabel = "IP",
-      defaultValue = "127.0.0.1",
-      description = "Address to listen on; may be repeated. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Address to listen on; may be repeated. Default: 127.0.0.1, and --advertise-address if"
+              + " this host has it.")
   private List<String> bindAddresses = List.of();
 
   @Option(
@@ -103,12 +109,27 @@ public final class ServingOptions {
           "--secure-port: " + securePort + " is not a port from 1 to " + PORT_MAX);
     }
     List<InetSocketAddress> listen = new ArrayList<>();
-    for (String address : bindAddresses) {
+    for (String address : bindAddresses.isEmpty() ? defaultBindAddresses() : bindAddresses) {
       listen.add(
           new InetSocketAddress(
               ApiServerFlagParser.address("--bind-address", address), securePort));
     }
     return listen;
+  }
+
+  /** kubeadm sets only --advertise-address, because Kubernetes listens on all addresses. */
+  private List<String> defaultBindAddresses() {
+    if (advertiseAddress == null || advertiseAddress.equals(LOOPBACK)) {
+      return List.of(LOOPBACK);
+    }
+    InetAddress advertised = ApiServerFlagParser.address("--advertise-address", advertiseAddress);
+    try {
+      return NetworkInterface.getByInetAddress(advertised) == null
+          ? List.of(LOOPBACK)
+          : List.of(LOOPBACK, advertiseAddress);
+    } catch (SocketException e) {
+      throw new UncheckedIOException("cannot list this host's addresses: set --bind-address", e);
+    }
   }
 
   /**

@@ -10,14 +10,12 @@ import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.crypto.opts.AllowWeakRSAKey;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
-import java.util.List;
+import java.security.interfaces.RSAPrivateKey;
 import java.util.Set;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.PkiException;
 
 /**
  * Signs the tokens in Secrets of type {@code kubernetes.io/service-account-token}: non-expiring
@@ -34,30 +32,16 @@ public final class LegacyTokenSigner {
   }
 
   /**
-   * Creates a signer from a PEM-encoded PKCS #8 private key, RSA or EC.
+   * Creates a signer from a PEM-encoded RSA or EC private key, in PKCS #8, PKCS #1 or SEC 1 format.
    *
-   * @throws IllegalArgumentException if the text contains no such key
+   * @throws PkiException if the text contains no such key
    */
   public static LegacyTokenSigner ofPem(String pem) {
-    String base64 =
-        pem.lines().filter(line -> !line.startsWith("-----")).reduce("", String::concat);
-    byte[] der;
-    try {
-      der = Base64.getDecoder().decode(base64);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("the service-account key is not valid PEM", e);
+    PrivateKey key = Pem.privateKey(pem, "the service account key");
+    if (!(key instanceof RSAPrivateKey || key instanceof ECPrivateKey)) {
+      throw new PkiException("the service account key must be an RSA or EC key");
     }
-    GeneralSecurityException last = null;
-    for (String algorithm : List.of("RSA", "EC")) {
-      try {
-        return new LegacyTokenSigner(
-            KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der)));
-      } catch (GeneralSecurityException e) {
-        last = e;
-      }
-    }
-    throw new IllegalArgumentException(
-        "the service-account key is not an RSA or EC key in PKCS #8 format", last);
+    return new LegacyTokenSigner(key);
   }
 
   /** Returns a token for a ServiceAccount, bound to the Secret that holds it. */

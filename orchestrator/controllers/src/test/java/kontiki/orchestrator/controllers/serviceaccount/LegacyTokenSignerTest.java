@@ -3,11 +3,13 @@ package kontiki.orchestrator.controllers.serviceaccount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jwt.SignedJWT;
+import java.io.StringWriter;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
-import java.util.Base64;
 import java.util.Map;
+import kontiki.pki.ca.Pem;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,8 +25,14 @@ class LegacyTokenSignerTest {
     KeyPairGenerator generator = KeyPairGenerator.getInstance(keyType);
     generator.initialize(bits);
     KeyPair keys = generator.generateKeyPair();
+    // For RSA, this writes PKCS #1, as kubeadm does.
+    StringWriter pem = new StringWriter();
+    try (JcaPEMWriter writer = new JcaPEMWriter(pem)) {
+      writer.writeObject(keys.getPrivate());
+    }
     LegacyTokenSigner signer =
-        LegacyTokenSigner.ofPem(Base64.getEncoder().encodeToString(keys.getPrivate().getEncoded()));
+        LegacyTokenSigner.ofPem(
+            keyType.equals("RSA") ? pem.toString() : Pem.encode(keys.getPrivate()));
 
     SignedJWT token = SignedJWT.parse(signer.sign("shop", "web", "u1", "web-token"));
 
