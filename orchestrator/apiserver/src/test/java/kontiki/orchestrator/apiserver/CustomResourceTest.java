@@ -169,6 +169,13 @@ class CustomResourceTest {
   }
 
   @Test
+  void lastPageHasEmptyContinueToken() throws Exception {
+    String path = createCrd("pages", "Page", version("v1", true, ""));
+    assertThat(client.get(path).ok().at("metadata", "continue")).isEqualTo("");
+    assertThat(client.get(CRDS).ok().at("metadata", "continue")).isNull();
+  }
+
+  @Test
   void objectMustStateItsKind() throws Exception {
     String path = createCrd("kinds", "Kind", version("v1", true, ""));
     client.post(path, "{'metadata':{'name':'a'},'spec':{'size':1}}").rejected(400);

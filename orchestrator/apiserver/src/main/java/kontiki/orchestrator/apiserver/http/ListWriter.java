@@ -70,7 +70,11 @@ record ListWriter(ResourceType type, ResponseFormat format, ObjectList list) {
 
   private JsonObject metadata() {
     JsonObject metadata = JsonObject.of("resourceVersion", Long.toString(list.revision()));
-    JsonFields.putUnlessEmpty(metadata, "continue", list.continueToken());
+    // Kubernetes omits an empty token, except from a list of whole custom resources.
+    boolean isCustom = type.custom() != null && format.view() == ResponseFormat.View.WHOLE;
+    if (isCustom || !list.continueToken().isEmpty()) {
+      metadata.put("continue", list.continueToken());
+    }
     JsonFields.putUnlessNull(metadata, "remainingItemCount", list.remaining());
     return metadata;
   }
