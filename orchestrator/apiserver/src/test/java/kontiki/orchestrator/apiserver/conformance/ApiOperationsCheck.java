@@ -153,7 +153,9 @@ record ApiOperationsCheck(
     private void awaitObserved(String name) throws Exception {
       client.await(
           path + "?fieldSelector=metadata.name%3D" + name,
-          event -> event.at("object", "status", "observedGeneration") != null);
+          event ->
+              event.at("object", "status", "observedGeneration") != null
+                  || event.at("object", "status", "conditions") != null);
     }
 
     private void change(String one) throws Exception {

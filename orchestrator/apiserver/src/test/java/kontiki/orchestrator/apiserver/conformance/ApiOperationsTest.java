@@ -30,7 +30,9 @@ class ApiOperationsTest {
                 + "'distinguisherMethod':{'type':'ByUser'},'rules':[{"
                 + "'subjects':[{'kind':'User','user':{'name':'example-e2e-non-existent'}}],"
                 + "'nonResourceRules':[{'verbs':['get'],'nonResourceURLs':['*']}]}]}")
-        .withStatusOnly(CONDITION)
+        .withObservedStatus()
+        .withStatusOnly(
+            "'conditions':[{'type':'Dangling','status':'False'},{'type':'E2E','status':'True'}]")
         .check(api);
   }
 
