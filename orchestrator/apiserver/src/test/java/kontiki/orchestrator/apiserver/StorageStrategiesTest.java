@@ -78,6 +78,20 @@ class StorageStrategiesTest {
   }
 
   @Test
+  void emptyListsAreReturnedAsNull() throws Exception {
+    String nodes = "/apis/storage.k8s.io/v1/csinodes";
+    String node =
+        "{'metadata':{'name':'n'},'spec':{'drivers':[{'name':'d','nodeID':'n','topologyKeys':[]}]}}";
+    String claims = "/apis/resource.k8s.io/v1/namespaces/default/resourceclaims";
+    String claim = "{'metadata':{'name':'empty'},'spec':{'devices':{'requests':[]}}}";
+
+    assertThat(client.post(nodes, node).ok().toString()).contains("\"topologyKeys\":null");
+    assertThat(merge(nodes + "/n", "{'spec':{'drivers':[]}}").ok().toString())
+        .contains("\"drivers\":null");
+    assertThat(client.post(claims, claim).ok().toString()).contains("\"requests\":null");
+  }
+
+  @Test
   void adminAccessToDevicesNeedsTheNamespaceLabel() throws Exception {
     client
         .post(

@@ -176,7 +176,7 @@ final class PersistentVolumeValidation {
     List<JsonObject> expressions = affinityExpressions(spec);
     for (int i = 0; i < Math.min(expressions.size(), oldExpressions.size()); i++) {
       String key = expressions.get(i).string("key", "");
-      if (key.equals(GA_LABELS.get(oldExpressions.get(i).string("key", "")))) {
+      if (key.equals(GA_LABELS.getOrDefault(oldExpressions.get(i).string("key", ""), ""))) {
         oldExpressions.get(i).put("key", key);
       }
     }
