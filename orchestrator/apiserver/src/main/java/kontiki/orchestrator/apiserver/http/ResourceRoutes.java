@@ -1,6 +1,7 @@
 package kontiki.orchestrator.apiserver.http;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import kontiki.orchestrator.api.catalog.ResourceType;
