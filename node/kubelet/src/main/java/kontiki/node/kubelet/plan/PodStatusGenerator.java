@@ -10,9 +10,11 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
@@ -148,11 +150,17 @@ public final class PodStatusGenerator {
     if (Boolean.TRUE.equals(spec.getHostNetwork())) {
       ips = inputs.hostIps();
     } else if (sandbox != null) {
-      ips = sandbox.ips();
+      ips = firstOfEachFamily(sandbox.ips());
     }
     if (!ips.isEmpty()) {
       status.withPodIP(ips.getFirst()).withPodIPs(ips.stream().map(PodIP::new).toList());
     }
+  }
+
+  /** A CNI plugin may assign more addresses than a pod's status can hold. */
+  private static List<String> firstOfEachFamily(List<String> ips) {
+    Set<IpFamily> seen = new HashSet<>();
+    return ips.stream().filter(ip -> seen.add(IpFamily.of(ip))).toList();
   }
 
   private List<PodCondition> conditions(

@@ -16,6 +16,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import kontiki.node.kubelet.plan.PodStatusGenerator;
+import kontiki.node.kubelet.plan.TerminatedContainers;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
@@ -327,7 +328,9 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
                 new PodBuilder(base)
                     .withStatus(
                         withClaimsOf(
-                            base, PodStatusGenerator.withExternalConditions(status, known)))
+                            base,
+                            TerminatedContainers.keep(
+                                base, PodStatusGenerator.withExternalConditions(status, known))))
                     .build()));
       } catch (ApiException apiError) {
         if (apiError.isNotFound()) {

@@ -75,7 +75,7 @@ class PodStatusGeneratorTest {
 
   private PodStatus status(Pod pod) {
     SandboxInstance sandbox =
-        new SandboxInstance("s", 0, true, false, NOW, List.of("10.0.0.1", "fd00::2"));
+        new SandboxInstance("s", 0, true, false, NOW, List.of("10.0.0.1", "10.0.0.2", "fd00::2"));
     return PodStatusGenerator.of(
         new PodStatusInputs(
             pod,

@@ -2,6 +2,8 @@ package kontiki.node.kubelet.pod;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -145,6 +147,51 @@ class PodStatusManagerTest {
     reportAndSettle(pods.get("a"), ready);
 
     assertThat(KubeletUnderTest.ready(pods.get("a"))).isTrue();
+  }
+
+  @Test
+  void containerThatIsNotRestartedStaysTerminated() {
+    Pod pod =
+        pods.update(
+            new PodBuilder(create("b"))
+                .editSpec()
+                .withRestartPolicy("OnFailure")
+                .endSpec()
+                .build());
+    reportAndSettle(
+        pod,
+        new PodStatusBuilder()
+            .withContainerStatuses(exited("done", 0), exited("failed", 1))
+            .build());
+
+    reportAndSettle(
+        pod,
+        new PodStatusBuilder().withContainerStatuses(waiting("done"), waiting("failed")).build());
+
+    assertThat(pods.get("b").getStatus().getContainerStatuses())
+        .containsExactly(exited("done", 0), waiting("failed"));
+  }
+
+  private static ContainerStatus exited(String name, int exitCode) {
+    return new ContainerStatusBuilder()
+        .withName(name)
+        .withNewState()
+        .withNewTerminated()
+        .withExitCode(exitCode)
+        .endTerminated()
+        .endState()
+        .build();
+  }
+
+  private static ContainerStatus waiting(String name) {
+    return new ContainerStatusBuilder()
+        .withName(name)
+        .withNewState()
+        .withNewWaiting()
+        .withReason("ContainerCreating")
+        .endWaiting()
+        .endState()
+        .build();
   }
 
   private Pod create(String name) {

@@ -6,17 +6,27 @@ import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Sets the defaults of HorizontalPodAutoscalers. */
 final class AutoscalerDefaults {
+  private static final int CPU_UTILIZATION_PERCENT = 80;
+
+  /** Holds the metrics that autoscaling/v1 has no field for. */
+  private static final String METRICS_ANNOTATION = "autoscaling.alpha.kubernetes.io/metrics";
+
   private AutoscalerDefaults() {}
 
   static void v1(JsonObject autoscaler) {
-    FieldDefaulter.setIfNull(autoscaler.ensureObject("spec"), "minReplicas", 1);
+    JsonObject spec = autoscaler.ensureObject("spec");
+    FieldDefaulter.setIfNull(spec, "minReplicas", 1);
+    if (autoscaler.at("metadata", "annotations", METRICS_ANNOTATION) == null) {
+      FieldDefaulter.setIfNull(spec, "targetCPUUtilizationPercentage", CPU_UTILIZATION_PERCENT);
+    }
   }
 
   static void v2(JsonObject autoscaler) {
     JsonObject spec = autoscaler.ensureObject("spec");
     FieldDefaulter.setIfNull(spec, "minReplicas", 1);
     if (spec.objects("metrics").isEmpty()) {
-      JsonObject target = JsonObject.of("type", "Utilization", "averageUtilization", 80);
+      JsonObject target =
+          JsonObject.of("type", "Utilization", "averageUtilization", CPU_UTILIZATION_PERCENT);
       spec.put(
           "metrics",
           List.of(
@@ -29,7 +39,7 @@ final class AutoscalerDefaults {
           behavior.ensureObject("scaleUp"), 0, policy("Pods", 4, 15), policy("Percent", 100, 15));
       JsonObject down = behavior.ensureObject("scaleDown");
       FieldDefaulter.setIfNull(down, "selectPolicy", "Max");
-      if (down.objects("policies").isEmpty()) {
+      if (down.get("policies") == null) {
         down.put("policies", JsonArray.of(policy("Percent", 100, 15)));
       }
     }
@@ -38,7 +48,7 @@ final class AutoscalerDefaults {
   private static void scalingRules(JsonObject rules, int window, JsonObject... policies) {
     FieldDefaulter.setIfNull(rules, "stabilizationWindowSeconds", window);
     FieldDefaulter.setIfNull(rules, "selectPolicy", "Max");
-    if (rules.objects("policies").isEmpty()) {
+    if (rules.get("policies") == null) {
       rules.put("policies", List.of(policies));
     }
   }

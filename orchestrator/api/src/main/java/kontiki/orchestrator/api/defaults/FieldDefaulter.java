@@ -1,5 +1,6 @@
 package kontiki.orchestrator.api.defaults;
 
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,13 @@ final class FieldDefaulter {
     JsonObject present = object.object(key);
     if ((present == null || present.isEmpty()) && value != null && !value.isEmpty()) {
       object.put(key, value.deepCopy());
+    }
+  }
+
+  /** Sets an empty list to null, which is how Kubernetes returns a list that it never omits. */
+  static void clearIfEmpty(@Nullable JsonObject object, String key) {
+    if (object != null && object.get(key) instanceof JsonArray list && list.isEmpty()) {
+      object.put(key, null);
     }
   }
 }

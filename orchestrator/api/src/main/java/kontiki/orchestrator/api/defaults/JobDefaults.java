@@ -15,8 +15,12 @@ final class JobDefaults {
     FieldDefaulter.setIfNull(spec, "parallelism", 1);
     boolean perIndex = spec.get("backoffLimitPerIndex") != null;
     FieldDefaulter.setIfNull(spec, "backoffLimit", perIndex ? Integer.MAX_VALUE : 6);
-    FieldDefaulter.copyIfEmpty(
-        job.ensureObject("metadata"), "labels", spec.objectAt("template", "metadata", "labels"));
+    // A new Job with a generated selector gets its labels after the template has the generated
+    // ones.
+    if (spec.bool("manualSelector") || job.at("metadata", "creationTimestamp") != null) {
+      FieldDefaulter.copyIfEmpty(
+          job.ensureObject("metadata"), "labels", spec.objectAt("template", "metadata", "labels"));
+    }
     FieldDefaulter.setIfNull(spec, "completionMode", "NonIndexed");
     FieldDefaulter.setIfNull(spec, "suspend", false);
     FieldDefaulter.setIfNull(spec, "manualSelector", false);
@@ -28,6 +32,7 @@ final class JobDefaults {
   }
 
   private static void failurePolicy(JsonObject jobSpec) {
+    FieldDefaulter.clearIfEmpty(jobSpec.object("podFailurePolicy"), "rules");
     for (JsonObject rule : JsonFields.objectOrEmpty(jobSpec, "podFailurePolicy").objects("rules")) {
       for (JsonObject pattern : rule.objects("onPodConditions")) {
         FieldDefaulter.setIfEmpty(pattern, "status", "True");

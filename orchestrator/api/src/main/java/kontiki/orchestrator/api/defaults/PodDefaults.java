@@ -1,8 +1,10 @@
 package kontiki.orchestrator.api.defaults;
 
+import java.util.List;
 import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.quota.PodAmounts;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.AppArmorAnnotation;
 import kontiki.orchestrator.api.value.ImageName;
@@ -26,10 +28,29 @@ final class PodDefaults {
       }
     }
     podRequests(spec);
+    if (spec.integer("terminationGracePeriodSeconds", 0) < 0) {
+      spec.put("terminationGracePeriodSeconds", 1);
+    }
+    for (JsonObject volume : spec.objects("volumes")) {
+      FieldDefaulter.clearIfEmpty(volume.object("projected"), "sources");
+    }
+    podIps(JsonFields.objectOrEmpty(pod, "status"));
     if (pod.at("metadata", "creationTimestamp") == null
         && !"windows".equals(spec.stringAt("os", "name"))) {
       spec.objects("initContainers").forEach(container -> appArmor(pod, container));
       spec.objects("containers").forEach(container -> appArmor(pod, container));
+    }
+  }
+
+  /** Syncs podIP, which takes precedence, with the first item of podIPs. */
+  private static void podIps(JsonObject status) {
+    String ip = status.string("podIP", "");
+    List<JsonObject> ips = status.objects("podIPs");
+    String first = ips.isEmpty() ? "" : ips.getFirst().string("ip", "");
+    if (ip.isEmpty()) {
+      JsonFields.putUnlessEmpty(status, "podIP", first);
+    } else if (!ip.equals(first)) {
+      status.put("podIPs", JsonArray.of(JsonObject.of("ip", ip)));
     }
   }
 
@@ -131,9 +152,11 @@ final class PodDefaults {
     httpGet(container.objectAt("lifecycle", "preStop"));
   }
 
-  /** Returns Always for the tag latest or for neither tag nor digest, otherwise IfNotPresent. */
+  /** Returns Always for a valid reference with the tag latest, or with neither tag nor digest. */
   static String pullPolicy(String image) {
-    return ImageName.parse(image).latest() ? "Always" : "IfNotPresent";
+    return ImageName.parse(image).latest() && ImageReferences.isValid(image)
+        ? "Always"
+        : "IfNotPresent";
   }
 
   private static void probe(@Nullable JsonObject probe) {

@@ -37,6 +37,10 @@ final class WorkloadDefaults {
   }
 
   static void daemonSet(JsonObject set) {
+    FieldDefaulter.setIfNull(
+        set.ensureObject("metadata").ensureObject("annotations"),
+        "deprecated.daemonset.template.generation",
+        "0");
     JsonObject spec = set.ensureObject("spec");
     JsonObject strategy = spec.ensureObject("updateStrategy");
     FieldDefaulter.setIfEmpty(strategy, "type", "RollingUpdate");

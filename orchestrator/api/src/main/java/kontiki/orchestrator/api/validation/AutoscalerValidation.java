@@ -13,6 +13,10 @@ final class AutoscalerValidation {
   private static final List<String> TYPES =
       List.of("ContainerResource", "External", "Object", "Pods", "Resource");
 
+  /** Only the first source that a metric has is validated. */
+  private static final List<String> SOURCES =
+      List.of("object", "external", "pods", "resource", "containerResource");
+
   private AutoscalerValidation() {}
 
   static void autoscaler(ValidatedObjectView autoscaler, @Nullable JsonObject old) {
@@ -28,7 +32,8 @@ final class AutoscalerValidation {
     if (maxReplicas < minReplicas) {
       spec.invalid("maxReplicas", maxReplicas, "must be greater than or equal to `minReplicas`");
     }
-    objectReference(spec.child("scaleTargetRef"));
+    ValidatedObjectView target = spec.child("scaleTargetRef");
+    objectReference(target, target.string("kind").equals("ReplicationController"));
     Long utilization = spec.number("targetCPUUtilizationPercentage");
     if (utilization != null && utilization < 1) {
       spec.invalid("targetCPUUtilizationPercentage", utilization, "must be greater than 0");
@@ -39,36 +44,45 @@ final class AutoscalerValidation {
     }
   }
 
-  private static void objectReference(ValidatedObjectView reference) {
+  private static void objectReference(ValidatedObjectView reference, boolean allowsCoreGroup) {
     reference.requireFormat("kind", Names::pathSegment);
     reference.requireFormat("name", Names::pathSegment);
+    String apiVersion = reference.string("apiVersion");
+    int slash = apiVersion.indexOf('/');
+    if (slash != apiVersion.lastIndexOf('/')) {
+      reference.invalid("apiVersion", apiVersion, "unexpected GroupVersion string: " + apiVersion);
+    } else if (slash <= 0 && !allowsCoreGroup) {
+      reference.invalid("apiVersion", apiVersion, "apiVersion must specify API group");
+    }
   }
 
   private static void metric(ValidatedObjectView metric) {
     String type = metric.string("type");
     metric.requireNonEmpty("type", "must specify a metric source type");
-    if (!TYPES.contains(type)) {
+    String expected = "";
+    if (TYPES.contains(type)) {
+      expected = Character.toLowerCase(type.charAt(0)) + type.substring(1);
+    } else {
       metric.unsupported("type", type, TYPES);
-      return;
     }
-    String source = Character.toLowerCase(type.charAt(0)) + type.substring(1);
-    if (!metric.has(source)) {
-      metric.required(source, "must populate information for the given metric source");
+    List<String> present = SOURCES.stream().filter(metric::has).toList();
+    if (!present.isEmpty()) {
+      source(metric.child(present.getFirst()), present.getFirst());
     }
-    for (String other : List.of("object", "external", "pods", "resource", "containerResource")) {
-      if (metric.has(other) && !other.equals(source)) {
-        metric.forbidden(other, "must populate the given metric source only");
+    if (!expected.isEmpty() && !metric.has(expected)) {
+      metric.required(expected, "must populate information for the given metric source");
+    }
+    for (String source : present) {
+      if (present.size() > 1 && !source.equals(expected)) {
+        metric.forbidden(source, "must populate the given metric source only");
       }
-    }
-    if (metric.has(source)) {
-      source(metric.child(source), source);
     }
   }
 
   private static void source(ValidatedObjectView source, String kind) {
     boolean isResourceMetric = kind.equals("resource") || kind.equals("containerResource");
     if (kind.equals("object")) {
-      objectReference(source.child("describedObject"));
+      objectReference(source.child("describedObject"), true);
     }
     if (!isResourceMetric) {
       ValidatedObjectView metric = source.child("metric");
@@ -77,8 +91,12 @@ final class AutoscalerValidation {
     } else {
       source.requireNonEmpty("name", "must specify a resource name");
     }
-    if (kind.equals("containerResource") && source.string("container").isEmpty()) {
-      source.required("container", "must specify a container");
+    if (kind.equals("containerResource")) {
+      if (!source.string("name").isEmpty()) {
+        ResourceRequirementsValidation.containerResource(source, "name", source.string("name"));
+      }
+      source.requireNonEmpty("container", "must specify a container");
+      source.checkFormat("container", Names::dnsLabel);
     }
     ValidatedObjectView target = source.child("target");
     target(target);
@@ -161,6 +179,9 @@ final class AutoscalerValidation {
       if (policy.number("periodSeconds", 0) > MAX_PERIOD_SECONDS) {
         policy.invalid("periodSeconds", "must be less than or equal to " + MAX_PERIOD_SECONDS);
       }
+    }
+    if (rules.has("tolerance") && Quantity.parse(rules.string("tolerance")).signum() < 0) {
+      rules.invalid("tolerance", ValidatedObjectView.NOT_NEGATIVE);
     }
   }
 }

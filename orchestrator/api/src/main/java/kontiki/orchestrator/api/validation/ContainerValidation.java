@@ -13,6 +13,7 @@ final class ContainerValidation {
   private static final String SIDECAR_ONLY =
       "may not be set for init containers without restartPolicy=Always";
   private static final String NOT_EPHEMERAL = "cannot be set for an Ephemeral Container";
+  private static final List<String> RESTART_POLICIES = List.of("Always", "Never", "OnFailure");
   private static final List<String> PROBES =
       List.of("livenessProbe", "readinessProbe", "startupProbe");
 
@@ -34,7 +35,7 @@ final class ContainerValidation {
         container.duplicate("name", container.string("name"));
       }
       ProbeAndHookValidation.check(container, pod);
-      container.forbidIfSet("restartPolicy", "may not be set for non-init containers");
+      container.oneOf("restartPolicy", RESTART_POLICIES);
     }
     hostPorts(containers);
     return names;
@@ -43,7 +44,7 @@ final class ContainerValidation {
   private static void initContainers(PodValidationContext pod, Set<String> names) {
     for (ValidatedObjectView container : pod.spec().children("initContainers")) {
       common(container, pod);
-      container.oneOf("restartPolicy", List.of("Always"));
+      container.oneOf("restartPolicy", RESTART_POLICIES);
       String name = container.string("name");
       if (!name.isEmpty() && !names.add(name)) {
         container.duplicate("name", name);

@@ -134,6 +134,13 @@ final class EnvVarValidation {
       return;
     }
     String path = reference.string("fieldPath");
+    if (!reference.string("apiVersion").equals("v1")) {
+      reference.invalid(
+          "fieldPath",
+          path,
+          "error converting fieldPath: unsupported pod version: " + reference.string("apiVersion"));
+      return;
+    }
     int subscript = path.endsWith("']") ? path.indexOf("['") : -1;
     String field = subscript < 0 ? path : path.substring(0, subscript);
     if (subscript < 0) {

@@ -9,6 +9,7 @@ import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.CronSchedule;
+import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
 /** Validates Jobs and CronJobs (kubernetes, pkg/apis/batch/validation). Stateless. */
@@ -19,6 +20,10 @@ final class JobValidation {
   private static final int CRON_NAME_MAX = 52;
 
   private static final long INDEXED_MAX = 100_000;
+
+  /** Limits the indexes that the status of a Job with very many completions has to list. */
+  private static final long LARGE_JOB_MAX = 10_000;
+
   private static final int RULES_MAX = 20;
   private static final int CODES_MAX = 255;
   private static final int INDEXES_MAX = 64 * 1024;
@@ -29,16 +34,23 @@ final class JobValidation {
   static void job(ValidatedObjectView job, @Nullable JsonObject old) {
     ValidatedObjectView spec = job.child("spec");
     common(spec);
-    if (spec.has("selector")) {
-      LabelValidation.selector(spec, "selector");
-    } else {
+    if (!spec.has("selector")) {
       spec.required("selector", "");
     }
-    try {
-      WorkloadValidation.checkSelectorMatchesTemplate(
-          spec, LabelSelector.of(spec.fields().object("selector")));
-    } catch (IllegalArgumentException e) {
-      return; // The invalid selector was reported above.
+    LabelSelector selector = WorkloadValidation.checkedSelector(spec);
+    if (selector != null) {
+      WorkloadValidation.checkSelectorMatchesTemplate(spec, selector);
+    }
+    long completions = spec.number("completions", 0);
+    if (spec.string("completionMode").equals("Indexed") && completions > 0) {
+      String name = job.child("metadata").string("name");
+      String lastHostname = name + "-" + (completions - 1);
+      if (!Names.dnsLabel(lastHostname).isEmpty()) {
+        job.invalid(
+            "metadata.name",
+            name,
+            "will not able to create pod with invalid DNS label: " + lastHostname);
+      }
     }
     if (old != null) {
       update(spec, old);
@@ -144,26 +156,26 @@ final class JobValidation {
     if (spec.has("maxFailedIndexes") && !spec.has("backoffLimitPerIndex")) {
       spec.required("backoffLimitPerIndex", "when maxFailedIndexes is specified");
     }
+    if (spec.has("managedBy")) {
+      LabelValidation.domainPrefixedPath(spec, "managedBy");
+    }
     if (spec.string("managedBy").length() > NAME_MAX) {
       spec.tooLong("managedBy", NAME_MAX);
     }
     spec.oneOf("completionMode", List.of("NonIndexed", "Indexed"));
     if (spec.string("completionMode").equals("Indexed")) {
       indexed(spec);
-    } else {
-      for (String name : List.of("backoffLimitPerIndex", "maxFailedIndexes", "successPolicy")) {
-        if (spec.has(name)) {
-          spec.invalid(name, INDEXED_ONLY);
-        }
-      }
+    } else if (!spec.has("completionMode") || spec.string("completionMode").equals("NonIndexed")) {
+      requireIndexed(spec, "backoffLimitPerIndex");
+      requireIndexed(spec, "maxFailedIndexes");
     }
     if (spec.has("podFailurePolicy")) {
       failurePolicy(spec);
     }
     Long completions = spec.number("completions");
-    if (spec.has("successPolicy")
-        && spec.string("completionMode").equals("Indexed")
-        && completions != null) {
+    if (!spec.string("completionMode").equals("Indexed")) {
+      requireIndexed(spec, "successPolicy");
+    } else if (spec.has("successPolicy") && completions != null) {
       successPolicy(spec.child("successPolicy"), completions);
     }
     boolean hasFailurePolicy = spec.has("podFailurePolicy");
@@ -172,6 +184,12 @@ final class JobValidation {
         hasFailurePolicy ? List.of("Failed") : List.of("Failed", "TerminatingOrFailed"));
     PodValidation.template(spec.child("template"));
     restartPolicy(spec.child("template").child("spec"), hasFailurePolicy);
+  }
+
+  private static void requireIndexed(ValidatedObjectView spec, String name) {
+    if (spec.has(name)) {
+      spec.invalid(name, INDEXED_ONLY);
+    }
   }
 
   private static void restartPolicy(ValidatedObjectView pod, boolean hasFailurePolicy) {
@@ -204,6 +222,23 @@ final class JobValidation {
     if (completions != null && failed != null && failed > completions) {
       spec.invalid("maxFailedIndexes", failed, "must be less than or equal to completions");
     }
+    if (failed != null && failed > INDEXED_MAX) {
+      spec.invalid("maxFailedIndexes", failed, "must be less than or equal to " + INDEXED_MAX);
+    }
+    if (completions != null && completions > INDEXED_MAX && spec.has("backoffLimitPerIndex")) {
+      if (failed == null) {
+        spec.required(
+            "maxFailedIndexes", "must be specified when completions is above " + INDEXED_MAX);
+      }
+      for (String name : List.of("parallelism", "maxFailedIndexes")) {
+        if (spec.number(name, 0) > LARGE_JOB_MAX) {
+          spec.invalid(
+              name,
+              "must be less than or equal to %d when completions are above %d and used with backoff limit per index"
+                  .formatted(LARGE_JOB_MAX, INDEXED_MAX));
+        }
+      }
+    }
   }
 
   private static void failurePolicy(ValidatedObjectView spec) {
@@ -219,6 +254,9 @@ final class JobValidation {
     }
     for (ValidatedObjectView rule : rules) {
       requireOneOf(rule, "action", List.of("Count", "FailIndex", "FailJob", "Ignore"));
+      if (rule.string("action").equals("FailIndex") && !spec.has("backoffLimitPerIndex")) {
+        rule.invalid("action", "requires the backoffLimitPerIndex to be set");
+      }
       boolean codes = rule.has("onExitCodes");
       List<ValidatedObjectView> conditions = rule.children("onPodConditions");
       if (codes) {
@@ -289,7 +327,7 @@ final class JobValidation {
   private static void exitCodes(ValidatedObjectView codes, Set<String> containers) {
     requireOneOf(codes, "operator", List.of("In", "NotIn"));
     String container = codes.string("containerName");
-    if (!container.isEmpty() && !containers.contains(container)) {
+    if (codes.has("containerName") && !containers.contains(container)) {
       codes.invalid(
           "containerName",
           container,
@@ -298,7 +336,7 @@ final class JobValidation {
     JsonArray given = codes.fields().list("values");
     JsonArray values = given == null ? new JsonArray() : given;
     if (values.isEmpty()) {
-      codes.invalid("values", values, "at least one value is required");
+      codes.invalid("values", given, "at least one value is required");
     }
     codes.tooMany("values", values.size(), CODES_MAX);
     Set<Object> seen = new HashSet<>();

@@ -1,12 +1,15 @@
 package kontiki.orchestrator.api.validation;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
 /** Validates labels and label selectors. Stateless. */
 final class LabelValidation {
+  private static final Pattern HTTP_PATH = Pattern.compile("[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+");
+
   private LabelValidation() {}
 
   /** Validates the label map in the given field. */
@@ -70,5 +73,22 @@ final class LabelValidation {
         || selector.objects("matchExpressions").isEmpty()
             && (selector.object("matchLabels") == null
                 || selector.ensureObject("matchLabels").isEmpty());
+  }
+
+  /** Validates a required name such as {@code acme.io/foo}. */
+  static void domainPrefixedPath(ValidatedObjectView part, String name) {
+    if (!part.requireNonEmpty(name)) {
+      return;
+    }
+    String[] segments = part.string(name).split("/", 2);
+    if (segments.length != 2 || segments[0].isEmpty() || segments[1].isEmpty()) {
+      part.invalid(name, "must be a domain-prefixed path (such as \"acme.io/foo\")");
+      return;
+    }
+    part.addInvalid(name, segments[0], Names.dnsSubdomain(segments[0]));
+    if (!HTTP_PATH.matcher(segments[1]).matches()) {
+      part.invalid(
+          name, segments[1], "Invalid path (regex used for validation is '" + HTTP_PATH + "')");
+    }
   }
 }

@@ -16,8 +16,10 @@ final class MiscKindValidation {
   }
 
   static void controllerRevision(ValidatedObjectView revision, @Nullable JsonObject old) {
-    if (!revision.has("data")) {
+    if (old == null && !revision.has("data")) {
       revision.required("data", "data is mandatory");
+    } else if (old == null && !(revision.value("data") instanceof JsonObject)) {
+      revision.required("data", "data must be a valid JSON object");
     }
     revision.notNegative("revision");
     if (old != null) {

@@ -284,9 +284,4 @@ final class PersistentVolumeValidation {
       }
     }
   }
-
-  /** Validates the spec of a PVC, or of a PVC template. */
-  static void claimSpec(ValidatedObjectView spec) {
-    PvcValidation.spec(spec);
-  }
 }

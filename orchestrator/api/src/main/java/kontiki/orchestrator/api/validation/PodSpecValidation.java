@@ -24,8 +24,7 @@ final class PodSpecValidation {
           "nodeName", Names::dnsSubdomain,
           "hostname", Names::dnsLabel,
           "subdomain", Names::dnsLabel,
-          "priorityClassName", Names::dnsSubdomain,
-          "runtimeClassName", Names::dnsSubdomain);
+          "priorityClassName", Names::dnsSubdomain);
 
   private PodSpecValidation() {}
 
@@ -60,7 +59,7 @@ final class PodSpecValidation {
     SchedulingValidation.tolerations(spec);
     hostAliases(spec);
     name(spec, "priorityClassName");
-    name(spec, "runtimeClassName");
+    spec.checkFormatIfPresent("runtimeClassName", Names::dnsSubdomain);
     spec.oneOf("preemptionPolicy", List.of("PreemptLowerPriority", "Never"));
     overhead(spec);
     PodOsValidation.check(spec);
@@ -87,8 +86,8 @@ final class PodSpecValidation {
             claim.fields(),
             "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`");
       }
-      claim.checkFormat("resourceClaimName", Names::dnsSubdomain);
-      claim.checkFormat("resourceClaimTemplateName", Names::dnsSubdomain);
+      claim.checkFormatIfPresent("resourceClaimName", Names::dnsSubdomain);
+      claim.checkFormatIfPresent("resourceClaimTemplateName", Names::dnsSubdomain);
     }
     ValidatedObjectView.checkUnique(claims, "name");
   }

@@ -1,16 +1,11 @@
 package kontiki.orchestrator.api.validation;
 
 import java.util.List;
-import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /** Validates pods and pod templates. Stateless and thread-safe. */
 final class PodValidation {
-  private static final String MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
-  private static final String DELETION_COST_ANNOTATION =
-      "controller.kubernetes.io/pod-deletion-cost";
-  private static final Pattern NUMBER = Pattern.compile("0|-?[1-9][0-9]{0,9}");
 
   private PodValidation() {}
 
@@ -18,6 +13,7 @@ final class PodValidation {
     checkCommon(pod);
     ValidatedObjectView spec = pod.child("spec");
     if (old != null) {
+      PodAnnotationValidation.update(pod, old);
       PodUpdateValidation.check(pod, old);
       return;
     }
@@ -32,7 +28,7 @@ final class PodValidation {
   /** Runs the checks that apply on both create and update. */
   static void checkCommon(ValidatedObjectView pod) {
     ValidatedObjectView spec = pod.child("spec");
-    annotations(pod.child("metadata"), spec);
+    PodAnnotationValidation.check(pod.child("metadata"), spec);
     String name = pod.child("metadata").string("name");
     PodSpecValidation.check(spec, name.isEmpty() ? "pod" : name);
     if (spec.string("serviceAccountName").isEmpty()) {
@@ -51,7 +47,7 @@ final class PodValidation {
   static void template(ValidatedObjectView template) {
     LabelValidation.labels(template.child("metadata", ""), "labels");
     MetadataValidation.annotations(template.child("metadata", ""), "annotations");
-    annotations(template.child("metadata", ""), template.child("spec"));
+    PodAnnotationValidation.check(template.child("metadata", ""), template.child("spec"));
     PodSpecValidation.check(template.child("spec"), "");
     if (!template.child("spec").children("ephemeralContainers").isEmpty()) {
       template.forbidden(
@@ -59,28 +55,9 @@ final class PodValidation {
     }
   }
 
-  /** Validates the well-known pod annotations. */
-  private static void annotations(ValidatedObjectView metadata, ValidatedObjectView spec) {
-    JsonObject annotations = metadata.fields().object("annotations");
-    if (annotations == null) {
-      return;
-    }
-    if (annotations.has(MIRROR_ANNOTATION) && spec.string("nodeName").isEmpty()) {
-      metadata.invalid(
-          "annotations[" + MIRROR_ANNOTATION + "]",
-          annotations.get(MIRROR_ANNOTATION),
-          "must set spec.nodeName if mirror pod annotation is set");
-    }
-    String cost = annotations.string(DELETION_COST_ANNOTATION, "0");
-    if (!NUMBER.matcher(cost).matches() || Long.parseLong(cost) != (int) Long.parseLong(cost)) {
-      metadata.invalid(
-          "annotations[" + DELETION_COST_ANNOTATION + "]", cost, "must be a 32bit integer");
-    }
-  }
-
   /** Returns whether the pod is the mirror pod of a static pod. */
   static boolean isMirror(JsonObject pod) {
-    return pod.stringAt("metadata", "annotations", MIRROR_ANNOTATION) != null;
+    return pod.stringAt("metadata", "annotations", PodAnnotationValidation.MIRROR) != null;
   }
 
   /** Requires restartPolicy Always and no activeDeadlineSeconds in a long-running workload. */

@@ -9,6 +9,7 @@ import java.util.Set;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.AppArmorAnnotation;
+import kontiki.orchestrator.api.value.Names;
 
 /**
  * Generates warnings for settings in a pod or pod template that are valid but probably unintended
@@ -18,8 +19,7 @@ final class PodWarnings {
   private static final List<String> CONTAINERS =
       List.of("initContainers", "containers", "ephemeralContainers");
   private static final List<String> BYTE_RESOURCES = List.of("memory", "ephemeral-storage");
-  private static final String CONTAINER_SECCOMP_PREFIX =
-      "container.seccomp.security.alpha.kubernetes.io/";
+
   private static final String REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
   private static final String PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution";
 
@@ -83,6 +83,7 @@ final class PodWarnings {
     checker.nodes();
     checker.annotations();
     checker.volumes();
+    OverlappingPathWarnings.add(checker.spec, warnings);
     checker.warnDuplicates("hostAliases", "ip");
     checker.warnDuplicates("imagePullSecrets", "name");
     checker.containers();
@@ -120,7 +121,15 @@ final class PodWarnings {
   }
 
   private void term(ValidatedObjectView term) {
-    term.children("matchExpressions").forEach(expression -> deprecatedKey(expression, "key"));
+    for (ValidatedObjectView expression : term.children("matchExpressions")) {
+      deprecatedKey(expression, "key");
+      List<String> values = expression.strings("values");
+      for (int i = 0; i < values.size(); i++) {
+        for (String problem : Names.labelValue(values.get(i))) {
+          warn(expression, "values[" + i + "]", values.get(i) + " is invalid, " + problem);
+        }
+      }
+    }
   }
 
   private void deprecatedKey(ValidatedObjectView part, String name) {
@@ -184,10 +193,11 @@ final class PodWarnings {
   private void containers() {
     BYTE_RESOURCES.forEach(
         amount -> Warnings.warnFractionalBytes(spec.child("overhead"), amount, warnings));
-    warnSeccompAnnotation("seccomp.security.alpha.kubernetes.io/pod", spec);
+    warnSeccompAnnotation(PodAnnotationValidation.POD_SECCOMP, spec);
     for (String list : CONTAINERS) {
       for (ValidatedObjectView container : spec.children(list)) {
-        warnSeccompAnnotation(CONTAINER_SECCOMP_PREFIX + container.string("name"), container);
+        warnSeccompAnnotation(
+            PodAnnotationValidation.CONTAINER_SECCOMP_PREFIX + container.string("name"), container);
         for (String amount : BYTE_RESOURCES) {
           Warnings.warnFractionalBytes(
               container.child("resources").child("limits"), amount, warnings);

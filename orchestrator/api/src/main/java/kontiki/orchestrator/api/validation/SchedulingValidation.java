@@ -115,12 +115,33 @@ final class SchedulingValidation {
       }
       term.checkEachFormat(name, Names::qualifiedName);
     }
+    checkKeysNotInSelector(term, matchKeys);
     for (int i = 0; i < matchKeys.size(); i++) {
       if (mismatchKeys.contains(matchKeys.get(i))) {
         term.invalid(
             "matchLabelKeys[" + i + "]",
             matchKeys.get(i),
             "exists in both matchLabelKeys and mismatchLabelKeys");
+      }
+    }
+  }
+
+  /** A key may be in the selector once, because the API server adds it when it creates a pod. */
+  private static void checkKeysNotInSelector(ValidatedObjectView term, List<String> matchKeys) {
+    if (matchKeys.isEmpty()) {
+      return;
+    }
+    Map<String, Integer> indexes = new HashMap<>();
+    for (int i = 0; i < matchKeys.size(); i++) {
+      indexes.put(matchKeys.get(i), i);
+    }
+    ValidatedObjectView selector = term.child("labelSelector");
+    Set<String> seen = new HashSet<>(selector.child("matchLabels").fields().keys());
+    for (ValidatedObjectView expression : selector.children("matchExpressions")) {
+      String key = expression.string("key");
+      if (!seen.add(key) && indexes.containsKey(key)) {
+        term.invalid(
+            "[" + indexes.get(key) + "]", key, "exists in both matchLabelKeys and labelSelector");
       }
     }
   }

@@ -24,15 +24,7 @@ final class SecurityContextValidation {
     ValidatedObjectView context = spec.child("securityContext");
     context.checkRange("fsGroup", 0, ID_MAX);
     users(context);
-    JsonArray groups = context.fields().list("supplementalGroups");
-    for (int i = 0; groups != null && i < groups.size(); i++) {
-      if (groups.get(i) instanceof Long group && (group < 0 || group > ID_MAX)) {
-        context.invalid(
-            "supplementalGroups[" + i + "]",
-            group,
-            "must be between 0 and " + ID_MAX + ", inclusive");
-      }
-    }
+    supplementalGroups(context);
     if (spec.bool("shareProcessNamespace") && spec.bool("hostPID")) {
       context.invalid(
           "shareProcessNamespace",
@@ -45,6 +37,18 @@ final class SecurityContextValidation {
     appArmor(context);
     context.oneOf("supplementalGroupsPolicy", List.of("Merge", "Strict"));
     context.oneOf("seLinuxChangePolicy", List.of("MountOption", "Recursive"));
+  }
+
+  static void supplementalGroups(ValidatedObjectView context) {
+    JsonArray groups = context.fields().list("supplementalGroups");
+    for (int i = 0; groups != null && i < groups.size(); i++) {
+      if (groups.get(i) instanceof Long group && (group < 0 || group > ID_MAX)) {
+        context.invalid(
+            "supplementalGroups[" + i + "]",
+            group,
+            "must be between 0 and " + ID_MAX + ", inclusive");
+      }
+    }
   }
 
   private static void users(ValidatedObjectView context) {

@@ -8,6 +8,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 /** Warns about valid pod spec fields that Kontiki does not implement. */
 final class UnsupportedPodFields {
   private static final String IGNORED = "not supported, and ignored";
+  private static final String POD_POLICY_APPLIES = IGNORED + "; the pod's restartPolicy applies";
   private static final String NO_START = "not supported; the pod will not start";
 
   /** Volume types that Kubernetes has removed are handled by {@link PodWarnings}. */
@@ -37,7 +38,11 @@ final class UnsupportedPodFields {
     for (String list : List.of("initContainers", "containers", "ephemeralContainers")) {
       spec.children(list).forEach(fields::container);
     }
+    spec.children("containers").forEach(container -> fields.restartPolicy(container, spec));
     for (ValidatedObjectView init : spec.children("initContainers")) {
+      if (!ContainerValidation.isSidecar(init.fields())) {
+        fields.restartPolicy(init, spec);
+      }
       if (!ContainerValidation.isSidecar(init.fields()) && !spec.bool("hostNetwork")) {
         init.children("ports")
             .forEach(port ->
@@ -69,37 +74,24 @@ final class UnsupportedPodFields {
     for (ValidatedObjectView source : volume.child("projected").children("sources")) {
       ifSet(source, "clusterTrustBundle", NO_START + " unless this source is optional");
       ifSet(source, "podCertificate", NO_START);
-      source.child("downwardAPI").children("items").forEach(this::fieldRef);
     }
-    volume.child("downwardAPI").children("items").forEach(this::fieldRef);
-    ValidatedObjectView template = volume.child("ephemeral").child("volumeClaimTemplate");
-    ValidatedObjectView metadata = template.child("metadata");
-    metadata.fields().keys().stream()
-        .filter(field -> !field.equals("labels") && !field.equals("annotations"))
-        .forEach(
-            field -> ifSet(metadata, field, "ignored; only labels and annotations are copied"));
-    ifSet(
-        template.child("spec").child("resources"),
-        "limits",
-        "ignored; the size is taken from the request");
+  }
+
+  private void restartPolicy(ValidatedObjectView container, ValidatedObjectView spec) {
+    if (!container.string("restartPolicy").equals(spec.string("restartPolicy"))) {
+      ifSet(container, "restartPolicy", POD_POLICY_APPLIES);
+    }
   }
 
   private void container(ValidatedObjectView container) {
-    ifSet(container, "restartPolicyRules", IGNORED + "; the pod's restartPolicy applies");
+    ifSet(container, "restartPolicyRules", POD_POLICY_APPLIES);
     ifSet(container.child("resources"), "claims", NO_START);
     ifSet(container.child("securityContext"), "windowsOptions", "ignored, because nodes run Linux");
-    container.children("env").forEach(variable -> fieldRef(variable.child("valueFrom")));
+
     ValidatedObjectView lifecycle = container.child("lifecycle");
     ifSet(lifecycle, "stopSignal", IGNORED + "; set STOPSIGNAL in the image");
     for (String hook : List.of("postStart", "preStop")) {
       ifSet(lifecycle.child(hook), "tcpSocket", "not supported; the hook will fail");
-    }
-  }
-
-  private void fieldRef(ValidatedObjectView owner) {
-    ValidatedObjectView reference = owner.child("fieldRef");
-    if (!reference.string("apiVersion").equals("v1")) {
-      ifSet(reference, "apiVersion", "ignored; the path is read as in v1");
     }
   }
 

@@ -276,6 +276,13 @@ final class ValidatedObjectView {
     }
   }
 
+  /** Checks the format of a string field if it is present, even if it is empty. */
+  void checkFormatIfPresent(String name, Function<String, List<String>> format) {
+    if (has(name)) {
+      addInvalid(name, string(name), format.apply(string(name)));
+    }
+  }
+
   /** Checks the format of each string in a list. */
   void checkEachFormat(String name, Function<String, List<String>> format) {
     List<String> values = strings(name);

@@ -110,6 +110,15 @@ public final class Validation {
           Map.entry("flowcontrol/v1.FlowSchema", FlowControlValidation::status),
           Map.entry("flowcontrol/v1.PriorityLevelConfiguration", FlowControlValidation::status),
           Map.entry("apiregistration/v1.APIService", ApiServiceValidation::status),
+          Map.entry("core/v1.Pod", PodStatusValidation::update),
+          Map.entry("core/v1.ReplicationController", WorkloadStatusValidation::replicaSet),
+          Map.entry("apps/v1.ReplicaSet", WorkloadStatusValidation::replicaSet),
+          Map.entry("apps/v1.Deployment", WorkloadStatusValidation::deployment),
+          Map.entry("apps/v1.StatefulSet", WorkloadStatusValidation::statefulSet),
+          Map.entry("apps/v1.DaemonSet", WorkloadStatusValidation::daemonSet),
+          Map.entry("autoscaling/v1.HorizontalPodAutoscaler", WorkloadStatusValidation::autoscaler),
+          Map.entry("autoscaling/v2.HorizontalPodAutoscaler", WorkloadStatusValidation::autoscaler),
+          Map.entry("policy/v1.PodDisruptionBudget", WorkloadStatusValidation::disruptionBudget),
           Map.entry(
               "batch/v1.Job",
               (job, old) -> JobStatusValidation.update(job, Objects.requireNonNull(old))));
@@ -224,5 +233,11 @@ public final class Validation {
   /** Validates an in-place resize of a pod. */
   public static List<FieldError> resize(JsonObject pod, JsonObject old) {
     return errors((root, before) -> PodUpdateValidation.resize(root, old), pod, old);
+  }
+
+  /** Returns whether a meta/v1 LabelSelector is valid. An absent one is. */
+  public static boolean isValidSelector(@Nullable JsonObject selector) {
+    return selector == null
+        || run((root, _) -> LabelValidation.selector(root), selector, null).isEmpty();
   }
 }

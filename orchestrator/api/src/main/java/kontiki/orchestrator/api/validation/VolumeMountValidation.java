@@ -83,8 +83,8 @@ final class VolumeMountValidation {
       }
     }
     String field = "volumeMounts.recursiveReadOnly";
-    switch (mount.string("recursiveReadOnly")) {
-      case "", "Disabled" -> {
+    switch (mount.fields().string("recursiveReadOnly", "Disabled")) {
+      case "Disabled" -> {
         // No further constraints.
       }
       case "Enabled", "IfPossible" -> {

@@ -64,7 +64,7 @@ final class VolumeSourceValidation {
     boolean found = false;
     for (String kind : kinds) {
       if (volume.has(kind) && found) {
-        volume.forbidden(kind, MULTIPLE_TYPES_MESSAGE);
+        volume.forbidden(extraTypePath(kinds, kind), MULTIPLE_TYPES_MESSAGE);
       } else if (volume.has(kind)) {
         found = true;
         ValidatedObjectView source = volume.child(kind, ERROR_PATH_NAMES.getOrDefault(kind, kind));
@@ -74,6 +74,16 @@ final class VolumeSourceValidation {
     if (!found) {
       volume.required("", "must specify a volume type");
     }
+  }
+
+  /** Kubernetes misspells two types of pod volumes when it reports them as a second type. */
+  private static String extraTypePath(List<String> kinds, String kind) {
+    boolean inPod = kinds.contains("downwardAPI");
+    return switch (kind) {
+      case "cephfs" -> inPod ? "cephFS" : kind;
+      case "downwardAPI" -> "downwarAPI";
+      default -> kind;
+    };
   }
 
   static Consumer<ValidatedObjectView> requireFields(String... names) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
 
@@ -84,6 +85,12 @@ final class VolumeValidation {
       int before = volume.errors().size();
       VolumeSourceValidation.check(volume, SOURCE_TYPES, RULES);
       String name = volume.string("name");
+      if (!podName.isEmpty() && !name.isEmpty() && volume.has("ephemeral")) {
+        String pvc = podName + "-" + name;
+        for (String problem : Names.dnsSubdomain(pvc)) {
+          volume.invalid("name", name, "PVC name " + Json.writeText(pvc) + ": " + problem);
+        }
+      }
       volume.requireFormat("name", Names::dnsLabel);
       if (validVolumes.containsKey(name)) {
         volume.duplicate("name", name);
@@ -155,15 +162,29 @@ final class VolumeValidation {
   private static void driver(ValidatedObjectView source) {
     VolumeSourceValidation.driver(source, "driver");
     if (source.has("nodePublishSecretRef")) {
-      source.child("nodePublishSecretRef").requireFormat("name", Names::dnsSubdomain);
+      ValidatedObjectView secret = source.child("nodePublishSecretRef");
+      secret.requireNonEmpty("name");
+      // Kubernetes omits nodePublishSecretRef from the path of this error.
+      source.withFields(secret.fields()).checkFormat("name", Names::dnsSubdomain);
     }
   }
 
   private static void ephemeral(ValidatedObjectView source) {
     if (source.has("volumeClaimTemplate")) {
-      PersistentVolumeValidation.claimSpec(source.child("volumeClaimTemplate").child("spec"));
+      claimTemplateMetadata(source.child("volumeClaimTemplate").child("metadata"));
+      PvcValidation.spec(source.child("volumeClaimTemplate").child("spec"));
     } else {
       source.required("volumeClaimTemplate", "");
+    }
+  }
+
+  private static void claimTemplateMetadata(ValidatedObjectView metadata) {
+    MetadataValidation.annotations(metadata, "annotations");
+    LabelValidation.labels(metadata, "labels");
+    for (String field : metadata.fields().keys()) {
+      if (!field.equals("annotations") && !field.equals("labels")) {
+        metadata.forbidIfSet(field, "cannot be set");
+      }
     }
   }
 

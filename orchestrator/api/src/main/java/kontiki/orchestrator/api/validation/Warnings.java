@@ -68,7 +68,8 @@ public final class Warnings {
     String kind = type.home() + "." + type.name();
     BiConsumer<ValidatedObjectView, List<String>> warnings = KINDS.get(kind);
     boolean changed = old == null || !Objects.equals(object.get("spec"), old.get("spec"));
-    if (!changed || warnings == null) {
+    // Pods are updated often, and mostly by controllers.
+    if (!changed || warnings == null || old != null && kind.equals("core/v1.Pod")) {
       return List.of();
     }
     ValidatedObjectView root = ValidatedObjectView.root(object);

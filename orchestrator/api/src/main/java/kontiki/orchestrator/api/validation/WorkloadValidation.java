@@ -2,6 +2,7 @@ package kontiki.orchestrator.api.validation;
 
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -24,6 +25,8 @@ final class WorkloadValidation {
           "revisionHistoryLimit",
           "persistentVolumeClaimRetentionPolicy",
           "minReadySeconds");
+
+  private static final Pattern INTEGER = Pattern.compile("[-+]?[0-9]{1,18}");
 
   private WorkloadValidation() {}
 
@@ -92,8 +95,7 @@ final class WorkloadValidation {
 
   static void daemonSet(ValidatedObjectView object, @Nullable JsonObject old) {
     ValidatedObjectView spec = object.child("spec");
-    LabelValidation.selector(spec, "selector");
-    LabelSelector selector = parseSelector(spec);
+    LabelSelector selector = checkedSelector(spec);
     if (selector != null) {
       checkSelectorMatchesTemplate(spec, selector);
     }
@@ -150,8 +152,13 @@ final class WorkloadValidation {
     ValidatedObjectView retention = spec.child("persistentVolumeClaimRetentionPolicy");
     retention.oneOf("whenDeleted", List.of("Retain", "Delete"));
     retention.oneOf("whenScaled", List.of("Retain", "Delete"));
+    if (old == null) {
+      spec.children("volumeClaimTemplates")
+          .forEach(claim -> PvcValidation.spec(claim.child("spec")));
+    }
     spec.notNegative("replicas", "minReadySeconds");
     spec.child("ordinals").notNegative("start");
+    spec.checkFormat("serviceName", Names::dnsLabel);
     if (selector(spec, "statefulset", "")) {
       ValidatedObjectView template = spec.child("template");
       PodValidation.template(template.withFields(withClaims(template.fields(), spec)));
@@ -229,15 +236,12 @@ final class WorkloadValidation {
   /** Validates the selector and returns whether it can be parsed. */
   private static boolean selector(ValidatedObjectView spec, String kind, String parseErrorDetail) {
     JsonObject tree = spec.fields().object("selector");
+    LabelSelector selector = checkedSelector(spec);
     if (tree == null) {
       spec.required("selector", "");
-    } else {
-      LabelValidation.selector(spec, "selector");
-      if (LabelValidation.isEmpty(tree)) {
-        spec.invalid("selector", tree, "empty selector is invalid for " + kind);
-      }
+    } else if (LabelValidation.isEmpty(tree)) {
+      spec.invalid("selector", tree, "empty selector is invalid for " + kind);
     }
-    LabelSelector selector = parseSelector(spec);
     if (selector == null) {
       spec.invalid("selector", tree, parseErrorDetail);
       return false;
@@ -248,14 +252,13 @@ final class WorkloadValidation {
     return true;
   }
 
-  /** Returns the selector, one that matches nothing if it is absent, or null if it is invalid. */
-  private static @Nullable LabelSelector parseSelector(ValidatedObjectView spec) {
-    JsonObject tree = spec.fields().object("selector");
-    try {
-      return tree == null ? LabelSelector.NOTHING : LabelSelector.of(tree);
-    } catch (IllegalArgumentException e) {
-      return null;
-    }
+  /** Validates and returns the selector, which matches nothing if absent. Null if it is invalid. */
+  static @Nullable LabelSelector checkedSelector(ValidatedObjectView spec) {
+    int before = spec.errors().size();
+    LabelValidation.selector(spec, "selector");
+    return spec.errors().size() == before
+        ? LabelSelector.of(spec.fields().object("selector"))
+        : null;
   }
 
   static void checkSelectorMatchesTemplate(ValidatedObjectView spec, LabelSelector selector) {
@@ -283,7 +286,12 @@ final class WorkloadValidation {
 
   private static long intOrPercentValue(ValidatedObjectView part, String name) {
     Integer percent = IntOrPercent.percent(part.value(name));
-    return percent == null ? part.number(name, 0) : percent;
+    if (percent != null) {
+      return percent;
+    }
+    return part.value(name) instanceof String text && INTEGER.matcher(text).matches()
+        ? Long.parseLong(text)
+        : part.number(name, 0);
   }
 
   static void checkAtMost100Percent(ValidatedObjectView part, String name) {

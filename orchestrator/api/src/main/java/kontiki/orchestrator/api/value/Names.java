@@ -42,7 +42,9 @@ public final class Names {
   public static List<String> dnsLabel(String name) {
     List<String> errors = new ArrayList<>();
     checkMaxLength(name, 63, errors);
-    if (!LABEL.matcher(name).matches()) {
+    if (name.indexOf('.') >= 0 && SUBDOMAIN.matcher(name).matches()) {
+      errors.add("must not contain dots");
+    } else if (!LABEL.matcher(name).matches()) {
       errors.add(
           regexError(
               "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or"

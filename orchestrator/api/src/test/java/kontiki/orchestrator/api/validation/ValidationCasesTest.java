@@ -25,6 +25,8 @@ class ValidationCasesTest {
       List.of(
           "pods",
           "workloads",
+          "workload-status",
+          "workload-specs",
           "services",
           "config",
           "storage",

@@ -42,6 +42,13 @@ class WarningsTest {
             + " select ports by name will use spec.containers[0].ports[0]",
         "'volumes':[{'gitRepo':{}}]|spec.volumes[0].gitRepo: deprecated in v1.11, and disabled by"
             + " default in v1.33+",
+        "'volumes':[{'name':'v','secret':{'secretName':'s','items':[{'path':'a/'},{'path':'ab'},{'path':'a/b'}]}}]|volume"
+            + " 'v' (Secret 's'): overlapping paths: 'a/b' with 'a'",
+        "'volumes':[{'name':'v','projected':{'sources':[{'serviceAccountToken':{'path':'t'}},{'configMap':{'name':'m','items':[{'path':'t'}]}}]}}]|volume"
+            + " 'v' (Projected): overlapping paths: 't' (ConfigMap 'm') with 't'"
+            + " (ServiceAccountToken)",
+        "'volumes':[{'name':'v','projected':{'sources':[{}]}}]|volume 'v' (Projected) has no"
+            + " sources provided",
         "'imagePullSecrets':[{'name':'a'},{'name':'a'}]|spec.imagePullSecrets[1].name: duplicate"
             + " name 'a'",
         "'topologySpreadConstraints':[{'topologyKey':'beta.kubernetes.io/os','labelSelector':{}}]|spec.topologySpreadConstraints[0].topologyKey:"
@@ -128,5 +135,15 @@ class WarningsTest {
   void warnsAboutServices(String spec, String warning) {
     assertThat(warnings("{'apiVersion':'v1','kind':'Service','spec':{" + spec + "}}"))
         .isEqualTo(warning == null ? List.of() : List.of(warning.replace('\'', '"')));
+  }
+
+  @Test
+  void warnsAboutContainerRestartPolicyThatDiffersFromPod() {
+    assertThat(
+            warnings(
+                "{'apiVersion':'v1','kind':'Pod','metadata':{'name':'p'},'spec':{'restartPolicy':'Always','containers':[{'restartPolicy':'Always'},{'restartPolicy':'Never'}]}}"))
+        .containsExactly(
+            "spec.containers[1].restartPolicy: not supported, and ignored; the pod's restartPolicy"
+                + " applies");
   }
 }

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Sets a pod's priority from its PriorityClass or from the global default. */
 public final class PriorityAdmission implements AdmissionPlugin {
+  private static final String DEFAULT_POLICY = "PreemptLowerPriority";
+
   private final StoredResource classes;
 
   public PriorityAdmission(StoredResource classes) {
@@ -43,11 +45,20 @@ public final class PriorityAdmission implements AdmissionPlugin {
                   given, priority));
     }
     spec.put("priority", priority);
-    spec.put(
-        "preemptionPolicy",
-        found == null
-            ? "PreemptLowerPriority"
-            : found.string("preemptionPolicy", "PreemptLowerPriority"));
+    String policy =
+        found == null ? DEFAULT_POLICY : found.string("preemptionPolicy", DEFAULT_POLICY);
+    String givenPolicy = spec.string("preemptionPolicy", policy);
+    if (!givenPolicy.equals(policy)) {
+      throw request
+          .call()
+          .forbidden(
+              String.format(
+                  "the string value of PreemptionPolicy (%s) must not be provided in pod spec;"
+                      + " priority admission controller computed %s from the given PriorityClass"
+                      + " name",
+                  givenPolicy, policy));
+    }
+    spec.put("preemptionPolicy", policy);
     if (found != null && name.isEmpty()) {
       spec.put("priorityClassName", found.stringAt("metadata", "name"));
     }

@@ -1,16 +1,19 @@
 package kontiki.orchestrator.apiserver.admission;
 
 import java.util.Objects;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.status.StatusException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the overhead and scheduling constraints of a pod's RuntimeClass
  * (https://kubernetes.io/docs/concepts/containers/runtime-class/).
  */
 public final class RuntimeClassAdmission implements AdmissionPlugin {
+  private static final String OVERHEAD_MISMATCH =
+      "Pod's Overhead doesn't match RuntimeClass's defined Overhead";
+
   private final AdmissionObjectLookup classes;
 
   public RuntimeClassAdmission(AdmissionObjectLookup classes) {
@@ -30,29 +33,40 @@ public final class RuntimeClassAdmission implements AdmissionPlugin {
     if (runtimeClass == null && !name.isEmpty()) {
       throw forbidden(call, "RuntimeClass \"" + name + "\" not found");
     }
-    applyOverhead(
-        call, spec, runtimeClass == null ? null : runtimeClass.objectAt("overhead", "podFixed"));
+    JsonObject overhead =
+        runtimeClass == null ? null : runtimeClass.objectAt("overhead", "podFixed");
+    if (overhead != null && !overhead.isEmpty()) {
+      if (!JsonFields.objectOrEmpty(spec, "overhead").isEmpty()
+          && !overhead.equals(spec.get("overhead"))) {
+        throw forbidden(call, OVERHEAD_MISMATCH);
+      }
+      spec.put("overhead", overhead.deepCopy());
+    }
     JsonObject scheduling = runtimeClass == null ? null : runtimeClass.object("scheduling");
     if (scheduling != null) {
       applyScheduling(call, spec, scheduling);
     }
   }
 
-  private static void applyOverhead(
-      ResourceCall call, JsonObject spec, @Nullable JsonObject fixed) {
-    JsonObject given = spec.object("overhead");
-    boolean specified = given != null && !given.isEmpty();
-    if (fixed == null || fixed.isEmpty()) {
-      if (specified) {
-        throw forbidden(
-            call, "Pod Overhead set without corresponding RuntimeClass defined Overhead");
-      }
+  /** Checks that the overhead is that of the RuntimeClass, whatever later plugins have done. */
+  @Override
+  public void validate(AdmissionRequest request) {
+    JsonObject pod = request.newPod();
+    if (pod == null) {
       return;
     }
-    if (specified && !fixed.equals(given)) {
-      throw forbidden(call, "Pod's Overhead doesn't match RuntimeClass's defined Overhead");
+    JsonObject spec = JsonFields.objectOrEmpty(pod, "spec");
+    String name = spec.string("runtimeClassName", "");
+    JsonObject runtimeClass = name.isEmpty() ? null : classes.find("", name);
+    JsonObject fixed = runtimeClass == null ? null : runtimeClass.objectAt("overhead", "podFixed");
+    JsonObject given = JsonFields.objectOrEmpty(spec, "overhead");
+    if (fixed != null && !fixed.equals(given)) {
+      throw forbidden(request.call(), OVERHEAD_MISMATCH);
     }
-    spec.put("overhead", fixed.deepCopy());
+    if (fixed == null && !given.isEmpty()) {
+      throw forbidden(
+          request.call(), "Pod Overhead set without corresponding RuntimeClass defined Overhead");
+    }
   }
 
   private static void applyScheduling(ResourceCall call, JsonObject spec, JsonObject scheduling) {

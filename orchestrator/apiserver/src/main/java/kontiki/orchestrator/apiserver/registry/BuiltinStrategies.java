@@ -73,7 +73,7 @@ public final class BuiltinStrategies {
     all.put("replicationcontrollers", new WorkloadStrategy(true, List.of()));
     all.put("replicasets.apps", new WorkloadStrategy(false, List.of()));
     all.put("deployments.apps", new WorkloadStrategy(false, List.of("annotations")));
-    all.put("daemonsets.apps", new WorkloadStrategy(false, List.of()));
+    all.put("daemonsets.apps", new DaemonSetStrategy());
     all.put("statefulsets.apps", new WorkloadStrategy(false, List.of()));
     all.put("jobs.batch", new JobStrategy());
     all.put("certificatesigningrequests.certificates.k8s.io", new CsrStrategy());

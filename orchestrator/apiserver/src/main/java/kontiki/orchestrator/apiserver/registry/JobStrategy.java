@@ -3,8 +3,13 @@ package kontiki.orchestrator.apiserver.registry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import kontiki.orchestrator.api.internal.JsonFields;
+import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.validation.Validation;
+import org.jspecify.annotations.Nullable;
 
 /** The strategy for Jobs. Unless manualSelector is set, a Job selects its pods by its UID. */
 final class JobStrategy implements ResourceStrategy {
@@ -34,8 +39,11 @@ final class JobStrategy implements ResourceStrategy {
     String uid = ObjectMetadataAccessor.uid(job);
     UID_LABELS.forEach(label -> putIfAbsent(labels, label, uid));
     NAME_LABELS.forEach(label -> putIfAbsent(labels, label, ObjectMetadataAccessor.name(job)));
-    if (!spec.has("selector")) {
-      spec.put("selector", selector(uid));
+    putIfAbsent(
+        spec.ensureObject("selector").ensureObject("matchLabels"), UID_LABELS.getLast(), uid);
+    JsonObject metadata = ObjectMetadataAccessor.of(job);
+    if (JsonFields.objectOrEmpty(metadata, "labels").isEmpty()) {
+      metadata.put("labels", labels.deepCopy());
     }
   }
 
@@ -45,24 +53,29 @@ final class JobStrategy implements ResourceStrategy {
     }
   }
 
-  private static JsonObject selector(String uid) {
-    return JsonObject.of("matchLabels", JsonObject.of("batch.kubernetes.io/controller-uid", uid));
-  }
-
   /** Rejects a Job copied with another Job's labels, since it would adopt that Job's pods. */
   @Override
   public List<FieldError> validate(JsonObject job) {
-    JsonObject spec = job.ensureObject("spec");
-    if (spec.bool("manualSelector")) {
+    JsonObject spec = JsonFields.objectOrEmpty(job, "spec");
+    if (spec.bool("manualSelector") || !spec.has("selector")) {
       return List.of();
     }
+    JsonObject generated = new JsonObject();
+    for (int i = 0; i < UID_LABELS.size(); i++) {
+      generated.put(UID_LABELS.get(i), ObjectMetadataAccessor.uid(job));
+      generated.put(NAME_LABELS.get(i), ObjectMetadataAccessor.name(job));
+    }
     List<FieldError> errors = new ArrayList<>();
-    JsonObject labels =
-        spec.ensureObject("template").ensureObject("metadata").ensureObject("labels");
-    String uid = ObjectMetadataAccessor.uid(job);
-    UID_LABELS.forEach(label -> check(labels, label, uid, errors));
-    NAME_LABELS.forEach(label -> check(labels, label, ObjectMetadataAccessor.name(job), errors));
-    if (!selector(uid).equals(spec.get("selector"))) {
+    JsonObject labels = spec.objectAt("template", "metadata", "labels");
+    generated.forEach((label, expected) -> {
+      String field = "spec.template.metadata.labels[" + label + "]";
+      if (labels == null || !labels.has(label)) {
+        errors.add(FieldError.required(field, "must be '" + expected + "'"));
+      } else if (!Objects.equals(expected, labels.get(label))) {
+        errors.add(FieldError.invalid(field, labels, "must be '" + expected + "'"));
+      }
+    });
+    if (excludes(spec.object("selector"), generated)) {
       errors.add(
           FieldError.invalid(
               "spec.selector", spec.get("selector"), "`selector` not auto-generated"));
@@ -70,14 +83,12 @@ final class JobStrategy implements ResourceStrategy {
     return errors;
   }
 
-  private static void check(
-      JsonObject labels, String label, String expected, List<FieldError> errors) {
-    if (!expected.equals(labels.string(label))) {
-      errors.add(
-          FieldError.invalid(
-              "spec.template.metadata.labels[" + label + "]",
-              labels,
-              "must be '" + expected + "'"));
-    }
+  @Override
+  public List<FieldError> validateUpdate(JsonObject job, JsonObject old) {
+    return Validation.ratchet(validate(job), job, old, this::validate);
+  }
+
+  private static boolean excludes(@Nullable JsonObject selector, JsonObject labels) {
+    return Validation.isValidSelector(selector) && !LabelSelector.of(selector).matches(labels);
   }
 }

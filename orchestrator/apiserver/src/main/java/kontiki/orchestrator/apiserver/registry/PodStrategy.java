@@ -1,8 +1,14 @@
 package kontiki.orchestrator.apiserver.registry;
 
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /** The strategy for Pods, which are deleted gracefully by the kubelet and are mostly immutable. */
@@ -10,17 +16,20 @@ final class PodStrategy implements ResourceStrategy {
   @Override
   public void prepareForCreate(JsonObject pod, Instant now) {
     JsonObject spec = pod.ensureObject("spec");
-    JsonObject status = JsonObject.of("phase", "Pending", "qosClass", QualityOfService.of(spec));
+    JsonObject status =
+        JsonObject.of("phase", "Pending", "qosClass", QualityOfService.reported(spec));
     if (!spec.objects("schedulingGates").isEmpty()) {
       JsonObject gated =
           new JsonObject()
               .put("type", "PodScheduled")
               .put("status", "False")
+              .put("lastTransitionTime", Timestamps.seconds(now))
               .put("reason", "SchedulingGated")
               .put("message", "Scheduling is blocked due to non-empty scheduling gates");
       status.put("conditions", JsonArray.of(gated));
     }
     pod.put("status", status);
+    MatchLabelKeys.mergeIntoSelectors(pod);
   }
 
   @Override
@@ -34,6 +43,27 @@ final class PodStrategy implements ResourceStrategy {
     String before = old.stringAt("status", "qosClass");
     if (status.string("qosClass", "").isEmpty() && before != null) {
       status.put("qosClass", before);
+    }
+    JsonObject oldStatus = JsonFields.objectOrEmpty(old, "status");
+    keepObservedGeneration(status, oldStatus);
+    Map<String, Deque<JsonObject>> oldConditions = new HashMap<>();
+    for (JsonObject condition : oldStatus.objects("conditions")) {
+      oldConditions
+          .computeIfAbsent(condition.string("type", ""), _ -> new ArrayDeque<>())
+          .add(condition);
+    }
+    for (JsonObject condition : status.objects("conditions")) {
+      Deque<JsonObject> sameType = oldConditions.get(condition.string("type", ""));
+      if (sameType != null && !sameType.isEmpty()) {
+        keepObservedGeneration(condition, sameType.remove());
+      }
+    }
+  }
+
+  /** A client that does not know observedGeneration must not clear it. */
+  private static void keepObservedGeneration(JsonObject object, JsonObject old) {
+    if (object.integer("observedGeneration", 0) == 0) {
+      JsonFields.putUnlessNull(object, "observedGeneration", old.get("observedGeneration"));
     }
   }
 

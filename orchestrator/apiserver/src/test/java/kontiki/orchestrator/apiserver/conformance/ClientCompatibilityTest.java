@@ -65,7 +65,7 @@ class ClientCompatibilityTest {
     JsonObject autoscaler =
         api.create(
             api.namespacedPath("autoscaling/v1/horizontalpodautoscalers"),
-            "'metadata':{'name':'h'},'spec':{'maxReplicas':1,'scaleTargetRef':{'kind':'Deployment','name':'d'}}");
+            "'metadata':{'name':'h'},'spec':{'maxReplicas':1,'scaleTargetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':'d'}}");
     assertThat(autoscaler.get("status"))
         .isEqualTo(JsonObject.of("currentReplicas", 0L, "desiredReplicas", 0L));
   }

@@ -91,7 +91,7 @@ class HelmRequestsTest {
     assertThat(applied.integerAt("spec", "replicas")).isEqualTo(3);
     assertThat(generation).isEqualTo(3);
     String status =
-        "{'status':{'observedGeneration':3,'updatedReplicas':3,'replicas':3,'availableReplicas':3}}";
+        "{'status':{'observedGeneration':3,'updatedReplicas':3,'replicas':3,'readyReplicas':3,'availableReplicas':3}}";
     api.client().patch(shop + "/status", "merge-patch", status).ok();
     JsonObject ready =
         api.client()

@@ -19,7 +19,7 @@ class MultiVersionManagedFieldsTest {
           + "'spec':{'metrics':[{'type':'Resource','resource':{'name':'cpu',"
           + "'target':{'type':'Utilization','averageUtilization':%d}}}]}}";
   private static final String REST =
-      ",'maxReplicas':5,'scaleTargetRef':{'kind':'Deployment','name':'d'}";
+      ",'maxReplicas':5,'scaleTargetRef':{'apiVersion':'apps/v1','kind':'Deployment','name':'d'}";
 
   @Test
   void tracksOwnershipInWrittenVersion(ApiFixture api) throws Exception {

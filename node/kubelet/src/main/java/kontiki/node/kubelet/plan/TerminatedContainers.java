@@ -1,0 +1,75 @@
+package kontiki.node.kubelet.plan;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.PodStatusBuilder;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the reported status of a terminated container that the restart policy does not restart. The
+ * API server rejects any other state for it, although the container runtime may have removed the
+ * container, or an init container may be running again in a new sandbox. Pure.
+ */
+public final class TerminatedContainers {
+  private TerminatedContainers() {}
+
+  /** Returns the status with the final container statuses of the pod in the API server. */
+  public static PodStatus keep(Pod stored, PodStatus status) {
+    PodStatus known = stored.getStatus();
+    if (known == null || stored.getSpec() == null) {
+      return status;
+    }
+    String policy = Objects.requireNonNullElse(stored.getSpec().getRestartPolicy(), "Always");
+    Set<String> sidecars =
+        PodSpecContainers.initContainers(stored.getSpec()).stream()
+            .filter(PodSpecContainers::isSidecar)
+            .map(Container::getName)
+            .collect(Collectors.toSet());
+    List<ContainerStatus> inits =
+        known.getInitContainerStatuses().stream()
+            .filter(init -> !sidecars.contains(init.getName()))
+            .toList();
+    return new PodStatusBuilder(status)
+        .withInitContainerStatuses(keep(inits, status.getInitContainerStatuses(), policy))
+        .withContainerStatuses(
+            keep(known.getContainerStatuses(), status.getContainerStatuses(), policy))
+        .withEphemeralContainerStatuses(
+            keep(
+                known.getEphemeralContainerStatuses(),
+                status.getEphemeralContainerStatuses(),
+                "Never"))
+        .build();
+  }
+
+  private static List<ContainerStatus> keep(
+      List<ContainerStatus> known, List<ContainerStatus> current, String policy) {
+    Map<String, ContainerStatus> finished = new HashMap<>();
+    for (ContainerStatus status : known) {
+      if (isTerminated(status)
+          && !restarts(policy, status.getState().getTerminated().getExitCode())) {
+        finished.put(status.getName(), status);
+      }
+    }
+    return current.stream()
+        .map(status ->
+            isTerminated(status) ? status : finished.getOrDefault(status.getName(), status))
+        .toList();
+  }
+
+  private static boolean restarts(String policy, @Nullable Integer exitCode) {
+    return policy.equals("Always")
+        || policy.equals("OnFailure") && exitCode != null && exitCode != 0;
+  }
+
+  private static boolean isTerminated(ContainerStatus status) {
+    return status.getState() != null && status.getState().getTerminated() != null;
+  }
+}
