@@ -19,6 +19,7 @@ import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.orchestrator.api.value.IpFamily;
+import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
 /** One Service's parsed endpoints in one IP family. An invalid slice affects no others. Pure. */
@@ -82,7 +83,8 @@ final class ServiceEndpoints {
       EndpointSlice slice, IpFamily family, List<ProxySkippedObjectWarning> problems) {
     Map<PortKey, Integer> ports = new HashMap<>();
     for (EndpointPort port : ServiceTranslator.list(slice.getPorts())) {
-      if (port.getPort() != null) {
+      // The API server accepts any number here.
+      if (port.getPort() != null && Names.portNumber(port.getPort()).isEmpty()) {
         String name = Objects.requireNonNullElse(port.getName(), "");
         ports.put(
             new PortKey(name, Protocol.of(port.getProtocol())),

@@ -92,7 +92,7 @@ public final class ApiServer implements AutoCloseable {
             .start();
     int port = server.addresses().getFirst().getPort();
     SystemObjectsInitializer.Endpoint endpoint =
-        new SystemObjectsInitializer.Endpoint(advertised, port);
+        new SystemObjectsInitializer.Endpoint(IpAddresses.canonical(advertised), port);
     SystemObjectsInitializer bootstrap =
         new SystemObjectsInitializer(
             core.registry, core.policy, core.allocations, network, endpoint);

@@ -18,6 +18,7 @@ import kontiki.node.proxy.dns.ServiceDnsInfo.Port;
 import kontiki.node.proxy.input.ProxyConflictAgeOrder;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.input.ServiceProxyInputResult;
+import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.client.LabelSelectors;
 import org.jspecify.annotations.Nullable;
 
@@ -142,7 +143,7 @@ public final class ServiceDnsTranslator {
   private static Stream<Host> hosts(EndpointSlice slice, boolean publishAll) {
     List<Port> ports =
         list(slice.getPorts()).stream()
-            .filter(port -> port.getPort() != null)
+            .filter(port -> port.getPort() != null && Names.portNumber(port.getPort()).isEmpty())
             .limit(MAX_SLICE_PORTS)
             .map(port -> port(port.getName(), port.getProtocol(), port.getPort()))
             .toList();

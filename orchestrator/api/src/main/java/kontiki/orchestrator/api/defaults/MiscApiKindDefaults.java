@@ -3,12 +3,13 @@ package kontiki.orchestrator.api.defaults;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the defaults of Secrets, Namespaces, Nodes, ResourceQuotas, LimitRanges, role bindings, API
- * Priority and Fairness objects and TokenRequests.
+ * Sets the defaults of Secrets, Namespaces, Nodes, ResourceQuotas, LimitRanges, roles, role
+ * bindings, API Priority and Fairness objects and TokenRequests.
  */
 final class MiscApiKindDefaults {
   private static final String NAME_LABEL = "kubernetes.io/metadata.name";
@@ -22,6 +23,7 @@ final class MiscApiKindDefaults {
   /** Defaults the type, and moves stringData into data, base64-encoded. */
   static void secret(JsonObject secret) {
     FieldDefaulter.setIfEmpty(secret, "type", "Opaque");
+
     if (secret.remove("stringData") instanceof JsonObject stringData && !stringData.isEmpty()) {
       JsonObject data = secret.ensureObject("data");
       for (String key : stringData.keys()) {
@@ -41,12 +43,29 @@ final class MiscApiKindDefaults {
   }
 
   static void node(JsonObject node) {
+    podCidrs(node.ensureObject("spec"));
     JsonObject status = node.object("status");
     if (status != null) {
       PodDefaults.roundUp(status.object("capacity"));
       PodDefaults.roundUp(status.object("allocatable"));
       FieldDefaulter.copyIfEmpty(status, "allocatable", status.object("capacity"));
+      status.objects("images").forEach(image -> FieldDefaulter.clearIfEmpty(image, "names"));
     }
+  }
+
+  /** Keeps podCIDR and podCIDRs in sync. If they disagree, the older field podCIDR wins. */
+  private static void podCidrs(JsonObject spec) {
+    String first = spec.string("podCIDR", "");
+    List<String> all = spec.strings("podCIDRs");
+    if (first.isEmpty() && !all.isEmpty()) {
+      spec.put("podCIDR", all.getFirst());
+    } else if (!first.isEmpty() && (all.isEmpty() || !all.getFirst().equals(first))) {
+      spec.put("podCIDRs", JsonArray.of(first));
+    }
+  }
+
+  static void role(JsonObject role) {
+    FieldDefaulter.clearIfEmpty(role, "rules");
   }
 
   static void resourceQuota(JsonObject quota) {
@@ -56,6 +75,7 @@ final class MiscApiKindDefaults {
   }
 
   static void limitRange(JsonObject range) {
+    FieldDefaulter.clearIfEmpty(range.ensureObject("spec"), "limits");
     for (JsonObject item : range.ensureObject("spec").objects("limits")) {
       if (item.string("type", "").equals("Container")) {
         inherit(item.ensureObject("default"), item.object("max"));

@@ -179,7 +179,9 @@ public final class TypedReader {
   private JsonObject map(Schema element, JsonObject map) {
     JsonObject result = new JsonObject(map.size());
     for (int i = 0; i < map.size(); i++) {
-      Object value = map.valueAt(i);
+      // Go decodes null into empty bytes, which are then written as an empty string.
+      Object value =
+          map.valueAt(i) == null && element.kind() == Schema.Kind.BYTES ? "" : map.valueAt(i);
       int length = enter(map.keyAt(i));
       result.append(map.keyAt(i), value == null ? Canonical.zero(element) : value(element, value));
       path.setLength(length);

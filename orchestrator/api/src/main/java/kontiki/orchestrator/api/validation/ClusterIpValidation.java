@@ -9,10 +9,13 @@ import kontiki.orchestrator.api.value.IpAddresses;
 /** Validates the cluster IPs and IP families of a Service. Stateless. */
 final class ClusterIpValidation {
   private static final String IMMUTABLE_ONCE_SET = "may not change once set";
+  private static final List<String> FAMILIES = List.of("IPv4", "IPv6");
 
   private ClusterIpValidation() {}
 
-  static void check(ValidatedObjectView spec) {
+  /** Returns whether the fields are valid. */
+  static boolean check(ValidatedObjectView spec) {
+    int before = spec.errors().size();
     String address = spec.string("clusterIP");
     List<String> all = spec.strings("clusterIPs");
     if (!address.isEmpty() && all.isEmpty()) {
@@ -23,16 +26,22 @@ final class ClusterIpValidation {
       spec.invalid("clusterIPs", all, "must be empty when `clusterIP` is not specified");
     }
     families(spec);
-    if (!addresses(spec, all)) {
-      return;
+    if (addresses(spec, all)) {
+      matchFamilies(spec, all);
     }
+    return spec.errors().size() == before;
+  }
+
+  private static void matchFamilies(ValidatedObjectView spec, List<String> all) {
     if (all.size() > 1 && IpAddresses.isV4(all.get(0)) == IpAddresses.isV4(all.get(1))) {
       spec.invalid("clusterIPs", all, "may specify no more than one IP for each IP family");
     }
     List<String> families = spec.strings("ipFamilies");
     for (int i = 0; i < Math.min(all.size(), families.size()); i++) {
       String family = IpAddresses.isV4(all.get(i)) ? "IPv4" : "IPv6";
-      if (!all.get(i).equals("None") && !family.equals(families.get(i))) {
+      if (!all.get(i).equals("None")
+          && FAMILIES.contains(families.get(i))
+          && !family.equals(families.get(i))) {
         spec.invalid(
             "clusterIPs[" + i + "]",
             all.get(i),
@@ -42,13 +51,13 @@ final class ClusterIpValidation {
   }
 
   private static void families(ValidatedObjectView spec) {
-    List<String> known = List.of("IPv4", "IPv6");
+
     List<String> families = spec.strings("ipFamilies");
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < families.size(); i++) {
       String at = "ipFamilies[" + i + "]";
-      if (!known.contains(families.get(i))) {
-        spec.unsupported(at, families.get(i), known);
+      if (!FAMILIES.contains(families.get(i))) {
+        spec.unsupported(at, families.get(i), FAMILIES);
       }
       if (!seen.add(families.get(i))) {
         spec.duplicate(at, families.get(i));
@@ -62,7 +71,7 @@ final class ClusterIpValidation {
     int before = spec.errors().size();
     for (int i = 0; i < all.size(); i++) {
       if (i > 0 || !all.get(i).equals("None")) {
-        PodSpecValidation.address(spec, "clusterIPs[" + i + "]", all.get(i));
+        spec.addInvalid("clusterIPs[" + i + "]", all.get(i), IpValidation.ip(all.get(i)));
       } else if (all.size() > 1) {
         spec.invalid("clusterIPs", all, "'None' must be the first and only value");
       }

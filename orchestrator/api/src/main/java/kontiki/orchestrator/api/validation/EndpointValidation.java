@@ -1,9 +1,14 @@
 package kontiki.orchestrator.api.validation;
 
 import java.net.InetAddress;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +17,7 @@ final class EndpointValidation {
   private static final int ENDPOINTS_MAX = 1_000;
   private static final int ADDRESSES_MAX = 100;
   private static final int PORTS_MAX = 20_000;
+  private static final int HINTS_MAX = 8;
 
   private EndpointValidation() {}
 
@@ -26,9 +32,12 @@ final class EndpointValidation {
       }
       for (String list : List.of("addresses", "notReadyAddresses")) {
         for (ValidatedObjectView address : subset.children(list)) {
-          PodSpecValidation.address(address, "ip", address.string("ip"));
+          address.addInvalid("ip", address.string("ip"), IpValidation.ip(address.string("ip")));
           address.checkFormat("hostname", Names::dnsLabel);
-          address.checkFormat("nodeName", Names::dnsSubdomain);
+          address.checkFormatIfPresent("nodeName", Names::dnsSubdomain);
+          if (!IpValidation.resemblesIp(address.string("ip"))) {
+            address.invalid("ip", address.string("ip"), "must be a valid IP address");
+          }
           checkNonSpecialIp(address, "ip", address.string("ip"));
         }
       }
@@ -40,7 +49,7 @@ final class EndpointValidation {
         port.checkFormat("name", Names::dnsLabel);
         ContainerValidation.portNumber(port, "port");
         port.requireOneOf("protocol", ContainerValidation.PROTOCOLS);
-        port.checkFormat("appProtocol", Names::qualifiedName);
+        port.checkFormatIfPresent("appProtocol", Names::qualifiedName);
       }
     }
   }
@@ -66,9 +75,18 @@ final class EndpointValidation {
 
   static void slice(ValidatedObjectView slice, @Nullable JsonObject old) {
     slice.requireOneOf("addressType", List.of("FQDN", "IPv4", "IPv6"));
+    if (old == null || !Objects.equals(slice.value("endpoints"), old.get("endpoints"))) {
+      sliceEndpoints(slice);
+    }
+    slicePorts(slice);
+    if (old != null) {
+      slice.checkImmutable("addressType", old);
+    }
+  }
+
+  private static void sliceEndpoints(ValidatedObjectView slice) {
     List<ValidatedObjectView> endpoints = slice.children("endpoints");
     slice.tooMany("endpoints", endpoints.size(), ENDPOINTS_MAX);
-    String type = slice.string("addressType");
     for (ValidatedObjectView endpoint : endpoints) {
       List<String> addresses = endpoint.strings("addresses");
       if (addresses.isEmpty()) {
@@ -76,44 +94,78 @@ final class EndpointValidation {
       }
       endpoint.tooMany("addresses", addresses.size(), ADDRESSES_MAX);
       for (int i = 0; i < addresses.size(); i++) {
-        address(endpoint, i, addresses.get(i), type);
+        address(endpoint, "addresses[" + i + "]", addresses.get(i), slice.string("addressType"));
       }
-      endpoint.checkFormat("nodeName", Names::dnsSubdomain);
-      LabelValidation.labels(endpoint, "deprecatedTopology");
-      endpoint.checkFormat("hostname", Names::dnsLabel);
+      endpoint.checkFormatIfPresent("nodeName", Names::dnsSubdomain);
+      endpoint.checkFormatIfPresent("hostname", Names::dnsLabel);
+      hints(endpoint.child("hints"), "forZones", Names::labelValue);
+      hints(endpoint.child("hints"), "forNodes", Names::dnsSubdomain);
     }
+  }
+
+  private static void hints(
+      ValidatedObjectView hints, String list, Function<String, List<String>> format) {
+    List<ValidatedObjectView> items = hints.children(list);
+    if (items.size() > HINTS_MAX) {
+      hints.tooMany(list, items.size(), HINTS_MAX);
+      return;
+    }
+    Set<String> seen = new HashSet<>();
+    for (ValidatedObjectView item : items) {
+      String name = item.string("name");
+      if (!seen.add(name)) {
+        item.duplicate("name", name);
+      }
+      item.addInvalid("name", name, format.apply(name));
+    }
+  }
+
+  /** Kubernetes accepts any port number in an EndpointSlice. */
+  private static void slicePorts(ValidatedObjectView slice) {
     List<ValidatedObjectView> ports = slice.children("ports");
     slice.tooMany("ports", ports.size(), PORTS_MAX);
+    Set<String> names = new HashSet<>();
     for (ValidatedObjectView port : ports) {
       port.checkFormat("name", Names::dnsLabel);
-      port.requireOneOf("protocol", ContainerValidation.PROTOCOLS);
-      if (port.has("port")) {
-        ContainerValidation.portNumber(port, "port");
+      if (!names.add(port.string("name"))) {
+        port.duplicate("name", port.string("name"));
       }
-      port.checkFormat("appProtocol", Names::qualifiedName);
-    }
-    ValidatedObjectView.checkUnique(ports, "name");
-    if (old != null) {
-      slice.checkImmutable("addressType", old);
+      port.requireSupported("protocol", ContainerValidation.PROTOCOLS);
+      port.checkFormatIfPresent("appProtocol", Names::qualifiedName);
     }
   }
 
   private static void address(
-      ValidatedObjectView endpoint, int index, String address, String type) {
+      ValidatedObjectView endpoint, String at, String address, String type) {
     switch (type) {
       case "IPv4", "IPv6" -> {
-        boolean valid = type.equals("IPv4") ? IpAddresses.isV4(address) : IpAddresses.isV6(address);
-        if (!valid) {
-          endpoint.invalid(
-              "addresses[" + index + "]", address, "must be a valid " + type + " address");
-        } else {
-          checkNonSpecialIp(endpoint, "addresses[" + index + "]", address);
+        List<String> errors =
+            type.equals("IPv4") ? IpValidation.ip(address) : IpValidation.canonicalIp(address);
+        endpoint.addInvalid(at, address, errors);
+        if (errors.isEmpty() && !IpFamily.of(address).word().equals(type)) {
+          endpoint.invalid("addresses", address, "must be an " + type + " address");
         }
+        checkNonSpecialIp(endpoint, at, address);
       }
-      case "FQDN" ->
-          endpoint.addInvalid("addresses[" + index + "]", address, Names.dnsSubdomain(address));
+      case "FQDN" -> domainName(endpoint, at, address);
       default -> {
         // The invalid address type has already been reported.
+      }
+    }
+  }
+
+  private static void domainName(ValidatedObjectView endpoint, String at, String address) {
+    String name = address.endsWith(".") ? address.substring(0, address.length() - 1) : address;
+    List<String> errors = Names.dnsSubdomain(name);
+    if (address.isEmpty()) {
+      endpoint.required(at, "");
+    } else if (!errors.isEmpty()) {
+      endpoint.invalid(at, name, String.join(",", errors));
+    } else if (!name.contains(".")) {
+      endpoint.invalid(at, name, "should be a domain with at least two segments separated by dots");
+    } else {
+      for (String label : name.split("\\.", -1)) {
+        endpoint.addInvalid(at, label, Names.dnsLabel(label));
       }
     }
   }

@@ -24,14 +24,45 @@ final class MetadataValidation {
       Set.of("kubernetes", "orphan", "foregroundDeletion");
 
   /** API groups whose finalizer names need no domain, as with custom resources. */
-  private static final Set<String> EXTENSION_GROUPS =
-      Set.of("apiextensions.k8s.io", "apiregistration.k8s.io", "admissionregistration.k8s.io");
+  private static final Set<String> UNQUALIFIED_FINALIZER_GROUPS =
+      Set.of(
+          "apiextensions.k8s.io",
+          "apiregistration.k8s.io",
+          "admissionregistration.k8s.io",
+          "coordination.k8s.io",
+          "node.k8s.io",
+          "policy");
+
+  /**
+   * Built-in kinds whose update validation in Kubernetes does not apply the name rule to
+   * generateName.
+   */
+  private static final Set<String> UNCHECKED_PREFIX_KINDS =
+      Set.of(
+          "PodTemplate",
+          "Service",
+          "Event",
+          "ResourceQuota",
+          "ReplicaSet",
+          "Deployment",
+          "StatefulSet",
+          "DaemonSet",
+          "CronJob",
+          "HorizontalPodAutoscaler",
+          "ServiceCIDR",
+          "Lease",
+          "PriorityClass",
+          "CSIDriver",
+          "ResourceSlice",
+          "Namespace");
 
   /** Name validators by resource. Names of other resources must be DNS subdomains. */
   private static final Map<String, Function<String, List<String>>> NAME_VALIDATORS =
       Map.ofEntries(
           Map.entry("namespaces", Names::dnsLabel),
-          Map.entry("services", Names::dns1035Label),
+          Map.entry("services", Names::dnsLabel),
+          Map.entry("events", Names::pathSegment),
+          Map.entry("poddisruptionbudgets.policy", Names::pathSegment),
           Map.entry("statefulsets.apps", Names::dnsLabel),
           Map.entry("roles.rbac.authorization.k8s.io", Names::pathSegment),
           Map.entry("clusterroles.rbac.authorization.k8s.io", Names::pathSegment),
@@ -44,12 +75,8 @@ final class MetadataValidation {
   private MetadataValidation() {}
 
   static void create(ResourceType type, ValidatedObjectView metadata) {
-    Function<String, List<String>> nameValidator =
-        NAME_VALIDATORS.getOrDefault(type.groupResource(), Names::dnsSubdomain);
-    String prefix = metadata.string("generateName");
-    if (!prefix.isEmpty()) {
-      metadata.addInvalid("generateName", prefix, nameValidator.apply(maskTrailingDash(prefix)));
-    }
+    Function<String, List<String>> nameValidator = nameValidator(type);
+    generateName(metadata, nameValidator);
     if (metadata.string("name").isEmpty()) {
       metadata.required("name", "name or generateName is required");
     } else {
@@ -58,6 +85,7 @@ final class MetadataValidation {
     if (type.namespaced()) {
       metadata.requireFormat("namespace", Names::dnsLabel);
     }
+    metadata.notNegative("generation");
     common(metadata);
     finalizers(type, metadata);
   }
@@ -72,6 +100,15 @@ final class MetadataValidation {
     for (String name : metadata.strings("finalizers")) {
       metadata.addInvalid("finalizers", name, Names.qualifiedName(name));
     }
+  }
+
+  private static Function<String, List<String>> nameValidator(ResourceType type) {
+    return NAME_VALIDATORS.getOrDefault(type.groupResource(), Names::dnsSubdomain);
+  }
+
+  private static void generateName(
+      ValidatedObjectView metadata, Function<String, List<String>> nameValidator) {
+    metadata.checkFormat("generateName", prefix -> nameValidator.apply(maskTrailingDash(prefix)));
   }
 
   /** Masks a trailing dash, which is valid in {@code generateName} because a suffix is appended. */
@@ -99,6 +136,8 @@ final class MetadataValidation {
     metadata.checkImmutable("namespace", old);
     metadata.checkImmutable("deletionTimestamp", old);
     metadata.checkImmutable("deletionGracePeriodSeconds", old);
+    boolean checksPrefix = type.builtin() && !UNCHECKED_PREFIX_KINDS.contains(type.kind());
+    generateName(metadata, checksPrefix ? nameValidator(type) : Names::pathSegment);
     common(metadata);
     finalizers(type, metadata);
   }
@@ -129,13 +168,18 @@ final class MetadataValidation {
   private static void owners(ValidatedObjectView metadata) {
     String controller = "";
     for (ValidatedObjectView owner : metadata.children("ownerReferences")) {
-      for (String key : List.of("apiVersion", "kind", "name", "uid")) {
+      String apiVersion = owner.string("apiVersion");
+      if (!apiVersion.matches("([^/]*/)?[^/]+")) {
+        metadata.invalid("ownerReferences.apiVersion", apiVersion, "version must not be empty");
+      }
+      for (String key : List.of("kind", "name", "uid")) {
         if (owner.string(key).isEmpty()) {
-          metadata.invalid(
-              "ownerReferences." + key,
-              "",
-              key.equals("apiVersion") ? "version must not be empty" : "must not be empty");
+          metadata.invalid("ownerReferences." + key, "", "must not be empty");
         }
+      }
+      if (apiVersion.equals("v1") && owner.string("kind").equals("Event")) {
+        metadata.invalid(
+            "ownerReferences", owner.fields(), "/v1, Kind=Event is disallowed from being an owner");
       }
       String name = owner.string("kind") + "/" + owner.string("name");
       if (owner.bool("controller") && !controller.isEmpty()) {
@@ -153,15 +197,15 @@ final class MetadataValidation {
 
   private static void finalizers(ResourceType type, ValidatedObjectView metadata) {
     List<String> finalizers = metadata.strings("finalizers");
-    boolean requiresDomain = type.builtin() && !EXTENSION_GROUPS.contains(type.group());
+    boolean requiresDomain =
+        type.builtin()
+            && !UNQUALIFIED_FINALIZER_GROUPS.contains(type.group())
+            && !type.groupResource().equals("events");
     for (int i = 0; i < finalizers.size(); i++) {
       String name = finalizers.get(i);
       metadata.addInvalid("finalizers", name, Names.qualifiedName(name));
-      if (requiresDomain && name.indexOf('/') < 0 && !STANDARD_FINALIZERS.contains(name)) {
-        metadata.invalid(
-            "finalizers[" + i + "]",
-            name,
-            "name is neither a standard finalizer name nor is it fully qualified");
+      if (requiresDomain) {
+        metadata.addInvalid("finalizers[" + i + "]", name, finalizerDomain(name));
       }
     }
     if (finalizers.contains("orphan") && finalizers.contains("foregroundDeletion")) {
@@ -170,5 +214,12 @@ final class MetadataValidation {
           new ArrayList<>(finalizers),
           "finalizer orphan and foregroundDeletion cannot be both set");
     }
+  }
+
+  /** Returns an error if a finalizer has no domain and is not one of Kubernetes' own. */
+  static List<String> finalizerDomain(String name) {
+    return name.contains("/") || STANDARD_FINALIZERS.contains(name)
+        ? List.of()
+        : List.of("name is neither a standard finalizer name nor is it fully qualified");
   }
 }

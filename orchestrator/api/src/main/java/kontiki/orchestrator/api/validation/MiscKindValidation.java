@@ -29,15 +29,15 @@ final class MiscKindValidation {
 
   static void ipAddress(ValidatedObjectView address, @Nullable JsonObject old) {
     ValidatedObjectView spec = address.child("spec");
-    if (!spec.has("parentRef")) {
+    if (spec.has("parentRef")) {
+      ValidatedObjectView parent = spec.child("parentRef");
+      parent.checkFormat("group", Names::dnsSubdomain);
+      parent.requireFormat("resource", Names::pathSegment);
+      parent.requireFormat("name", Names::pathSegment);
+      parent.checkFormat("namespace", Names::pathSegment);
+    } else {
       spec.required("parentRef", "");
-      return;
     }
-    ValidatedObjectView parent = spec.child("parentRef");
-    parent.checkFormat("group", Names::dnsSubdomain);
-    parent.requireFormat("resource", Names::pathSegment);
-    parent.requireFormat("name", Names::pathSegment);
-    parent.checkFormat("namespace", Names::pathSegment);
     if (old != null) {
       spec.checkImmutable("parentRef", JsonFields.objectOrEmpty(old, "spec"));
     }
@@ -77,11 +77,7 @@ final class MiscKindValidation {
       spec.invalid("cidrs", spec.fields(), "may only hold up to 2 values");
       return;
     }
-    for (int i = 0; i < cidrs.size(); i++) {
-      if (!IpAddresses.isCidr(cidrs.get(i))) {
-        spec.invalid("cidrs[" + i + "]", cidrs.get(i), NodeValidation.INVALID_CIDR);
-      }
-    }
+    spec.checkEachFormat("cidrs", IpValidation::canonicalCidr);
     if (cidrs.size() == 2
         && cidrs.stream().allMatch(IpAddresses::isCidr)
         && cidrs.getFirst().contains(":") == cidrs.getLast().contains(":")) {

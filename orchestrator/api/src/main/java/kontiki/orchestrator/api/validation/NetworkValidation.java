@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class NetworkValidation {
   private static final String INGRESS_CLASS_ANNOTATION = "kubernetes.io/ingress.class";
   private static final int CONTROLLER_MAX = 250;
+  private static final String CONTROLLER_PATH = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 
   private NetworkValidation() {}
 
@@ -26,7 +27,7 @@ final class NetworkValidation {
     spec.ifSet("defaultBackend", NetworkValidation::backend);
     for (ValidatedObjectView rule : rules) {
       String host = rule.string("host");
-      if (IpAddresses.isAddress(host)) {
+      if (IpValidation.resemblesIp(host)) {
         rule.invalid("host", host, "must be a DNS name, not an IP address");
       }
       if (!host.isEmpty()) {
@@ -38,11 +39,11 @@ final class NetworkValidation {
       tls.checkEachFormat("hosts", Names::dnsName);
       tls.checkFormat("secretName", Names::dnsSubdomain);
     }
-    spec.checkFormat("ingressClassName", Names::dnsSubdomain);
+    spec.checkFormatIfPresent("ingressClassName", Names::dnsSubdomain);
     String annotated =
         ingress.child("metadata").child("annotations").string(INGRESS_CLASS_ANNOTATION);
     if (old == null
-        && !annotated.isEmpty()
+        && ingress.child("metadata").child("annotations").has(INGRESS_CLASS_ANNOTATION)
         && spec.has("ingressClassName")
         && !annotated.equals(spec.string("ingressClassName"))) {
       ingress.invalid(
@@ -57,16 +58,17 @@ final class NetworkValidation {
     for (ValidatedObjectView each : paths) {
       String path = each.string("path");
       String type = each.string("pathType");
-      if (type.isEmpty()) {
+      if (!each.has("pathType")) {
         each.required("pathType", "pathType must be specified");
         continue;
       }
       each.oneOf("pathType", List.of("Exact", "ImplementationSpecific", "Prefix"));
-      boolean specific = type.equals("ImplementationSpecific");
-      if (!path.startsWith("/") && !(specific && path.isEmpty())) {
+      boolean matchesElements = type.equals("Exact") || type.equals("Prefix");
+      if (!path.startsWith("/")
+          && (matchesElements || type.equals("ImplementationSpecific") && !path.isEmpty())) {
         each.invalid("path", path, "must be an absolute path");
       }
-      if (!specific) {
+      if (matchesElements) {
         checkPathSequences(each, path);
       }
       backend(each.child("backend"));
@@ -93,7 +95,7 @@ final class NetworkValidation {
       reference(backend.child("resource"));
     } else if (backend.has("service")) {
       ValidatedObjectView service = backend.child("service");
-      service.requireFormat("name", Names::dns1035Label);
+      service.requireFormat("name", Names::dnsLabel);
       ValidatedObjectView port = service.child("port");
       boolean named = !port.string("name").isEmpty();
       boolean numbered = port.number("number", 0) != 0;
@@ -112,14 +114,9 @@ final class NetworkValidation {
   }
 
   private static void reference(ValidatedObjectView reference) {
-    reference.checkFormat("apiGroup", Names::dnsSubdomain);
-    for (String name : List.of("kind", "name")) {
-      if (reference.string(name).isEmpty()) {
-        reference.required(name, name + " is required");
-      } else {
-        reference.checkFormat(name, Names::pathSegment);
-      }
-    }
+    reference.checkFormatIfPresent("apiGroup", Names::dnsSubdomain);
+    reference.requireFormat("kind", Names::pathSegment);
+    reference.requireFormat("name", Names::pathSegment);
   }
 
   static void ingressClass(ValidatedObjectView type, @Nullable JsonObject old) {
@@ -140,6 +137,13 @@ final class NetworkValidation {
     } else {
       String domain = controller.substring(0, slash);
       spec.addInvalid("controller", domain, Names.dnsSubdomain(domain));
+      String path = controller.substring(slash + 1);
+      if (!path.matches(CONTROLLER_PATH)) {
+        spec.invalid(
+            "controller",
+            path,
+            "Invalid path (regex used for validation is '" + CONTROLLER_PATH + "')");
+      }
     }
     spec.ifSet("parameters", NetworkValidation::parameters);
   }
@@ -147,14 +151,14 @@ final class NetworkValidation {
   private static void parameters(ValidatedObjectView parameters) {
     reference(parameters);
     String scope = parameters.string("scope");
-    parameters.requireOneOf("scope", List.of("Cluster", "Namespace"));
+    parameters.requireSupported("scope", List.of("Cluster", "Namespace"));
     boolean hasNamespace = parameters.has("namespace");
     if (scope.equals("Namespace") && !hasNamespace) {
       parameters.required("namespace", "`parameters.scope` is set to 'Namespace'");
     } else if (scope.equals("Cluster") && hasNamespace) {
       parameters.forbidden("namespace", "`parameters.scope` is set to 'Cluster'");
-    } else {
-      parameters.checkFormat("namespace", Names::dnsLabel);
+    } else if (scope.equals("Namespace")) {
+      parameters.checkFormatIfPresent("namespace", Names::dnsLabel);
     }
   }
 
@@ -226,15 +230,14 @@ final class NetworkValidation {
     if (!block.requireNonEmpty("cidr")) {
       return;
     }
+    block.checkFormat("cidr", IpValidation::cidr);
     if (!IpAddresses.isCidr(cidr)) {
-      block.invalid("cidr", cidr, NodeValidation.INVALID_CIDR);
       return;
     }
     List<String> except = block.strings("except");
     for (int i = 0; i < except.size(); i++) {
-      if (!IpAddresses.isCidr(except.get(i))) {
-        block.invalid("except[" + i + "]", except.get(i), NodeValidation.INVALID_CIDR);
-      } else if (!IpAddresses.isStrictlyWithin(except.get(i), cidr)) {
+      block.addInvalid("except[" + i + "]", except.get(i), IpValidation.cidr(except.get(i)));
+      if (IpAddresses.isCidr(except.get(i)) && !IpAddresses.isStrictlyWithin(except.get(i), cidr)) {
         block.invalid("except[" + i + "]", except.get(i), "must be a strict subset of `cidr`");
       }
     }

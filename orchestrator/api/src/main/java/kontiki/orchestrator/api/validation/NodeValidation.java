@@ -11,31 +11,68 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates Nodes and Leases. Stateless. */
 final class NodeValidation {
-  static final String INVALID_CIDR =
-      "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
 
   private NodeValidation() {}
 
   static void node(ValidatedObjectView node, @Nullable JsonObject old) {
     ValidatedObjectView spec = node.child("spec");
-    taints(spec);
-    List<String> podCidrs = spec.strings("podCIDRs");
-    for (int i = 0; i < podCidrs.size(); i++) {
-      if (!IpAddresses.isCidr(podCidrs.get(i))) {
-        spec.invalid("podCIDRs[" + i + "]", podCidrs.get(i), INVALID_CIDR);
-      }
-    }
+    // Kubernetes reports these errors under metadata.
+    taints(node.child("spec", "metadata"));
+    status(node, old);
+    podCidrs(spec);
     if (old == null) {
       return;
     }
     JsonObject before = JsonFields.objectOrEmpty(old, "spec");
-    if (!before.strings("podCIDRs").isEmpty() && !before.strings("podCIDRs").equals(podCidrs)) {
+    List<String> oldCidrs = before.strings("podCIDRs");
+    if (!oldCidrs.isEmpty() && !oldCidrs.equals(spec.strings("podCIDRs"))
+        || before.has("podCIDR") && !before.string("podCIDR", "").equals(spec.string("podCIDR"))) {
       spec.forbidden("podCIDRs", "node updates may not change podCIDR except from \"\" to valid");
+    }
+    if (!before.string("externalID", "").equals(spec.string("externalID"))) {
+      spec.forbidden("externalID", "may not be updated");
     }
     String provider = before.string("providerID", "");
     if (!provider.isEmpty() && !provider.equals(spec.string("providerID"))) {
       spec.forbidden(
           "providerID", "node updates may not change providerID except from \"\" to valid");
+    }
+  }
+
+  static void status(ValidatedObjectView node, @Nullable JsonObject old) {
+    ValidatedObjectView status = node.child("status");
+    for (String list : List.of("capacity", "allocatable")) {
+      ValidatedObjectView amounts = status.child(list);
+      amounts
+          .fields()
+          .forEach(
+              (name, amount) -> ResourceRequirementsValidation.amount(amounts, name, name, amount));
+    }
+    node.child("metadata")
+        .child("nodeSwapStatus")
+        .withFields(status.child("nodeInfo").child("swap").fields())
+        .positive("capacity");
+    if (old != null) {
+      Set<JsonObject> seen = new HashSet<>();
+      for (ValidatedObjectView address : status.children("addresses")) {
+        if (!seen.add(address.fields())) {
+          address.duplicate("", address.fields());
+        }
+      }
+    }
+  }
+
+  private static void podCidrs(ValidatedObjectView spec) {
+    spec.checkEachFormat("podCIDRs", IpValidation::cidr);
+    List<String> cidrs = spec.strings("podCIDRs");
+    long families =
+        cidrs.stream()
+            .filter(IpAddresses::isCidr)
+            .map(cidr -> cidr.contains(":"))
+            .distinct()
+            .count();
+    if (cidrs.size() > 1 && families < cidrs.size()) {
+      spec.invalid("podCIDRs", "may specify no more than one CIDR for each IP family");
     }
   }
 
@@ -65,6 +102,13 @@ final class NodeValidation {
       spec.invalid("leaseDurationSeconds", seconds, "must be greater than 0");
     }
     spec.notNegative("leaseTransitions");
-    spec.oneOf("strategy", List.of("OldestEmulationVersion"));
+    if (spec.string("strategy").contains("/")) {
+      spec.checkFormat("strategy", Names::qualifiedName);
+    } else {
+      spec.oneOf("strategy", List.of("OldestEmulationVersion"));
+    }
+    if (!spec.string("preferredHolder").isEmpty() && spec.string("strategy").isEmpty()) {
+      spec.forbidden("preferredHolder", "may only be specified if `strategy` is defined");
+    }
   }
 }

@@ -2,7 +2,9 @@ package kontiki.orchestrator.api.validation;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
@@ -28,24 +30,36 @@ final class QuotaAndLimitRangeValidation {
           "NotBestEffort",
           "CrossNamespacePodAffinity");
 
+  private static final Set<String> COMPUTE_RESOURCES =
+      Set.of("cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory");
+  private static final Set<String> PVC_RESOURCES =
+      Set.of("persistentvolumeclaims", "requests.storage");
+  private static final Set<String> OTHER_RESOURCES =
+      Set.of(
+          "pods",
+          "ephemeral-storage",
+          "requests.ephemeral-storage",
+          "limits.ephemeral-storage",
+          "resourcequotas",
+          "services",
+          "services.nodeports",
+          "services.loadbalancers",
+          "replicationcontrollers",
+          "secrets",
+          "configmaps");
+
   private QuotaAndLimitRangeValidation() {}
 
   static void quota(ValidatedObjectView quota, @Nullable JsonObject old) {
     ValidatedObjectView spec = quota.child("spec");
-    spec.child("hard")
-        .fields()
-        .forEach((name, amount) -> {
-          String at = "hard[" + name + "]";
-          if (ResourceRequirementsValidation.checkResourceName(spec, at, name)
-              && name.equals("storage")) {
-            spec.invalid(at, name, "must be a standard resource for quota");
-          }
-          ResourceRequirementsValidation.amount(spec, at, name, amount);
-        });
+    amounts(spec, "hard");
     List<String> scopes = spec.strings("scopes");
     for (String scope : scopes) {
       if (!SCOPES.contains(scope)) {
         spec.invalid("scopes", scopes, "unsupported scope");
+      }
+      if (!tracksAll(scope, spec)) {
+        spec.invalid("scopes", scopes, "unsupported scope applied to resource");
       }
     }
     conflicts(spec, "scopes", new HashSet<>(scopes));
@@ -56,6 +70,47 @@ final class QuotaAndLimitRangeValidation {
         spec.invalid("scopes", scopes, ValidatedObjectView.IMMUTABLE);
       }
     }
+  }
+
+  static void quotaStatus(ValidatedObjectView quota, @Nullable JsonObject old) {
+    amounts(quota.child("status"), "hard");
+    amounts(quota.child("status"), "used");
+  }
+
+  private static void amounts(ValidatedObjectView parent, String list) {
+    parent
+        .child(list)
+        .fields()
+        .forEach((name, amount) -> {
+          String at = list + "[" + name + "]";
+          ResourceRequirementsValidation.checkResourceName(parent, at, name);
+          if (!name.contains("/") && !isStandard(name)) {
+            parent.invalid(at, name, "must be a standard resource for quota");
+          }
+          ResourceRequirementsValidation.amount(parent, at, name, amount);
+        });
+  }
+
+  private static boolean isStandard(String name) {
+    return COMPUTE_RESOURCES.contains(name)
+        || PVC_RESOURCES.contains(name)
+        || OTHER_RESOURCES.contains(name)
+        || name.startsWith("hugepages-")
+        || name.startsWith("requests.hugepages-");
+  }
+
+  /** Returns whether a scope applies to all the standard resources that the quota limits. */
+  private static boolean tracksAll(String scope, ValidatedObjectView spec) {
+    Predicate<String> tracks =
+        switch (scope) {
+          case "BestEffort" -> "pods"::equals;
+          case "VolumeAttributesClass" -> PVC_RESOURCES::contains;
+          default -> name -> name.equals("pods") || COMPUTE_RESOURCES.contains(name);
+        };
+    return !SCOPES.contains(scope)
+        || spec.child("hard").fields().keys().stream()
+            .filter(QuotaAndLimitRangeValidation::isStandard)
+            .allMatch(tracks);
   }
 
   private static void conflicts(ValidatedObjectView spec, String at, Set<String> scopes) {
@@ -76,6 +131,10 @@ final class QuotaAndLimitRangeValidation {
       scopes.add(scope);
       if (!SCOPES.contains(scope)) {
         selector.invalid("matchExpressions.scopeName", scope, "unsupported scope");
+      }
+      if (!tracksAll(scope, spec)) {
+        selector.invalid(
+            "matchExpressions", selector.fields(), "unsupported scope applied to resource");
       }
       if (EXISTS_ONLY_SCOPES.contains(scope) && !operator.equals("Exists")) {
         selector.invalid(
@@ -129,6 +188,8 @@ final class QuotaAndLimitRangeValidation {
             "either minimum or maximum storage value is required, but neither was provided");
       }
       checkOrdering(item);
+      checkRatios(item);
+      checkNoOvercommit(item);
     }
     ValidatedObjectView.checkUnique(limits, "type");
   }
@@ -175,12 +236,53 @@ final class QuotaAndLimitRangeValidation {
         item, "min", "default", "default", "min value %s is greater than default value %s");
     checkNotGreater(
         item, "default", "max", "default", "default value %s is greater than max value %s");
+  }
+
+  private static void checkRatios(ValidatedObjectView item) {
     item.child("maxLimitRequestRatio")
         .fields()
-        .forEach((name, ratio) -> {
-          if (ratio != null && Quantity.ofTree(ratio).compareTo(Quantity.of(1)) < 0) {
+        .forEach((name, value) -> {
+          if (value == null) {
+            return;
+          }
+          String at = "maxLimitRequestRatio[" + name + "]";
+          Quantity ratio = Quantity.ofTree(value);
+          if (ratio.compareTo(Quantity.of(1)) < 0) {
+            item.invalid(at, value, "ratio " + value + " is less than 1");
+          }
+          Object min = item.child("min").value(name);
+          Object max = item.child("max").value(name);
+          if (min != null && max != null) {
+            double highest = (double) Quantity.ofTree(max).milli() / Quantity.ofTree(min).milli();
+            if (ratio.milli() / 1_000.0 > highest) {
+              item.invalid(
+                  at,
+                  value,
+                  String.format(
+                      Locale.ROOT, "ratio %s is greater than max/min = %f", value, highest));
+            }
+          }
+        });
+  }
+
+  /** The request of huge pages or of an extended resource must equal its limit. */
+  private static void checkNoOvercommit(ValidatedObjectView item) {
+    item.child("defaultRequest")
+        .fields()
+        .forEach((name, request) -> {
+          Object limit = item.child("default").value(name);
+          boolean isFixed =
+              name.startsWith("hugepages-")
+                  || name.contains("/") && !name.contains("kubernetes.io/");
+          if (isFixed
+              && limit != null
+              && request != null
+              && Quantity.ofTree(limit).compareTo(Quantity.ofTree(request)) != 0) {
             item.invalid(
-                "maxLimitRequestRatio[" + name + "]", ratio, "ratio " + ratio + " is less than 1");
+                "defaultRequest[" + name + "]",
+                request,
+                "default value %s must equal to defaultRequest value %s in %s"
+                    .formatted(limit, request, name));
           }
         });
   }

@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Set;
 import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
@@ -18,16 +17,27 @@ final class ServiceValidation {
   private static final long AFFINITY_MAX = 86_400;
   private static final String LOAD_BALANCER_ONLY = "may only be used when `type` is 'LoadBalancer'";
 
+  private static final String SOURCE_RANGES_ANNOTATION =
+      "service.beta.kubernetes.io/load-balancer-source-ranges";
+  private static final String TOPOLOGY_MODE_ANNOTATION = "service.kubernetes.io/topology-mode";
+  private static final String TOPOLOGY_HINTS_ANNOTATION =
+      "service.kubernetes.io/topology-aware-hints";
+
   private ServiceValidation() {}
 
   static void service(ValidatedObjectView service, @Nullable JsonObject old) {
     ValidatedObjectView spec = service.child("spec");
     String type = spec.string("type");
-    if (old != null) {
-      ClusterIpValidation.update(spec, JsonFields.objectOrEmpty(old, "spec"));
-    }
-    boolean headless = spec.strings("clusterIPs").equals(List.of("None"));
     boolean external = type.equals("ExternalName");
+    // Kubernetes checks the cluster IPs before it allocates them, and stops if they are invalid.
+    if (!external && !ClusterIpValidation.check(spec)) {
+      return;
+    }
+    if (old != null) {
+      update(spec, JsonFields.objectOrEmpty(old, "spec"));
+    }
+    topologyAnnotations(service.child("metadata"));
+    boolean headless = spec.strings("clusterIPs").equals(List.of("None"));
     if (spec.children("ports").isEmpty() && !headless && !external) {
       spec.required("ports", "");
     }
@@ -40,18 +50,44 @@ final class ServiceValidation {
     ports(spec);
     LabelValidation.labels(spec, "selector");
     affinity(spec);
-    if (!external) {
-      ClusterIpValidation.check(spec);
-    }
+
     List<String> addresses = spec.strings("externalIPs");
     for (int i = 0; i < addresses.size(); i++) {
-      PodSpecValidation.address(spec, "externalIPs[" + i + "]", addresses.get(i));
+      spec.addInvalid(
+          "externalIPs[" + i + "]", addresses.get(i), IpValidation.ip(addresses.get(i)));
       EndpointValidation.checkNonSpecialIp(spec, "externalIPs[" + i + "]", addresses.get(i));
     }
     spec.requireOneOf("type", List.of("ClusterIP", "ExternalName", "LoadBalancer", "NodePort"));
     checkDuplicatePorts(spec, type);
+    sourceRanges(service, type.equals("LoadBalancer"));
     loadBalancer(spec, type.equals("LoadBalancer"), old);
     trafficPolicies(spec, type);
+  }
+
+  private static void update(ValidatedObjectView spec, JsonObject old) {
+    ClusterIpValidation.update(spec, old);
+    long port = spec.number("healthCheckNodePort", 0);
+    long oldPort = old.integer("healthCheckNodePort", 0);
+    if (needsHealthCheck(spec.fields()) && needsHealthCheck(old) && port != 0 && port != oldPort) {
+      spec.forbidden("healthCheckNodePort", ValidatedObjectView.IMMUTABLE);
+    }
+  }
+
+  private static boolean needsHealthCheck(JsonObject spec) {
+    return spec.string("type", "").equals("LoadBalancer")
+        && spec.string("externalTrafficPolicy", "").equals("Local");
+  }
+
+  private static void topologyAnnotations(ValidatedObjectView metadata) {
+    ValidatedObjectView annotations = metadata.child("annotations");
+    Object mode = annotations.value(TOPOLOGY_MODE_ANNOTATION);
+    Object hints = annotations.value(TOPOLOGY_HINTS_ANNOTATION);
+    if (mode != null && hints != null && !mode.equals(hints)) {
+      annotations.invalid(
+          "[" + TOPOLOGY_MODE_ANNOTATION + "]",
+          mode,
+          "must match annotations[" + TOPOLOGY_HINTS_ANNOTATION + "] when both are specified");
+    }
   }
 
   private static void externalName(ValidatedObjectView spec) {
@@ -80,7 +116,7 @@ final class ServiceValidation {
       if (port.has("targetPort")) {
         ProbeAndHookValidation.port(port, "targetPort");
       }
-      port.checkFormat("appProtocol", Names::qualifiedName);
+      port.checkFormatIfPresent("appProtocol", Names::qualifiedName);
     }
     ValidatedObjectView.checkUnique(ports, "name");
   }
@@ -124,27 +160,39 @@ final class ServiceValidation {
     }
   }
 
-  private static void loadBalancer(
-      ValidatedObjectView spec, boolean isLoadBalancer, @Nullable JsonObject old) {
+  /** Validates the allowed client CIDRs. The field takes precedence over the older annotation. */
+  private static void sourceRanges(ValidatedObjectView service, boolean isLoadBalancer) {
+    ValidatedObjectView spec = service.child("spec");
+    ValidatedObjectView annotations = service.child("metadata").child("annotations");
     List<String> cidrs = spec.strings("loadBalancerSourceRanges");
     if (!cidrs.isEmpty() && !isLoadBalancer) {
       spec.forbidden("LoadBalancerSourceRanges", LOAD_BALANCER_ONLY);
     }
     for (int i = 0; i < cidrs.size(); i++) {
-      if (!IpAddresses.isCidr(cidrs.get(i).strip())) {
-        spec.invalid(
-            "LoadBalancerSourceRanges[" + i + "]",
-            cidrs.get(i).strip(),
-            NodeValidation.INVALID_CIDR);
+      String cidr = cidrs.get(i).strip();
+      spec.addInvalid("LoadBalancerSourceRanges[" + i + "]", cidr, IpValidation.cidr(cidr));
+    }
+    if (cidrs.isEmpty() && annotations.has(SOURCE_RANGES_ANNOTATION)) {
+      String at = "[" + SOURCE_RANGES_ANNOTATION + "]";
+      if (!isLoadBalancer) {
+        annotations.forbidden(at, LOAD_BALANCER_ONLY);
+      }
+      String list = annotations.string(SOURCE_RANGES_ANNOTATION);
+      for (String cidr : list.isBlank() ? new String[0] : list.split(",", -1)) {
+        annotations.addInvalid(at, cidr.strip(), IpValidation.cidr(cidr.strip()));
       }
     }
+  }
+
+  private static void loadBalancer(
+      ValidatedObjectView spec, boolean isLoadBalancer, @Nullable JsonObject old) {
     for (String name : List.of("allocateLoadBalancerNodePorts", "loadBalancerClass")) {
       if (spec.has(name) && !isLoadBalancer) {
         spec.forbidden(name, LOAD_BALANCER_ONLY);
       }
     }
     if (isLoadBalancer) {
-      spec.checkFormat("loadBalancerClass", Names::qualifiedName);
+      spec.checkFormatIfPresent("loadBalancerClass", Names::qualifiedName);
       JsonObject before = old == null ? null : JsonFields.objectOrEmpty(old, "spec");
       if (before != null
           && before.string("type", "").equals("LoadBalancer")
@@ -167,9 +215,9 @@ final class ServiceValidation {
       spec.invalid(
           "externalTrafficPolicy", policy, "may only be set for externally-accessible services");
     }
-    boolean needsHealthCheck = type.equals("LoadBalancer") && policy.equals("Local");
+
     long port = spec.number("healthCheckNodePort", 0);
-    if (port != 0 && !needsHealthCheck) {
+    if (port != 0 && !needsHealthCheck(spec.fields())) {
       spec.invalid(
           "healthCheckNodePort",
           port,

@@ -39,6 +39,9 @@ public final class Validation {
           Map.entry("core/v1.ConfigMap", ConfigMapSecretValidation::configMap),
           Map.entry("core/v1.Secret", ConfigMapSecretValidation::secret),
           Map.entry("core/v1.Node", NodeValidation::node),
+          Map.entry("core/v1.Namespace", NamespaceValidation::namespace),
+          Map.entry("core/v1.Event", EventValidation::core),
+          Map.entry("events/v1.Event", EventValidation::event),
           Map.entry("core/v1.ResourceQuota", QuotaAndLimitRangeValidation::quota),
           Map.entry("core/v1.LimitRange", QuotaAndLimitRangeValidation::limitRange),
           Map.entry("core/v1.PersistentVolume", PersistentVolumeValidation::volume),
@@ -66,11 +69,14 @@ public final class Validation {
           Map.entry("storage/v1.CSIStorageCapacity", CsiValidation::storageCapacity),
           Map.entry("storage/v1.VolumeAttachment", CsiValidation::attachment),
           Map.entry("storage/v1.VolumeAttributesClass", StorageClassValidation::attributesClass),
-          Map.entry("rbac/v1.Role", RbacAndCsrValidation::role),
-          Map.entry("rbac/v1.ClusterRole", RbacAndCsrValidation::clusterRole),
-          Map.entry("rbac/v1.RoleBinding", RbacAndCsrValidation::roleBinding),
-          Map.entry("rbac/v1.ClusterRoleBinding", RbacAndCsrValidation::clusterRoleBinding),
-          Map.entry("certificates/v1.CertificateSigningRequest", RbacAndCsrValidation::certificate),
+          Map.entry("rbac/v1.Role", RbacValidation::role),
+          Map.entry("rbac/v1.ClusterRole", RbacValidation::clusterRole),
+          Map.entry("rbac/v1.RoleBinding", RbacValidation::roleBinding),
+          Map.entry("rbac/v1.ClusterRoleBinding", RbacValidation::clusterRoleBinding),
+          Map.entry("certificates/v1.CertificateSigningRequest", CsrValidation::csr),
+          Map.entry("authorization/v1.SubjectAccessReview", AccessReviewValidation::subject),
+          Map.entry("authorization/v1.SelfSubjectAccessReview", AccessReviewValidation::self),
+          Map.entry("authorization/v1.LocalSubjectAccessReview", AccessReviewValidation::local),
           Map.entry("scheduling/v1.PriorityClass", PodClassValidation::priorityClass),
           Map.entry("coordination/v1.Lease", NodeValidation::lease),
           Map.entry("node/v1.RuntimeClass", PodClassValidation::runtimeClass),
@@ -119,6 +125,12 @@ public final class Validation {
           Map.entry("autoscaling/v1.HorizontalPodAutoscaler", WorkloadStatusValidation::autoscaler),
           Map.entry("autoscaling/v2.HorizontalPodAutoscaler", WorkloadStatusValidation::autoscaler),
           Map.entry("policy/v1.PodDisruptionBudget", WorkloadStatusValidation::disruptionBudget),
+          Map.entry("core/v1.Service", LoadBalancerStatusValidation::service),
+          Map.entry("networking/v1.Ingress", LoadBalancerStatusValidation::ingress),
+          Map.entry("core/v1.Node", NodeValidation::status),
+          Map.entry("core/v1.Namespace", NamespaceValidation::status),
+          Map.entry("core/v1.ResourceQuota", QuotaAndLimitRangeValidation::quotaStatus),
+          Map.entry("certificates/v1.CertificateSigningRequest", CsrValidation::status),
           Map.entry(
               "batch/v1.Job",
               (job, old) -> JobStatusValidation.update(job, Objects.requireNonNull(old))));
@@ -217,6 +229,16 @@ public final class Validation {
     ValidatedObjectView root = ValidatedObjectView.root(object);
     rules.check(root, old);
     return root.errors();
+  }
+
+  /** Validates an update of a CertificateSigningRequest's {@code approval} subresource. */
+  public static List<FieldError> approval(JsonObject csr, JsonObject old) {
+    return errors(CsrValidation::approval, csr, old);
+  }
+
+  /** Validates an update of a namespace's {@code finalize} subresource. */
+  public static List<FieldError> namespaceFinalizers(JsonObject namespace, JsonObject old) {
+    return errors(NamespaceValidation::finalizers, namespace, old);
   }
 
   /** Validates an update of a pod's {@code ephemeralcontainers} subresource. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.Json;
@@ -40,12 +41,28 @@ public final class Warnings {
           Map.entry(
               "batch/v1.CronJob", (all, to) -> job(all.child("spec").child("jobTemplate"), to)),
           Map.entry("core/v1.Service", Warnings::service),
+          Map.entry("core/v1.Endpoints", NetworkWarnings::endpoints),
+          Map.entry("discovery/v1.EndpointSlice", NetworkWarnings::slice),
+          Map.entry("networking/v1.NetworkPolicy", NetworkWarnings::networkPolicy),
+          Map.entry("core/v1.Node", NetworkWarnings::node),
+          Map.entry("core/v1.Secret", SecretWarnings::secret),
+          Map.entry("core/v1.ServiceAccount", SecretWarnings::serviceAccount),
           Map.entry("networking/v1.Ingress", Warnings::ingress),
           Map.entry("storage/v1.StorageClass", StorageWarnings::storageClass),
           Map.entry("storage/v1.CSIStorageCapacity", StorageWarnings::storageCapacity),
           Map.entry("node/v1.RuntimeClass", StorageWarnings::runtimeClass),
           Map.entry("core/v1.PersistentVolume", Warnings::volume),
           Map.entry("core/v1.PersistentVolumeClaim", Warnings::claim));
+
+  /** The kinds that get their warnings on every update, not only when their spec changes. */
+  private static final Set<String> WARN_ON_EVERY_UPDATE =
+      Set.of(
+          "core/v1.Service",
+          "core/v1.Endpoints",
+          "discovery/v1.EndpointSlice",
+          "networking/v1.NetworkPolicy",
+          "core/v1.Node",
+          "core/v1.Secret");
 
   /** Describes what an object's name is used in, by kind. */
   private static final Map<String, String> NAME_USAGE =
@@ -67,7 +84,10 @@ public final class Warnings {
   public static List<String> of(StructType type, JsonObject object, @Nullable JsonObject old) {
     String kind = type.home() + "." + type.name();
     BiConsumer<ValidatedObjectView, List<String>> warnings = KINDS.get(kind);
-    boolean changed = old == null || !Objects.equals(object.get("spec"), old.get("spec"));
+    boolean changed =
+        old == null
+            || WARN_ON_EVERY_UPDATE.contains(kind)
+            || !Objects.equals(object.get("spec"), old.get("spec"));
     // Pods are updated often, and mostly by controllers.
     if (!changed || warnings == null || old != null && kind.equals("core/v1.Pod")) {
       return List.of();
@@ -93,6 +113,7 @@ public final class Warnings {
               use, String.join(" ", errors)));
     }
     if (kind.equals("networking/v1.Ingress")
+        && !root.child("spec").has("ingressClassName")
         && metadata.child("annotations").has(INGRESS_CLASS_ANNOTATION)) {
       found.add(
           "annotation \""
@@ -138,6 +159,7 @@ public final class Warnings {
               + TOPOLOGY_HINTS_ANNOTATION
               + " is deprecated, please use service.kubernetes.io/topology-mode instead");
     }
+    NetworkWarnings.serviceAddresses(spec, found);
     boolean addresses = !spec.strings("externalIPs").isEmpty();
     String type = spec.string("type");
     boolean headless = type.equals("ClusterIP") && spec.string("clusterIP").equals("None");

@@ -94,6 +94,11 @@ public final class IpAddresses {
     return address instanceof Inet6Address ? v6(address.getAddress()) : address.getHostAddress();
   }
 
+  /** Returns the canonical form of an IPv6 address, and any other text unchanged. */
+  public static String canonical(String text) {
+    return isV6(text) ? text(InetAddress.ofLiteral(text)) : text;
+  }
+
   /** Formats a numeric address in canonical form. */
   public static String text(BigInteger number, IpFamily family) {
     byte[] bytes = new byte[family.bits() / 8];

@@ -28,6 +28,8 @@ class ValidationCasesTest {
           "workload-status",
           "workload-specs",
           "services",
+          "network",
+          "cluster",
           "config",
           "storage",
           "csi",

@@ -76,6 +76,18 @@ public final class NodeRestriction implements AdmissionPlugin {
         && call.subresource().equals("token")) {
       admitTokenRequest(call, requested.ensureObject("spec"), node);
     }
+    if (!node.isEmpty() && requested != null && request.isForResource("", "nodes")) {
+      checkConfigSource(call, requested, request.old());
+    }
+  }
+
+  /** Runs in the mutating phase, because the Node strategy drops the field before validation. */
+  private static void checkConfigSource(
+      ResourceCall call, JsonObject node, @Nullable JsonObject old) {
+    Object source = node.at("spec", "configSource");
+    if (source != null && (old == null || !source.equals(old.at("spec", "configSource")))) {
+      throw forbidden(call, "is not allowed to set a configSource");
+    }
   }
 
   private void admitTokenRequest(ResourceCall call, JsonObject requested, String node) {
@@ -223,10 +235,7 @@ public final class NodeRestriction implements AdmissionPlugin {
       // Other nodes route these CIDRs to this node.
       throw forbidden(call, "is not allowed to set podCIDR or podCIDRs");
     }
-    Object source = object.at("spec", "configSource");
-    if (source != null && (old == null || !source.equals(old.at("spec", "configSource")))) {
-      throw forbidden(call, "is not allowed to set a configSource");
-    }
+
     List<String> forbidden = KubeletLabelPolicy.forbidden(labels(old), labels(object));
     if (!forbidden.isEmpty()) {
       throw forbidden(call, "is not allowed to modify labels: " + String.join(", ", forbidden));

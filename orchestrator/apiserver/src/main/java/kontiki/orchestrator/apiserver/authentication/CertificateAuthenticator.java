@@ -1,7 +1,9 @@
 package kontiki.orchestrator.apiserver.authentication;
 
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,7 +50,11 @@ public final class CertificateAuthenticator {
     if (cached != null && cached.clients().equals(clients) && cached.nodes().equals(nodes)) {
       return cached.user();
     }
-    ApiUserInfo user = authenticate(chain, clients, nodes).authenticated();
+    ApiUserInfo subject = authenticate(chain, clients, nodes);
+    ApiUserInfo user =
+        new ApiUserInfo(
+                subject.name(), subject.uid(), subject.groups(), credentialId(chain.getFirst()))
+            .authenticated();
     if (cache.size() >= MAX_CACHE_SIZE) {
       cache.clear();
     }
@@ -75,6 +81,18 @@ public final class CertificateAuthenticator {
               + user.name());
     }
     return new ApiUserInfo(user.name(), "", List.of(ApiUserInfo.NODES_GROUP), Map.of());
+  }
+
+  /** Identifies the certificate in audit events, admission requests and CSRs. */
+  private static Map<String, List<String>> credentialId(X509Certificate certificate) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
+      return Map.of(
+          ServiceAccountTokenIssuer.CREDENTIAL_ID,
+          List.of("X509SHA256=" + HexFormat.of().formatHex(digest)));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot hash a verified client certificate", e);
+    }
   }
 
   static boolean isSignedBy(X509Certificate certificate, List<X509Certificate> cas) {

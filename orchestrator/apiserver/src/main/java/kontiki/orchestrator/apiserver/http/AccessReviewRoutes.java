@@ -3,10 +3,14 @@ package kontiki.orchestrator.apiserver.http;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.catalog.Subresource;
+import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.FieldSelector;
+import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.validation.Validation;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
@@ -14,6 +18,7 @@ import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.authorization.RbacAuthorizer;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
 import kontiki.orchestrator.apiserver.registry.AdmissionAdapter;
+import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +33,24 @@ record AccessReviewRoutes(
   private JsonObject readReview(ApiRequest request, ResourceCall call) {
     JsonObject given =
         RequestDecoder.readKind(request, call, call.type().apiVersion(), call.type().kind());
-    JsonObject review = admission.admit(call, given);
+    JsonObject review =
+        admission.admit(call, ObjectPruningAndDefaulting.normalizeInput(call, given, List.of()));
     admission.validate(call, review);
     review.put("kind", call.type().kind());
     review.put("apiVersion", call.type().apiVersion());
-    review.ensureObject("metadata");
+    JsonObject metadata = review.ensureObject("metadata");
+    if (!call.type().namespaced()) {
+      metadata.remove("namespace");
+    } else if (metadata.string("namespace", call.namespace()).equals(call.namespace())) {
+      metadata.put("namespace", call.namespace());
+    } else {
+      throw ApiErrors.badRequest(
+          "the namespace of the provided object does not match the namespace sent on the request");
+    }
+    List<FieldError> errors = Validation.create(ObjectSchema.of(call.type()).shape(), review);
+    if (!errors.isEmpty()) {
+      throw ApiErrors.invalid(call.type().group(), call.type().kind(), "", errors);
+    }
     return review;
   }
 
@@ -49,30 +67,18 @@ record AccessReviewRoutes(
   void localSubjectReview(
       ApiRequest request, ResourceCall call, @Nullable Subresource subresource) {
     JsonObject review = readReview(request, call);
-    String requestedNamespace = review.stringAt("spec", "resourceAttributes", "namespace");
-    if (!call.namespace().equals(requestedNamespace)) {
-      throw ApiErrors.badRequest(
-          "spec.resourceAttributes.namespace must be the namespace of the request: "
-              + call.namespace());
-    }
+
     respond(request, review, user(review.ensureObject("spec")), call.namespace());
   }
 
   private static ApiUserInfo user(JsonObject spec) {
-    String name = spec.string("user", "");
-    if (name.isEmpty() && spec.strings("groups").isEmpty()) {
-      throw ApiErrors.badRequest("spec.user: at least one of user or group must be specified");
-    }
-    return ApiUserInfo.fromJson(name, spec);
+    return ApiUserInfo.fromJson(spec.string("user", ""), spec);
   }
 
   private void respond(ApiRequest request, JsonObject review, ApiUserInfo user, String namespace) {
     JsonObject spec = review.ensureObject("spec");
     JsonObject resource = spec.object("resourceAttributes");
-    if ((resource == null) == (spec.object("nonResourceAttributes") == null)) {
-      throw ApiErrors.badRequest(
-          "spec: exactly one of nonResourceAttributes or resourceAttributes must be specified");
-    }
+
     JsonObject path = JsonFields.objectOrEmpty(spec, "nonResourceAttributes");
     AuthorizationAttributes attributes =
         resource != null
@@ -85,8 +91,25 @@ record AccessReviewRoutes(
       status.put("denied", true);
     }
     JsonFields.putUnlessEmpty(status, "reason", decision.reason());
+    if (resource != null) {
+      JsonFields.putUnlessEmpty(status, "evaluationError", selectorErrors(resource));
+    }
     review.put("status", status);
     responses.sendOtherKind(request, 201, review);
+  }
+
+  /** Names the selectors that the decision ignored because they cannot be parsed. */
+  private static String selectorErrors(JsonObject resource) {
+    List<String> errors = new ArrayList<>();
+    for (String key : List.of("fieldSelector", "labelSelector")) {
+      String raw = JsonFields.objectOrEmpty(resource, key).string("rawSelector", "");
+      try {
+        var _ = key.equals("fieldSelector") ? FieldSelector.parse(raw) : LabelSelector.parse(raw);
+      } catch (IllegalArgumentException e) {
+        errors.add("spec.resourceAttributes." + key + " ignored due to parse error");
+      }
+    }
+    return String.join("; ", errors);
   }
 
   private static AuthorizationAttributes resource(

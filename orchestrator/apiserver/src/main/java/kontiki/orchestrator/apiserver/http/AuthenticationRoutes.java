@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.http;
 
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.catalog.Subresource;
@@ -32,7 +33,8 @@ record AuthenticationRoutes(
     ResourceRegistry registry,
     ResponseWriter responses,
     ServiceAccountTokenIssuer tokens,
-    TokenAuthenticator tokenAuthenticator) {
+    TokenAuthenticator tokenAuthenticator,
+    InstantSource clock) {
   static final long EXPIRATION_DEFAULT_SECONDS = 3_600;
   static final long EXPIRATION_MIN_SECONDS = 600;
   static final long EXPIRATION_MAX_SECONDS = 1L << 32;
@@ -177,10 +179,14 @@ record AuthenticationRoutes(
     registry.admissionAdapter().validate(call, admitted);
     JsonObject review =
         JsonObject.of(
-            "kind", "SelfSubjectReview",
-            "apiVersion", call.type().apiVersion(),
-            "metadata", JsonObject.of("creationTimestamp", null),
-            "status", JsonObject.of("userInfo", user(request.user())));
+            "kind",
+            "SelfSubjectReview",
+            "apiVersion",
+            call.type().apiVersion(),
+            "metadata",
+            JsonObject.of("creationTimestamp", Timestamps.seconds(clock.instant())),
+            "status",
+            JsonObject.of("userInfo", user(request.user())));
     responses.sendOtherKind(request, 201, review);
   }
 

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.http;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import kontiki.orchestrator.api.catalog.ResourceType;
@@ -29,6 +30,14 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /** Serves the standard verbs for every resource. Thread-safe. */
 public final class ResourceRoutes {
+  /** The warnings for every request to a deprecated built-in resource. */
+  private static final Map<String, String> DEPRECATED =
+      Map.of(
+          "endpoints",
+          "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
+          "componentstatuses",
+          "v1 ComponentStatus is deprecated in v1.19+");
+
   private final ResourceRegistry registry;
   private final SubresourceHandlers subresources;
   private final ResponseWriter responses;
@@ -104,7 +113,9 @@ public final class ResourceRoutes {
     StoredResource resource = registry.resource(type);
     CustomVersion custom = type.custom();
     String deprecation =
-        custom == null ? null : custom.deprecationWarning(type.apiVersion(), type.kind());
+        custom == null
+            ? DEPRECATED.get(type.groupResource())
+            : custom.deprecationWarning(type.apiVersion(), type.kind());
     if (deprecation != null) {
       request.warnings().add(deprecation);
     }

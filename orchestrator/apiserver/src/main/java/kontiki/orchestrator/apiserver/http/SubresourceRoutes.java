@@ -26,7 +26,8 @@ public final class SubresourceRoutes {
     AccessReviewRoutes reviews =
         new AccessReviewRoutes(registry.admissionAdapter(), responses, authorizer, rules);
     AuthenticationRoutes identities =
-        new AuthenticationRoutes(registry, responses, tokens.accounts(), tokens.authenticator());
+        new AuthenticationRoutes(
+            registry, responses, tokens.accounts(), tokens.authenticator(), clock);
     String authorization = ".authorization.k8s.io";
     subresources
         .with("*/scale", new ScaleRoute(registry, responses))

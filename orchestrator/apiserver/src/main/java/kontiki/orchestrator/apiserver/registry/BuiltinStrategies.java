@@ -42,7 +42,6 @@ public final class BuiltinStrategies {
   private static final List<String> CREATE_ON_UPDATE =
       List.of(
           "endpoints",
-          "limitranges",
           "roles.rbac.authorization.k8s.io",
           "rolebindings.rbac.authorization.k8s.io",
           "clusterroles.rbac.authorization.k8s.io",
@@ -88,9 +87,10 @@ public final class BuiltinStrategies {
         resource -> all.put(resource, new SimpleStrategy(false, false, true, List.of())));
     all.put("leases.coordination.k8s.io", new SimpleStrategy(false, true, true, List.of()));
     all.put("runtimeclasses.node.k8s.io", new SimpleStrategy(false, true, true, List.of()));
-    all.put(
-        "endpointslices.discovery.k8s.io",
-        new SimpleStrategy(true, false, false, List.of("labels")));
+    all.put("endpointslices.discovery.k8s.io", new EndpointSliceStrategy());
+    all.put("nodes", new NodeStrategy());
+    all.put("serviceaccounts", new ServiceAccountStrategy());
+    all.put("limitranges", new LimitRangeStrategy());
     return all;
   }
 

@@ -2,12 +2,15 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import kontiki.orchestrator.api.apply.ItemKeys;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.CustomVersion;
 import kontiki.orchestrator.api.custom.DefinitionRules;
 import kontiki.orchestrator.api.custom.ObjectSchema;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.schema.TypeMismatchException;
 import kontiki.orchestrator.api.tree.Json;
@@ -74,7 +77,28 @@ public final class ObjectPruningAndDefaulting {
     JsonObject canonical =
         schema.read(object, field -> unknown.add(fieldMessage("unknown", field)));
     report(call, problems(call, unknown, duplicates));
+    removeDuplicateOwners(call, canonical);
     return schema.complete(canonical);
+  }
+
+  /** Removes owner references that equal an earlier one, with a warning. */
+  private static void removeDuplicateOwners(ResourceCall call, JsonObject object) {
+    JsonObject metadata = JsonFields.objectOrEmpty(object, "metadata");
+    Set<JsonObject> distinct = new LinkedHashSet<>();
+    List<String> uids = new ArrayList<>();
+    for (JsonObject owner : metadata.objects("ownerReferences")) {
+      if (!distinct.add(owner)) {
+        uids.add(owner.string("uid", ""));
+      }
+    }
+    if (!uids.isEmpty()) {
+      metadata.put("ownerReferences", JsonArray.copyOf(List.copyOf(distinct)));
+      call.warn(
+          ".metadata.ownerReferences contains duplicate entries; API server dedups owner references"
+              + " in 1.20+, and may reject such requests as early as 1.24; please fix your"
+              + " requests; duplicate UID(s) observed: "
+              + String.join(", ", uids));
+    }
   }
 
   /**
@@ -198,7 +222,20 @@ public final class ObjectPruningAndDefaulting {
    * @param old null for a new object
    */
   static List<FieldError> validate(ResourceCall call, JsonObject stored, @Nullable JsonObject old) {
-    ResourceType type = call.resource().type();
+    ResourceType requested = call.type();
+    if (requested.builtin() && requested.group().equals("events.k8s.io")) {
+      // These are stored as core Events, but have stricter rules.
+      return validate(
+          call,
+          requested,
+          ObjectConverter.convert(stored, requested),
+          old == null ? null : ObjectConverter.convert(old, requested));
+    }
+    return validate(call, call.resource().type(), stored, old);
+  }
+
+  private static List<FieldError> validate(
+      ResourceCall call, ResourceType type, JsonObject stored, @Nullable JsonObject old) {
     List<FieldError> errors = new ArrayList<>(Validation.metadata(type, stored, old));
     CustomVersion custom = call.type().custom();
     if (custom != null) {

@@ -138,7 +138,8 @@ public final class ObjectWriter {
     Runnable undo = strategy.allocate(stored, null, call.options().dryRun());
     boolean done = false;
     try {
-      JsonObject result = store(call, stored, strategy.ttlSeconds());
+      JsonObject result =
+          store(call.named(ObjectMetadataAccessor.name(stored)), stored, strategy.ttlSeconds());
       done = result != null && !call.options().dryRun();
       return result == null ? null : ObjectConverter.convert(result, call.type());
     } finally {
@@ -294,6 +295,7 @@ public final class ObjectWriter {
     }
     if (SPECIAL_SUBRESOURCES.contains(call.subresource())) {
       JsonObject changed = SubresourceRules.restrictUpdate(call.subresource(), next, old);
+      strategy.prepareForSubresourceUpdate(changed, old, clock.instant());
       if (strategy.hasGeneration() && SubresourceRules.changesSpec(call.subresource())) {
         ObjectMetadataAccessor.updateGeneration(call.type(), changed, old, List.of());
       }

@@ -29,6 +29,9 @@ public interface ResourceStrategy {
   /** Preserves the fields that a status update must not change. */
   default void prepareForStatusUpdate(JsonObject object, JsonObject old, Instant now) {}
 
+  /** Sets the server-managed fields in an update of a subresource other than status and scale. */
+  default void prepareForSubresourceUpdate(JsonObject object, JsonObject old, Instant now) {}
+
   default List<FieldError> validate(JsonObject object) {
     return List.of();
   }

@@ -2,10 +2,13 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
@@ -41,6 +44,14 @@ public final class ServiceStrategy implements ResourceStrategy {
         && Boolean.FALSE.equals(spec.get("allocateLoadBalancerNodePorts"));
   }
 
+  private static boolean allocatesNodePorts(JsonObject spec) {
+    return usesNodePorts(spec) && !hasOnlyExplicitNodePorts(spec);
+  }
+
+  private static boolean isExternallyAccessible(JsonObject spec) {
+    return usesNodePorts(spec) || !isExternalName(spec) && !spec.strings("externalIPs").isEmpty();
+  }
+
   /** Returns whether the load balancer must probe each node for local endpoints. */
   private static boolean needsHealthCheckPort(JsonObject spec) {
     return spec.string("type", "").equals("LoadBalancer")
@@ -57,6 +68,7 @@ public final class ServiceStrategy implements ResourceStrategy {
   public void prepareForCreate(JsonObject service, Instant now) {
     service.put("status", JsonObject.of("loadBalancer", new JsonObject()));
     JsonObject spec = service.ensureObject("spec");
+    dropInternalTrafficPolicy(spec);
     String address = spec.string("clusterIP", "");
     if (!address.isEmpty() && spec.strings("clusterIPs").isEmpty()) {
       spec.put("clusterIPs", JsonArray.of(address));
@@ -79,15 +91,23 @@ public final class ServiceStrategy implements ResourceStrategy {
     if (!isExternalName(spec) && !isExternalName(oldSpec)) {
       keepAddresses(spec, oldSpec);
     }
-    if (!usesNodePorts(spec)) {
-      spec.objects("ports").forEach(port -> dropNodePortIfUnchanged(port, oldSpec));
-    } else if (!hasOnlyExplicitNodePorts(spec)) {
+    if (allocatesNodePorts(spec) && allocatesNodePorts(oldSpec)) {
       keepPorts(spec, oldSpec);
     }
     if (needsHealthCheckPort(spec) && !spec.has(HEALTH_PORT) && oldSpec.has(HEALTH_PORT)) {
       spec.put(HEALTH_PORT, oldSpec.get(HEALTH_PORT));
     }
     dropIfUnchanged(spec, oldSpec);
+    dropInternalTrafficPolicy(spec);
+    if (!spec.string("type", "").equals("LoadBalancer")) {
+      service.ensureObject("status").put("loadBalancer", new JsonObject());
+    }
+  }
+
+  private static void dropInternalTrafficPolicy(JsonObject spec) {
+    if (isExternalName(spec)) {
+      spec.remove("internalTrafficPolicy");
+    }
   }
 
   private static void keepAddresses(JsonObject spec, JsonObject oldSpec) {
@@ -106,6 +126,9 @@ public final class ServiceStrategy implements ResourceStrategy {
     if (type.equals("ExternalName")) {
       ADDRESS_FIELDS.forEach(key -> dropIfUnchanged(spec, oldSpec, key));
     }
+    if (!usesNodePorts(spec) && nodePorts(oldSpec).containsAll(nodePorts(spec))) {
+      spec.objects("ports").forEach(port -> port.remove("nodePort"));
+    }
     boolean isLoadBalancer = type.equals("LoadBalancer");
     if (!isLoadBalancer) {
       dropIfUnchanged(spec, oldSpec, "allocateLoadBalancerNodePorts");
@@ -114,7 +137,7 @@ public final class ServiceStrategy implements ResourceStrategy {
     if (!needsHealthCheckPort(spec)) {
       dropIfUnchanged(spec, oldSpec, HEALTH_PORT);
     }
-    if (!usesNodePorts(spec) && spec.strings("externalIPs").isEmpty()) {
+    if (!isExternallyAccessible(spec)) {
       dropIfUnchanged(spec, oldSpec, "externalTrafficPolicy");
     }
   }
@@ -125,62 +148,26 @@ public final class ServiceStrategy implements ResourceStrategy {
     }
   }
 
+  /** Gives a port without a node port that of the old port of the same name, if it is free. */
   private static void keepPorts(JsonObject spec, JsonObject oldSpec) {
-    Set<Long> taken = new HashSet<>();
-    spec.objects("ports").forEach(port -> taken.add(port.integer("nodePort", 0)));
+    Set<Long> taken = nodePorts(spec);
+    Map<String, Long> byName = new HashMap<>();
+    oldSpec
+        .objects("ports")
+        .forEach(port -> byName.put(port.string("name", ""), port.integer("nodePort", 0)));
     for (JsonObject port : spec.objects("ports")) {
-      JsonObject same = samePort(port, oldSpec);
-      if (port.integer("nodePort", 0) == 0 && same != null) {
-        long number = same.integer("nodePort", 0);
-        if (number > 0 && taken.add(number)) {
-          port.put("nodePort", number);
-        }
+      long number = byName.getOrDefault(port.string("name", ""), 0L);
+      if (port.integer("nodePort", 0) == 0 && number > 0 && !taken.contains(number)) {
+        port.put("nodePort", number);
       }
     }
   }
 
-  /** Drops an unchanged node port that belonged to the old type. */
-  private static void dropNodePortIfUnchanged(JsonObject port, JsonObject oldSpec) {
-    JsonObject same = samePort(port, oldSpec);
-    if (same != null && Objects.equals(same.get("nodePort"), port.get("nodePort"))) {
-      port.remove("nodePort");
-    }
-  }
-
-  private static @Nullable JsonObject samePort(JsonObject port, JsonObject spec) {
-    for (JsonObject other : spec.objects("ports")) {
-      if (other.integer("port", 0) == port.integer("port", 0)
-          && other.string("protocol", "TCP").equals(port.string("protocol", "TCP"))) {
-        return other;
-      }
-    }
-    return null;
-  }
-
-  /** Checks that the requested node ports are in the cluster's range. */
-  @Override
-  public List<FieldError> validate(JsonObject service) {
-    List<FieldError> errors = new ArrayList<>();
-    JsonObject spec = service.ensureObject("spec");
-    ServiceAllocator.PortRange range = allocator.ports();
-    int index = 0;
-    for (JsonObject port : spec.objects("ports")) {
-      long nodePort = port.integer("nodePort", 0);
-      if (nodePort != 0 && (nodePort < range.first() || nodePort > range.last())) {
-        errors.add(
-            FieldError.invalid(
-                "spec.ports[" + index + "].nodePort",
-                nodePort,
-                "provided port is not in the valid range. The range of valid ports is " + range));
-      }
-      index++;
-    }
-    return errors;
-  }
-
-  @Override
-  public List<FieldError> validateUpdate(JsonObject service, JsonObject old) {
-    return validate(service);
+  private static Set<Long> nodePorts(JsonObject spec) {
+    return spec.objects("ports").stream()
+        .map(port -> port.integer("nodePort", 0))
+        .filter(number -> number != 0)
+        .collect(Collectors.toSet());
   }
 
   @Override
@@ -228,17 +215,31 @@ public final class ServiceStrategy implements ResourceStrategy {
           undo.add(() -> allocator.releasePort(allocated, protocol));
         }
       } else if (requested != 0 && !existing.contains(requested + "-" + protocol) && !dryRun) {
-        if (!allocator.allocatePort(requested, protocol, namespace, name)) {
-          throw invalid(
-              service,
-              FieldError.invalid(
-                  "spec.ports[" + index + "].nodePort",
-                  (long) requested,
-                  "provided port is already allocated"));
-        }
+        allocateSpecificPort(service, "spec.ports[" + index + "].nodePort", requested, protocol);
         undo.add(() -> allocator.releasePort(requested, protocol));
       }
       index++;
+    }
+  }
+
+  /** As in Kubernetes, a dry run checks neither the range nor whether the port is free. */
+  private void allocateSpecificPort(JsonObject service, String field, int port, String protocol) {
+    ServiceAllocator.PortRange range = allocator.ports();
+    if (port < range.first() || port > range.last()) {
+      throw invalid(
+          service,
+          FieldError.invalid(
+              field,
+              (long) port,
+              "provided port is not in the valid range. The range of valid ports is " + range));
+    }
+    if (!allocator.allocatePort(
+        port,
+        protocol,
+        ObjectMetadataAccessor.namespace(service),
+        ObjectMetadataAccessor.name(service))) {
+      throw invalid(
+          service, FieldError.invalid(field, (long) port, "provided port is already allocated"));
     }
   }
 

@@ -72,6 +72,8 @@ final class SubresourceRules {
   static List<FieldError> validate(String subresource, JsonObject next, JsonObject old) {
     return switch (subresource) {
       case "ephemeralcontainers" -> Validation.ephemeralContainers(next, old);
+      case "approval" -> Validation.approval(next, old);
+      case "finalize" -> Validation.namespaceFinalizers(next, old);
       case "resize" -> {
         List<FieldError> errors = new ArrayList<>(Validation.resize(next, old));
         String before = QualityOfService.of(old.ensureObject("spec"));

@@ -89,12 +89,8 @@ public final class TestCsrs {
     assertThat(api.get(approval)).isEqualTo(updated);
     String unapproved = "{'status':{'conditions':[{'type':'Failed','status':'True'}]}}";
     assertThat(
-            api.client()
-                .patch(path + "/approved/status", "merge-patch", unapproved)
-                .ok()
-                .toString())
-        .contains("\"Approved\"", "\"Failed\"")
-        .doesNotContain("ApprovalPatch");
+            api.client().patch(path + "/approved/status", "merge-patch", unapproved).rejected(422))
+        .contains("may not remove a condition");
     api.client().delete(path + "/approved").ok();
   }
 }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
@@ -107,8 +108,9 @@ record EndpointPod(
     }
     Stream<String> all =
         Stream.concat(
-            Stream.ofNullable(pod.getStatus().getPodIP()),
-            pod.getStatus().getPodIPs().stream().map(PodIP::getIp));
+                Stream.ofNullable(pod.getStatus().getPodIP()),
+                pod.getStatus().getPodIPs().stream().map(PodIP::getIp))
+            .map(IpAddresses::canonical);
     return all.filter(ip -> !ip.isEmpty())
         .filter(ip -> (ip.indexOf(':') >= 0) == family.equals("IPv6"))
         .findFirst();

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.LabelSelectors;
 
 /** Computes the EndpointSlices that mirror a user-managed Endpoints object. Pure. */
@@ -72,12 +73,13 @@ final class EndpointSliceMirroringPlan {
     int remaining = limit;
     for (EndpointAddress address : addresses) {
       if (remaining-- > 0) {
-        String family = address.getIp().contains(":") ? "IPv6" : "IPv4";
+        String ip = IpAddresses.canonical(address.getIp());
+        String family = ip.contains(":") ? "IPv6" : "IPv4";
         groups
             .computeIfAbsent(new Group(family, ports), group -> new ArrayList<>())
             .add(
                 new EndpointBuilder()
-                    .withAddresses(address.getIp())
+                    .withAddresses(ip)
                     .withNewConditions()
                     .withReady(ready)
                     .endConditions()

@@ -60,7 +60,8 @@ final class LoadBalancerPlan {
       List<String> current =
           assigned.getOrDefault(service.getMetadata().getUid(), addresses(service));
       if (!isManaged(service)) {
-        if (current.stream().anyMatch(pool::has)) {
+        // The API server clears the addresses when the type changes, but not the condition.
+        if (current.stream().anyMatch(pool::has) || hasPoolCondition(service)) {
           steps.add(new Step.Release(service));
         }
         continue;
@@ -181,6 +182,12 @@ final class LoadBalancerPlan {
     return service.getSpec() != null
         && "LoadBalancer".equals(service.getSpec().getType())
         && (className == null || className.equals(CLASS));
+  }
+
+  private static boolean hasPoolCondition(Service service) {
+    return service.getStatus() != null
+        && service.getStatus().getConditions().stream()
+            .anyMatch(one -> LoadBalancerController.CONDITION.equals(one.getType()));
   }
 
   /** Returns the addresses in the Service's status. */

@@ -118,4 +118,20 @@ class LoadBalancerPlanTest {
         .startsWith("moving loses its address")
         .endsWith("new [10.0.0.1]");
   }
+
+  @Test
+  void releasesServiceWhoseTypeChangedAndOnlyHasTheCondition() {
+    Service changed =
+        new ServiceBuilder(service("a", "TCP", ""))
+            .editSpec()
+            .withType("ClusterIP")
+            .endSpec()
+            .withNewStatus()
+            .addNewCondition()
+            .withType(LoadBalancerController.CONDITION)
+            .endCondition()
+            .endStatus()
+            .build();
+    assertThat(steps(changed)).containsExactly("new loses its address");
+  }
 }

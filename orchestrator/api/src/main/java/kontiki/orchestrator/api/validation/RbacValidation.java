@@ -5,11 +5,11 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
-/** Validates RBAC roles, role bindings and CertificateSigningRequests. Stateless. */
-final class RbacAndCsrValidation {
+/** Validates RBAC roles and role bindings. Stateless. */
+final class RbacValidation {
   private static final String RBAC = "rbac.authorization.k8s.io";
 
-  private RbacAndCsrValidation() {}
+  private RbacValidation() {}
 
   static void role(ValidatedObjectView role, @Nullable JsonObject old) {
     role.children("rules").forEach(rule -> rule(rule, true));
@@ -25,7 +25,13 @@ final class RbacAndCsrValidation {
         aggregation.requireChildren(
             "clusterRoleSelectors",
             "at least one clusterRoleSelector required if aggregationRule is non-nil");
-    selectors.forEach(LabelValidation::selector);
+    for (ValidatedObjectView selector : selectors) {
+      int before = selector.errors().size();
+      LabelValidation.selector(selector);
+      if (selector.errors().size() > before) {
+        selector.invalid("", null, "invalid label selector.");
+      }
+    }
   }
 
   private static void rule(ValidatedObjectView rule, boolean namespaced) {
@@ -88,22 +94,6 @@ final class RbacAndCsrValidation {
       }
       case "User", "Group" -> subject.requireSupported("apiGroup", List.of(RBAC));
       default -> subject.requireSupported("kind", List.of("ServiceAccount", "User", "Group"));
-    }
-  }
-
-  static void certificate(ValidatedObjectView request, @Nullable JsonObject old) {
-    ValidatedObjectView spec = request.child("spec");
-    if (spec.string("request").isEmpty()) {
-      spec.invalid("request", "", "PEM block type must be CERTIFICATE REQUEST");
-    }
-    spec.requireStrings("usages", "");
-    SignerNameValidation.check(spec, "signerName");
-    Long seconds = spec.number("expirationSeconds");
-    if (seconds != null && seconds < 600) {
-      spec.invalid(
-          "expirationSeconds",
-          seconds,
-          "may not specify a duration less than 600 seconds (10 minutes)");
     }
   }
 }
