@@ -121,6 +121,13 @@ class ApiServerCommandFlagsTest {
         .containsExactly(loopback);
   }
 
+  @Test
+  void wildcardBindAddressAdvertisesAddressOfThisHost() throws Exception {
+    String advertised = parse("--bind-address=0.0.0.0").advertised();
+    assertThat(advertised).isNotNull();
+    assertThat(NetworkInterface.getByInetAddress(InetAddress.ofLiteral(advertised))).isNotNull();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.options;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -52,7 +54,9 @@ public final class ServingOptions {
   @Option(
       names = "--advertise-address",
       paramLabel = "IP",
-      description = "Address at which pods reach this server. Default: the first bind address.")
+      description =
+          "Address at which pods reach this server. Default: the first bind address, or for 0.0.0.0"
+              + " and :: that of the first network interface.")
   private @Nullable String advertiseAddress;
 
   @Option(
@@ -150,7 +154,37 @@ public final class ServingOptions {
                 + " --service-cluster-ip-range");
       }
     }
+    if (advertiseAddress == null && listenAddresses().getFirst().getAddress().isAnyLocalAddress()) {
+      return hostAddress(serviceCidr.family());
+    }
     return advertiseAddress;
+  }
+
+  /**
+   * Returns an address of the first active interface that has one, or else the loopback address.
+   */
+  private static String hostAddress(IpFamily family) {
+    try {
+      for (NetworkInterface device :
+          NetworkInterface.networkInterfaces()
+              .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+              .toList()) {
+        if (!device.isUp() || device.isLoopback()) {
+          continue;
+        }
+        for (InetAddress address : device.inetAddresses().toList()) {
+          boolean isIpv4 = address instanceof Inet4Address;
+          if (!address.isLinkLocalAddress() && isIpv4 == (family == IpFamily.IPV4)) {
+            // The text of an IPv6 address may end with its interface.
+            return IpAddresses.text(address).replaceFirst("%.*", "");
+          }
+        }
+      }
+    } catch (SocketException e) {
+      throw new UncheckedIOException(
+          "cannot list this host's addresses: set --advertise-address", e);
+    }
+    return family == IpFamily.IPV4 ? LOOPBACK : "::1";
   }
 
   /** Returns the serving certificate, which may have to be generated in --cert-dir first. */
