@@ -158,7 +158,9 @@ final class WorkloadValidation {
     }
     spec.notNegative("replicas", "minReadySeconds");
     spec.child("ordinals").notNegative("start");
-    spec.checkFormat("serviceName", Names::dnsLabel);
+    if (old == null) {
+      spec.checkFormat("serviceName", Names::dnsLabel);
+    }
     if (selector(spec, "statefulset", "")) {
       ValidatedObjectView template = spec.child("template");
       PodValidation.template(template.withFields(withClaims(template.fields(), spec)));

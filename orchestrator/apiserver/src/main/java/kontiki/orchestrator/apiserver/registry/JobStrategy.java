@@ -9,6 +9,7 @@ import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.Validation;
+import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
 
 /** The strategy for Jobs. Unless manualSelector is set, a Job selects its pods by its UID. */
@@ -36,13 +37,17 @@ final class JobStrategy implements ResourceStrategy {
     }
     JsonObject labels =
         spec.ensureObject("template").ensureObject("metadata").ensureObject("labels");
+    // Kubernetes copies labels that are all generated after validation, so an invalid name is not
+    // reported for them again.
+    boolean copyLabels =
+        !labels.isEmpty() || Names.labelValue(ObjectMetadataAccessor.name(job)).isEmpty();
     String uid = ObjectMetadataAccessor.uid(job);
     UID_LABELS.forEach(label -> putIfAbsent(labels, label, uid));
     NAME_LABELS.forEach(label -> putIfAbsent(labels, label, ObjectMetadataAccessor.name(job)));
     putIfAbsent(
         spec.ensureObject("selector").ensureObject("matchLabels"), UID_LABELS.getLast(), uid);
     JsonObject metadata = ObjectMetadataAccessor.of(job);
-    if (JsonFields.objectOrEmpty(metadata, "labels").isEmpty()) {
+    if (copyLabels && JsonFields.objectOrEmpty(metadata, "labels").isEmpty()) {
       metadata.put("labels", labels.deepCopy());
     }
   }

@@ -150,6 +150,11 @@ class WorkloadStrategyTest {
     assertThat(plain.stringAt("metadata", "labels", "job-name")).isEqualTo("plain");
     assertThat(plain.at("spec", "selector", "matchLabels", "batch.kubernetes.io/controller-uid"))
         .isEqualTo(plain.at("metadata", "uid"));
+    String tooLong =
+        "{'metadata':{'name':'%s'},'spec':{'template':{'spec':{'restartPolicy':'Never',%s}}}}";
+    assertThat(api.client().post(jobs, tooLong.formatted("a".repeat(64), CONTAINERS)).rejected(422))
+        .contains("spec.template.labels")
+        .doesNotContain("metadata.labels");
     assertThat(labelled.at("metadata", "labels")).isEqualTo(json("{'a':'b'}"));
     assertThat(
             api.client()

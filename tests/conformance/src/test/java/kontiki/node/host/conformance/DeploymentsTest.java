@@ -149,7 +149,11 @@ class DeploymentsTest {
                 .anyMatch(one -> WorkloadFixtures.uid(one).equals(WorkloadFixtures.uid(patched))));
     Deployment status =
         WorkloadFixtures.patch(
-            space, Deployment.class, "web", "{\"status\":{\"readyReplicas\":0,\"availableReplicas\":0}}", "status");
+            space,
+            Deployment.class,
+            "web",
+            "{\"status\":{\"readyReplicas\":0,\"availableReplicas\":0}}",
+            "status");
     assertThat(Objects.requireNonNullElse(status.getStatus().getReadyReplicas(), 0)).isZero();
     awaitRollout(space, "web", 2);
     space.of(Deployment.class).deleteCollection(DeleteOptions.DEFAULT, ListOptions.ALL);

@@ -164,7 +164,8 @@ class ReplicasTest {
     ReplicationController patched =
         patch(space, "{\"metadata\":{\"labels\":{\"test\":\"patched\"}}}");
     assertThat(patched.getMetadata().getLabels()).containsEntry("test", "patched");
-    ReplicationController status = patch(space, "{\"status\":{\"readyReplicas\":0,\"availableReplicas\":0}}", "status");
+    ReplicationController status =
+        patch(space, "{\"status\":{\"readyReplicas\":0,\"availableReplicas\":0}}", "status");
     assertThat(Objects.requireNonNullElse(status.getStatus().getReadyReplicas(), 0)).isZero();
     assertThat(patch(space, "{\"spec\":{\"replicas\":2}}", "scale")).isNotNull();
     WorkloadFixtures.awaitReady(space, "web", 2);
