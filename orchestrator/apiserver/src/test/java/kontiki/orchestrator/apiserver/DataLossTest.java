@@ -49,7 +49,7 @@ class DataLossTest {
   void applyWithEmptyBlockRemovesOnlyOwnFields() throws Exception {
     String path = CONFIG_MAPS + "/blocks";
     String object =
-        "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'labels':%1$s,'annotations':%1$s,'finalizers':%2$s},'data':%1$s}";
+        "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'blocks','labels':%1$s,'annotations':%1$s,'finalizers':%2$s},'data':%1$s}";
     apply(path, "a", object.formatted("{'a':'1'}", "['example.com/a']")).ok();
     apply(path, "b", object.formatted("{'b':'2'}", "['example.com/b']")).ok();
 
@@ -68,7 +68,7 @@ class DataLossTest {
   void clearingAnotherManagersValueConflicts() throws Exception {
     String path = "/api/v1/namespaces/default/podtemplates/cleared";
     String object =
-        "{'apiVersion':'v1','kind':'PodTemplate','template':{'spec':{'containers':[{'name':'c','image':'i',%s}]}}}";
+        "{'apiVersion':'v1','kind':'PodTemplate','metadata':{'name':'cleared'},'template':{'spec':{'containers':[{'name':'c','image':'i',%s}]}}}";
     apply(path, "a", object.formatted("'args':['x'],'workingDir':'/w'")).ok();
     for (String cleared :
         List.of("'args':null", "'args':[]", "'workingDir':null", "'workingDir':''")) {
@@ -82,14 +82,16 @@ class DataLossTest {
   /** The Java Operator SDK sends this version to create an object without overwriting one. */
   @Test
   void applyWithResourceVersionOnlyCreates() throws Exception {
-    String object = "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'resourceVersion':'1'}}";
+    String object =
+        "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'once','resourceVersion':'1'}}";
     apply(CONFIG_MAPS + "/once", "a", object).ok();
     apply(CONFIG_MAPS + "/once", "a", object).rejected(409);
   }
 
   @Test
   void rejectsApplyForAnotherNamespace() throws Exception {
-    String object = "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'namespace':'kube-system'}}";
+    String object =
+        "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'elsewhere','namespace':'kube-system'}}";
     apply(CONFIG_MAPS + "/elsewhere", "a", object).rejected(400);
     client.get(CONFIG_MAPS + "/elsewhere").rejected(404);
   }
@@ -163,7 +165,8 @@ class DataLossTest {
                 .integerAt("metadata", "generation"))
         .isEqualTo(1);
 
-    String object = "{'apiVersion':'example.com/v1','kind':'Kbounds','n':2.0}";
+    String object =
+        "{'apiVersion':'example.com/v1','kind':'Kbounds','metadata':{'name':'one'},'n':2.0}";
     apply("/apis/example.com/v1/bounds/one", "a", object).ok();
     assertThat(
             apply("/apis/example.com/v1/bounds/one", "b", object)

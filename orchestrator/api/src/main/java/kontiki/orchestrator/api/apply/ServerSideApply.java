@@ -101,14 +101,18 @@ public final class ServerSideApply {
     }
     FieldSet last = owners.fieldsOf(manager);
     String lastVersion = owners.versionOf(manager);
-    FieldSet fields = ManagedFields.stripUnowned(FieldDiff.allFields(shape, desired));
+    FieldSet applied = FieldDiff.allFields(shape, desired);
+    FieldSet fields = ManagedFields.stripUnowned(applied);
     JsonObject merged =
         StructuredMerge.merge(shape, live == null ? new JsonObject() : live, desired);
-    owners.set(manager, fields);
+    // While pruning, the name still counts as owned, so that the metadata is not removed as a
+    // whole.
+    owners.set(manager, applied);
     if (!last.isEmpty()) {
       JsonObject pruned = prune(versions, merged, last, lastVersion, owners);
       merged = versions.find(manager.apiVersion()).orElseThrow().convert().apply(pruned);
     }
+    owners.set(manager, fields);
     if (!merged.equals(live)) {
       owners.setTime(manager, now);
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import kontiki.orchestrator.api.apply.FieldManager;
 import kontiki.orchestrator.api.apply.ServerSideApply;
 import kontiki.orchestrator.api.custom.ObjectSchema;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -30,7 +31,7 @@ final class ApplyPatcher {
     JsonObject config = Yaml.parseObject(body, JsonLimits.REQUEST, duplicates::add);
     check(call, config);
     ObjectPruningAndDefaulting.checkApplied(call, config, duplicates);
-    call.requireName(config);
+
     for (int attempt = 1; ; attempt++) {
       JsonObject changed = writer.guaranteedUpdate(call, live -> merge(call, live, config));
       if (changed != null) {
@@ -106,6 +107,7 @@ final class ApplyPatcher {
   }
 
   private static void checkNew(ResourceCall call, JsonObject object) {
+    call.requireName(object);
     call.checkNamespace(object);
     String uid = ObjectMetadataAccessor.uid(object);
     if (!uid.isEmpty()) {
@@ -127,7 +129,16 @@ final class ApplyPatcher {
         FieldManager.apply(
             call.options().fieldManager(), call.type().apiVersion(), call.subresource()),
         ignoredFields(call),
-        object -> ObjectPruningAndDefaulting.normalizeWithDefaults(call.type(), object),
+        object -> {
+          if (live == null) {
+            // A new object keeps the fields that nobody can own; its strategy decides about them.
+            ignoredFields(call)
+                .forEach(path ->
+                    JsonFields.putUnlessNull(
+                        object, path.getFirst(), desired.get(path.getFirst())));
+          }
+          return ObjectPruningAndDefaulting.normalizeWithDefaults(call.type(), object);
+        },
         force,
         writer.clock().instant());
   }
@@ -140,6 +151,11 @@ final class ApplyPatcher {
       StatusRules.protectedMetadata(call.type())
           .forEach(key -> unchangeable.add(List.of("metadata", key)));
       return unchangeable;
+    }
+    if (call.type().groupResource().equals(ManagedFieldsTracker.CSRS)) {
+      return call.subresource().isEmpty()
+          ? List.of(List.of("spec"), List.of("status"))
+          : List.of(List.of("spec"));
     }
     return call.type().hasSubresource("status") ? List.of(List.of("status")) : List.of();
   }

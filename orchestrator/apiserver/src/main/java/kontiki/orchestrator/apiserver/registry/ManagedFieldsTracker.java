@@ -22,6 +22,9 @@ final class ManagedFieldsTracker {
   private static final String KEY = "managedFields";
   private static final String STATUS = "status";
 
+  /** The spec of this resource never changes, so no manager owns it. */
+  static final String CSRS = "certificatesigningrequests.certificates.k8s.io";
+
   /** Subresources whose request is not the object, so the server chooses the fields to change. */
   static final Set<String> UNTRACKED_SUBRESOURCES = Set.of("binding", "eviction");
 
@@ -84,7 +87,7 @@ final class ManagedFieldsTracker {
     if (call.type().hasSubresource(STATUS)) {
       JsonFields.putOrRemove(result, STATUS, old == null ? null : old.get(STATUS));
     }
-    if (call.type().groupResource().equals("certificatesigningrequests.certificates.k8s.io")) {
+    if (call.type().groupResource().equals(CSRS)) {
       JsonFields.putOrRemove(result, "spec", old == null ? null : old.get("spec"));
     }
     return result;

@@ -33,7 +33,7 @@ class ClientCompatibilityTest {
   void kubectlSwitchesBetweenClientAndServerSideApply(ApiFixture api) throws Exception {
     String map = api.namespacedPath("v1/configmaps") + "/m";
     String config =
-        "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"m\"},\"data\":%s}";
+        "{\"apiVersion\":\"v1\",\"data\":%s,\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"m\"}}";
     String first = config.formatted("{\"a\":\"1\",\"b\":\"1\"}");
     JsonObject applied = JsonObject.of("kubectl.kubernetes.io/last-applied-configuration", first);
     JsonObject object = Json.parseObject(first.getBytes(UTF_8), JsonLimits.REQUEST);

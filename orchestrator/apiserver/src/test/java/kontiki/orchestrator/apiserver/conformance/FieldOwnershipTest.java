@@ -65,6 +65,31 @@ class FieldOwnershipTest {
   }
 
   @Test
+  void appliedNodeKeepsItsStatusWithoutAnOwner(ApiFixture api) throws Exception {
+    String path = ApiFixture.clusterPath("v1/nodes") + "/n?fieldManager=a&dryRun=All";
+    String body =
+        "{'apiVersion':'v1','kind':'Node','metadata':{'name':'n'},'status':{'capacity':{'cpu':'1'}}}";
+
+    JsonObject node = api.client().patch(path, "apply-patch", body).ok();
+
+    assertThat(node.stringAt("status", "capacity", "cpu")).isEqualTo("1");
+    assertThat(entries(node)).isEmpty();
+  }
+
+  @Test
+  void applyRemovesTheLastLabelAndKeepsTheOtherMetadata(ApiFixture api) throws Exception {
+    String path = api.namespacedPath("v1/configmaps") + "/o?fieldManager=a";
+    String labeled =
+        "{'apiVersion':'v1','kind':'ConfigMap','metadata':{'name':'o','labels':{'a':'b'}}}";
+    JsonObject before = api.client().patch(path, "apply-patch", labeled).ok();
+
+    JsonObject after = apply(api, "ConfigMap", "a", "");
+
+    assertThat(after.at("metadata", "labels")).isNull();
+    assertThat(after.at("metadata", "uid")).isEqualTo(before.at("metadata", "uid"));
+  }
+
+  @Test
   void claimRefIsOwnedByField(ApiFixture api) throws Exception {
     JsonObject volume =
         api.create(

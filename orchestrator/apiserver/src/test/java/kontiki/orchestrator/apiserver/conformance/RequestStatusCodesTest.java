@@ -89,7 +89,7 @@ class RequestStatusCodesTest {
           200 | json            |             | [{'op':'test','path':'/spec/template/spec/containers/-1/name','value':'c'}]
           422 | json            |             | [{'op':'bogus','path':'/spec'}]
           422 | apply           |             | {'apiVersion':'apps/v1','kind':'Deployment','metadata':{'name':'d'}}
-          400 | apply | ?fieldManager=a | {'apiVersion':'apps/v1','kind':'Deployment'}
+          200 | apply | ?fieldManager=a | {'apiVersion':'apps/v1','kind':'Deployment'}
           422 | apply | ?fieldManager=a | {'apiVersion':'apps/v1','kind':'Deployment','metadata':{'name':'d','uid':'other'}}
           500 | apply | ?fieldManager=a | {'apiVersion':'apps/v1','kind':'Deployment','metadata':{'name':'d'},'spec':{'replicas':'x'}}
           """)

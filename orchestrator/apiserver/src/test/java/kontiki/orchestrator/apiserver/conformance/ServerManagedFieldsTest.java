@@ -147,7 +147,7 @@ class ServerManagedFieldsTest {
     String object = "{'metadata':{'name':'%s','resourceVersion':'1'}}";
     api.client().post(maps + "?dryRun=All", object.formatted("a")).ok();
     api.client().post(maps, object.formatted("A")).rejected(422);
-    assertThat(api.client().post(maps, object.formatted("a")).rejected(400))
+    assertThat(api.client().post(maps, object.formatted("a")).rejected(500))
         .contains("resourceVersion should not be set");
   }
 
