@@ -88,7 +88,8 @@ class StorageStrategiesTest {
     assertThat(client.post(nodes, node).ok().toString()).contains("\"topologyKeys\":null");
     assertThat(merge(nodes + "/n", "{'spec':{'drivers':[]}}").ok().toString())
         .contains("\"drivers\":null");
-    assertThat(client.post(claims, claim).ok().toString()).contains("\"requests\":null");
+    assertThat(client.post(claims, claim).ok().toString())
+        .contains("\"requests\":null", "f:requests");
   }
 
   @Test

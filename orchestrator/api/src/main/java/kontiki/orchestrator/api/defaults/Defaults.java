@@ -45,7 +45,6 @@ public final class Defaults {
           Map.entry("resource/v1.ResourceClaimTemplate", ResourceClaimDefaults::template),
           Map.entry("storage/v1.StorageClass", StorageDefaults::storageClass),
           Map.entry("storage/v1.CSIDriver", StorageDefaults::csiDriver),
-          Map.entry("storage/v1.CSINode", StorageDefaults::csiNode),
           Map.entry(
               "scheduling/v1.PriorityClass",
               object ->

@@ -23,10 +23,6 @@ final class ResourceClaimDefaults {
 
   private static void spec(@Nullable JsonObject spec) {
     JsonArray requests = spec == null ? null : spec.listAt("devices", "requests");
-    if (spec != null && requests != null && requests.isEmpty()) {
-      // Kubernetes returns an empty list as null.
-      spec.ensureObject("devices").put("requests", null);
-    }
     for (JsonObject request : requests == null ? List.<JsonObject>of() : requests.objects()) {
       JsonObject exactly = request.object("exactly");
       if (exactly != null) {

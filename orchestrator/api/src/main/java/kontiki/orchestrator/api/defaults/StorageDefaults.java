@@ -3,7 +3,7 @@ package kontiki.orchestrator.api.defaults;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Sets the defaults of PVs, PVCs, StorageClasses, CSIDrivers and CSINodes. */
+/** Sets the defaults of PVs, PVCs, StorageClasses and CSIDrivers. */
 final class StorageDefaults {
   private StorageDefaults() {}
 
@@ -32,19 +32,6 @@ final class StorageDefaults {
   static void storageClass(JsonObject storageClass) {
     FieldDefaulter.setIfNull(storageClass, "reclaimPolicy", "Delete");
     FieldDefaulter.setIfNull(storageClass, "volumeBindingMode", "Immediate");
-  }
-
-  /** Sets empty lists to null, which is how Kubernetes returns them. */
-  static void csiNode(JsonObject node) {
-    JsonObject spec = node.ensureObject("spec");
-    if (spec.objects("drivers").isEmpty()) {
-      spec.put("drivers", null);
-    }
-    for (JsonObject driver : spec.objects("drivers")) {
-      if (driver.strings("topologyKeys").isEmpty()) {
-        driver.put("topologyKeys", null);
-      }
-    }
   }
 
   static void csiDriver(JsonObject driver) {
