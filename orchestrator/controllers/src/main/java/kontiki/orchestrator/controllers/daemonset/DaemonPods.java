@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.daemonset;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Node;
@@ -16,6 +18,7 @@ import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import kontiki.orchestrator.client.NodeSelectors;
 import kontiki.orchestrator.client.Tolerations;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
@@ -25,14 +28,18 @@ import org.jspecify.annotations.Nullable;
 /** Builds DaemonSet pods, pins them to nodes, and decides which nodes should run one. Pure. */
 final class DaemonPods {
   private static final String NAME_FIELD = "metadata.name";
+  private static final String TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
   private DaemonPods() {}
 
   /** Builds a pod whose node affinity allows only this node. The scheduler binds it. */
   static Pod build(DaemonSet set, String node, String hash) {
     Pod pod = PodTemplates.pod(set.getSpec().getTemplate(), set);
+    // kube-controller-manager does not replace a pod that has the current template generation.
+    String generation = annotations(set.getMetadata()).get(TEMPLATE_GENERATION);
     return new PodBuilder(pod)
         .editMetadata()
+        .addToLabels(generation == null ? Map.of() : Map.of("pod-template-generation", generation))
         .addToLabels(ControllerRevisions.HASH, hash)
         .endMetadata()
         .editSpec()

@@ -4,13 +4,17 @@ import static kontiki.orchestrator.controllers.OptionalFields.orZero;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetStatus;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.LabelSelectors;
@@ -67,8 +71,9 @@ public final class DaemonSetController extends Controller {
       return null;
     }
     history.adopt(sets, set, set.getSpec().getSelector());
-    String hash =
-        ControllerRevisions.hashOf(history.ensureCurrent(set, set.getSpec().getTemplate()));
+    ControllerRevision current = history.ensureCurrent(set, set.getSpec().getTemplate());
+    history.canonicalize(set, current);
+    String hash = ControllerRevisions.hashOf(current);
     // Check before reading the pods, which may lack a pod that is observed in between.
     boolean expectationsSatisfied = podControl.satisfiesExpectations(set);
     PodOwnership claim =
@@ -79,18 +84,28 @@ public final class DaemonSetController extends Controller {
     if (!podControl.claim(sets, set, claim)) {
       return null;
     }
+    Set<String> podHashes =
+        claim.owned().stream().map(ControllerRevisions::hashOf).collect(Collectors.toSet());
+    Predicate<ControllerRevision> inUse =
+        revision -> podHashes.contains(ControllerRevisions.hashOf(revision));
+    List<ControllerRevision> older =
+        history.list(set).stream()
+            .filter(revision -> !ControllerRevisions.hashOf(revision).equals(hash))
+            .toList();
+    // A new Kubernetes version may add a revision for an unchanged template, and keep the pods.
+    Set<String> upToDate = new HashSet<>(Set.of(hash));
+    older.stream()
+        .filter(inUse)
+        .filter(revision -> ControllerRevisions.stores(revision, set.getSpec().getTemplate()))
+        .forEach(revision -> upToDate.add(ControllerRevisions.hashOf(revision)));
     DaemonSetPlan plan =
-        DaemonSetPlan.decide(set, nodes.list(), claim.owned(), hash, clock.instant());
+        DaemonSetPlan.decide(set, nodes.list(), claim.owned(), upToDate, clock.instant());
     Optional<ApiException> failure =
         expectationsSatisfied ? syncPods(set, plan, hash) : Optional.empty();
     if (differs(set.getStatus(), plan.status())) {
       sets.updateStatus(new DaemonSetBuilder(set).withStatus(plan.status()).build());
     }
-    history.prune(
-        set,
-        set.getSpec().getTemplate(),
-        claim.owned().stream().map(ControllerRevisions::hashOf).collect(Collectors.toSet()),
-        set.getSpec().getRevisionHistoryLimit());
+    history.prune(older, inUse, set.getSpec().getRevisionHistoryLimit());
     if (failure.isPresent()) {
       throw failure.get();
     }

@@ -16,8 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import kontiki.orchestrator.client.IntOrPercent;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.pod.PodCreationLimit;
@@ -34,12 +34,12 @@ import org.jspecify.annotations.Nullable;
 record DaemonSetPlan(
     List<String> create, List<Pod> delete, DaemonSetStatus status, boolean awaitsMinReady) {
   static DaemonSetPlan decide(
-      DaemonSet set, List<Node> nodes, List<Pod> owned, String hash, Instant now) {
+      DaemonSet set, List<Node> nodes, List<Pod> owned, Set<String> currentHashes, Instant now) {
     Map<String, List<Pod>> byNode = new LinkedHashMap<>();
     for (Pod pod : owned) {
       byNode.computeIfAbsent(DaemonPods.nodeOf(pod), n -> new ArrayList<>()).add(pod);
     }
-    Planner planner = new Planner(set, hash, now);
+    Planner planner = new Planner(set, currentHashes, now);
     for (Node node : nodes) {
       planner.addNode(node, byNode.getOrDefault(node.getMetadata().getName(), List.of()));
     }
@@ -53,7 +53,7 @@ record DaemonSetPlan(
 
   private static final class Planner {
     private final DaemonSet set;
-    private final String hash;
+    private final Set<String> currentHashes;
     private final Instant now;
     private final int minReady;
     private final List<String> create = new ArrayList<>();
@@ -73,9 +73,9 @@ record DaemonSetPlan(
     private int updated;
     private int unavailable;
 
-    Planner(DaemonSet set, String hash, Instant now) {
+    Planner(DaemonSet set, Set<String> currentHashes, Instant now) {
       this.set = set;
-      this.hash = hash;
+      this.currentHashes = currentHashes;
       this.now = now;
       this.minReady = orZero(set.getSpec().getMinReadySeconds());
     }
@@ -135,7 +135,7 @@ record DaemonSetPlan(
     }
 
     private boolean isUpdated(Pod pod) {
-      return hash.equals(LabelSelectors.labels(pod).get(ControllerRevisions.HASH));
+      return currentHashes.contains(ControllerRevisions.hashOf(pod));
     }
 
     /**

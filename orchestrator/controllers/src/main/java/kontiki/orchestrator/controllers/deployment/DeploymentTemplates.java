@@ -11,10 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.orchestrator.client.Json;
+import java.util.function.Predicate;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
-import org.jspecify.annotations.Nullable;
+import kontiki.orchestrator.controllers.pod.CanonicalTemplates;
 
 /** Compares and hashes a Deployment's pod templates, and builds ReplicaSets from them. Pure. */
 final class DeploymentTemplates {
@@ -22,11 +22,17 @@ final class DeploymentTemplates {
 
   private DeploymentTemplates() {}
 
-  /** Returns the oldest ReplicaSet whose template matches the Deployment's. */
+  /** Returns the oldest ReplicaSet with the Deployment's template, or else an equivalent one. */
   static Optional<ReplicaSet> newest(Deployment deployment, List<ReplicaSet> sets) {
     PodTemplateSpec wanted = withoutHash(deployment.getSpec().getTemplate());
+    return oldest(sets, wanted::equals)
+        .or(() -> oldest(sets, template -> CanonicalTemplates.equivalent(template, wanted)));
+  }
+
+  private static Optional<ReplicaSet> oldest(
+      List<ReplicaSet> sets, Predicate<PodTemplateSpec> matches) {
     return sets.stream()
-        .filter(set -> withoutHash(set.getSpec().getTemplate()).equals(wanted))
+        .filter(set -> matches.test(withoutHash(set.getSpec().getTemplate())))
         .min(
             Comparator.comparing((ReplicaSet s) -> s.getMetadata().getCreationTimestamp())
                 .thenComparing(s -> s.getMetadata().getName()));
@@ -40,21 +46,12 @@ final class DeploymentTemplates {
         .build();
   }
 
-  /**
-   * Returns the pod-template-hash: FNV-1a of the template, encoded without vowels as in Kubernetes.
-   * The value differs from Kubernetes', which depends on Go's in-memory representation.
-   */
-  static String hash(PodTemplateSpec template, @Nullable Integer collisions) {
-    return ControllerRevisions.hash(
-        Json.text(template) + (collisions == null ? "" : "#" + collisions));
-  }
-
   /** Builds a ReplicaSet for the Deployment's current template. */
   static ReplicaSet newSet(Deployment deployment, int replicas, Map<String, String> annotations) {
     Integer collisions =
         deployment.getStatus() == null ? null : deployment.getStatus().getCollisionCount();
     PodTemplateSpec template = withoutHash(deployment.getSpec().getTemplate());
-    String hash = hash(template, collisions);
+    String hash = ControllerRevisions.hash(template, collisions);
     PodTemplateSpec labelled =
         new PodTemplateSpecBuilder(template)
             .editOrNewMetadata()

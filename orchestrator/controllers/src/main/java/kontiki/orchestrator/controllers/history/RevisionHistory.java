@@ -4,12 +4,13 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
-import java.util.HashSet;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Manages the ControllerRevisions of workloads, which {@code kubectl rollout history} shows. */
 public final class RevisionHistory {
   private static final int DEFAULT_HISTORY_LIMIT = 10;
+  private static final int MAX_NAME_COLLISIONS = 100;
 
   private final Resource<ControllerRevision> revisions;
   private final Store<ControllerRevision> store;
@@ -63,10 +65,7 @@ public final class RevisionHistory {
     long next = ControllerRevisions.next(history);
     ControllerRevision found = ControllerRevisions.find(template, history).orElse(null);
     if (found == null) {
-      return create(
-          owner,
-          ControllerRevisions.build(
-              owner, template, LabelSelectors.labels(template.getMetadata()), next));
+      return create(owner, template, next, Map.of());
     }
     if (found.getRevision() == next - 1) {
       return found;
@@ -84,44 +83,66 @@ public final class RevisionHistory {
   }
 
   /**
-   * Creates a revision. If the owner already has one of that name that is not cached yet, returns
-   * it. An orphan of that name is adopted.
+   * Replaces a DaemonSet's revision whose data kube-controller-manager would not recognize, such as
+   * one of an earlier release. Data is immutable, so this creates a copy with the same number and
+   * hash label. Pods refer to that label, so they stay up to date.
    */
-  private ControllerRevision create(HasMetadata owner, ControllerRevision revision) {
-    try {
-      return revisions.create(revision);
-    } catch (ApiException e) {
-      if (!e.isAlreadyExists()) {
-        throw e;
-      }
-      ControllerRevision existing = clientFor(revision).get(revision.getMetadata().getName());
-      if (Owners.isControlledBy(existing, owner)) {
-        return existing;
-      }
-      if (Owners.controllerOf(existing).isPresent()) {
-        throw e;
-      }
-      return adopt(owner, existing);
+  public void canonicalize(DaemonSet owner, ControllerRevision current) {
+    PodTemplateSpec template = owner.getSpec().getTemplate();
+    String hash = ControllerRevisions.hashOf(current);
+    boolean isCopy = !current.getMetadata().getName().endsWith(hash);
+    if (!isCopy && !ControllerRevisions.isCanonical(current, template)) {
+      create(owner, template, current.getRevision(), Map.of(ControllerRevisions.HASH, hash));
+      ApiCalls.delete(revisions, current);
     }
   }
 
+  /** Creates a revision under the first name that no revision with other data has taken. */
+  private ControllerRevision create(
+      HasMetadata owner, PodTemplateSpec template, long number, Map<String, String> labels) {
+    for (int collisions = 0; collisions < MAX_NAME_COLLISIONS; collisions++) {
+      String hash = ControllerRevisions.hash(template, collisions == 0 ? null : collisions);
+      ControllerRevision revision = ControllerRevisions.build(owner, template, hash, number);
+      revision.getMetadata().getLabels().putAll(labels);
+      try {
+        return revisions.create(revision);
+      } catch (ApiException e) {
+        if (!e.isAlreadyExists()) {
+          throw e;
+        }
+      }
+      ControllerRevision existing = clientFor(revision).get(revision.getMetadata().getName());
+      if (ControllerRevisions.isCanonical(existing, template)
+          && LabelSelectors.matches(labels, LabelSelectors.labels(existing))) {
+        if (Owners.isControlledBy(existing, owner)) {
+          return existing; // It is not cached yet.
+        }
+        if (Owners.controllerOf(existing).isEmpty()) {
+          return adopt(owner, existing);
+        }
+      }
+    }
+    throw new IllegalStateException(
+        "every name for a new ControllerRevision is taken; delete the unused revisions");
+  }
+
   /**
-   * Deletes the oldest unused revisions.
+   * Deletes the oldest unused revisions among the candidates, until the limit is met.
    *
-   * @param hashes the hashes of the revisions that pods or the status refer to; the current
-   *     template's revision is also kept
-   * @param limit how many unused revisions to keep; null for the Kubernetes default of 10
+   * @param candidates the revisions that count toward the limit
+   * @param limit null for the Kubernetes default of 10
    */
   public void prune(
-      HasMetadata owner, PodTemplateSpec template, Set<String> hashes, @Nullable Integer limit) {
-    List<ControllerRevision> history = list(owner);
-    Set<String> used = new HashSet<>(hashes);
-    ControllerRevisions.find(template, history)
-        .map(ControllerRevisions::hashOf)
-        .ifPresent(used::add);
-    for (ControllerRevision old :
-        ControllerRevisions.surplus(history, used, limit == null ? DEFAULT_HISTORY_LIMIT : limit)) {
-      ApiCalls.delete(revisions, old);
+      List<ControllerRevision> candidates,
+      Predicate<ControllerRevision> inUse,
+      @Nullable Integer limit) {
+    int keep = limit == null ? DEFAULT_HISTORY_LIMIT : limit;
+    if (keep >= 0 && candidates.size() > keep) {
+      candidates.stream()
+          .filter(inUse.negate())
+          .sorted(Comparator.comparing(ControllerRevision::getRevision))
+          .limit(candidates.size() - keep)
+          .forEach(old -> ApiCalls.delete(revisions, old));
     }
   }
 

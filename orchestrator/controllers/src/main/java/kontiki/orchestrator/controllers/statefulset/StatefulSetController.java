@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
@@ -183,14 +184,12 @@ public final class StatefulSetController extends Controller {
     Set<String> used = pods.stream().map(ControllerRevisions::hashOf).collect(Collectors.toSet());
     used.add(revisions.currentName());
     used.add(revisions.updateName());
-    // A pod's label holds the revision's name, not just its hash.
-    Set<String> hashes =
-        history.list(set).stream()
-            .filter(revision -> used.contains(revision.getMetadata().getName()))
-            .map(ControllerRevisions::hashOf)
-            .collect(Collectors.toSet());
+    Predicate<ControllerRevision> inUse =
+        revision -> used.contains(revision.getMetadata().getName());
     history.prune(
-        set, set.getSpec().getTemplate(), hashes, set.getSpec().getRevisionHistoryLimit());
+        history.list(set).stream().filter(inUse.negate()).toList(),
+        inUse,
+        set.getSpec().getRevisionHistoryLimit());
   }
 
   /** Requeues a set when one of its PVCs is deleted, since a pod may be waiting to recreate it. */

@@ -2,16 +2,17 @@ package kontiki.orchestrator.controllers.statefulset;
 
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.controllers.ApiCalls;
+import kontiki.orchestrator.controllers.pod.ControllerPodEventMessages;
 
 /** Creates the PVCs of a StatefulSet's pods and maintains their owner references. Thread-safe. */
 final class StatefulSetPvcControl {
@@ -66,6 +67,7 @@ final class StatefulSetPvcControl {
   void syncOwners(StatefulSet set, Pod pod) {
     int ordinal = StatefulSetPods.ordinal(set, pod).orElseThrow();
     boolean wanted = StatefulSetPods.isInOrdinalRange(set, ordinal);
+    List<String> changed = new ArrayList<>();
     for (PersistentVolumeClaim template : set.getSpec().getVolumeClaimTemplates()) {
       String name = StatefulSetPvcs.name(set, template, ordinal);
       Resource<PersistentVolumeClaim> existing =
@@ -76,11 +78,27 @@ final class StatefulSetPvcControl {
           .or(() -> wanted ? Optional.empty() : existing.find(name))
           .ifPresent(claim ->
               StatefulSetPvcs.desiredOwners(set, pod, wanted, claim)
-                  .ifPresent(owners -> setOwners(claim, owners)));
+                  .ifPresent(owners -> {
+                    setOwners(claim, owners);
+                    changed.add(name);
+                  }));
+    }
+    if (wanted && !changed.isEmpty()) {
+      events.normal(
+          set,
+          "SuccessfulUpdate",
+          new StatefulSetEventMessages()
+              .succeeded(
+                  ControllerPodEventMessages.Action.UPDATE, set, pod.getMetadata().getName()));
     }
   }
 
   private void setOwners(PersistentVolumeClaim claim, List<OwnerReference> owners) {
-    ApiCalls.patchMetadata(claims, claim, Map.of("ownerReferences", owners));
+    claims.update(
+        new PersistentVolumeClaimBuilder(claim)
+            .editMetadata()
+            .withOwnerReferences(owners)
+            .endMetadata()
+            .build());
   }
 }
