@@ -183,6 +183,18 @@ public final class KubeConfig {
     return new KubeConfig(changed, directory);
   }
 
+  /** Returns a copy whose users have no credentials, for requests that bring their own token. */
+  public KubeConfig withoutCredentials() {
+    Map<String, Object> changed = new LinkedHashMap<>(document);
+    changed.put(
+        "users",
+        entries("users").stream()
+            .map(user ->
+                KubeconfigDocument.entry(String.valueOf(user.get("name")), "user", Map.of()))
+            .toList());
+    return new KubeConfig(changed, directory, file);
+  }
+
   /** Returns the API server list of the current context's cluster, which may be empty. */
   KubeConfigServerList servers() {
     Map<String, Object> contextEntry = body("contexts", currentContext());

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 
 /** Common API requests about one object. Failures that a method does not name are thrown. */
@@ -21,6 +22,11 @@ public final class ApiCalls {
         .inNamespace(meta.getNamespace())
         .find(meta.getName())
         .filter(live -> live.getMetadata().getUid().equals(meta.getUid()));
+  }
+
+  /** Returns whether the API server has the object. Needs only the list permission, not get. */
+  public static boolean isListed(Resource<?> resource, String name) {
+    return !resource.list(ListOptions.fields("metadata.name=" + name)).items().isEmpty();
   }
 
   /** Creates the object, unless one of that name exists. */

@@ -25,6 +25,11 @@ public record ControllerContext(
     RandomGenerator random,
     ControllerApiCallBatch parallelizer) {
 
+  /** Returns a copy that sends its requests with another client. */
+  ControllerContext withClient(ApiClient other) {
+    return new ControllerContext(other, cluster, events, clock, random, parallelizer);
+  }
+
   /**
    * Creates a work loop keyed by the objects of an informer. An object that cannot be decoded, or
    * whose reconciliation hits a bug, gets a Warning event and is retried with backoff.

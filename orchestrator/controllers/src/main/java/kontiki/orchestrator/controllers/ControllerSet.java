@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
@@ -34,6 +36,7 @@ import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerController;
 import kontiki.orchestrator.controllers.namespace.NamespaceController;
 import kontiki.orchestrator.controllers.nodeipam.NodeIpamController;
 import kontiki.orchestrator.controllers.nodelifecycle.NodeLifecycleController;
+import kontiki.orchestrator.controllers.nodelifecycle.NodeTtlController;
 import kontiki.orchestrator.controllers.nodelifecycle.TaintEvictionController;
 import kontiki.orchestrator.controllers.persistentvolume.EphemeralVolumeController;
 import kontiki.orchestrator.controllers.persistentvolume.NodeDiskProvisioner;
@@ -66,49 +69,71 @@ public final class ControllerSet implements ElectedProcess.Loops {
       ControllerContext context,
       ControllerOptions options,
       Consumer<Informer<PartialObjectMetadata>> informerStarter) {
+    this(context, options, informerStarter, _ -> context.client());
+  }
+
+  /**
+   * Creates all controllers with the identities that Kubernetes' bootstrap policy expects.
+   * Informers, events, the token controller and the DNS Service use the context's own client.
+   *
+   * @param accounts returns the client for the name of a service account in kube-system
+   */
+  ControllerSet(
+      ControllerContext context,
+      ControllerOptions options,
+      Consumer<Informer<PartialObjectMetadata>> informerStarter,
+      Function<String, ApiClient> accounts) {
+    Function<String, ControllerContext> as = accounts.andThen(context::withClient);
     this.informers = context.cluster().informers();
     this.workers = options.workers();
-    ResourceQuotaController quotas = new ResourceQuotaController(context);
+    ResourceQuotaController quotas =
+        new ResourceQuotaController(as.apply("resourcequota-controller"));
     List<Controller> all =
         new ArrayList<>(
             List.of(
-                new ServiceAccountController(context),
-                new RootCaPublisher(context, options.rootCa()),
-                new NodeIpamController(context, options.podCidrs()),
-                ReplicaSetController.ofReplicaSets(context),
-                ReplicaSetController.ofReplicationControllers(context),
-                new DeploymentController(context),
-                new DaemonSetController(context),
-                new StatefulSetController(context),
-                new HorizontalPodAutoscalerController(context, options.autoscaling()),
-                new DisruptionController(context),
-                new JobController(context),
-                new TtlAfterFinishedController(context),
-                new CronJobController(context),
-                new EndpointSliceController(context),
-                new EndpointsController(context),
-                new EndpointSliceMirroringController(context),
+                new ServiceAccountController(as.apply("service-account-controller")),
+                new RootCaPublisher(as.apply("root-ca-cert-publisher"), options.rootCa()),
+                new NodeIpamController(as.apply("node-controller"), options.podCidrs()),
+                ReplicaSetController.ofReplicaSets(as.apply("replicaset-controller")),
+                ReplicaSetController.ofReplicationControllers(as.apply("replication-controller")),
+                new DeploymentController(as.apply("deployment-controller")),
+                new DaemonSetController(as.apply("daemon-set-controller")),
+                new StatefulSetController(as.apply("statefulset-controller")),
+                new HorizontalPodAutoscalerController(
+                    as.apply("horizontal-pod-autoscaler"), options.autoscaling()),
+                new DisruptionController(as.apply("disruption-controller")),
+                new JobController(as.apply("job-controller")),
+                new TtlAfterFinishedController(as.apply("ttl-after-finished-controller")),
+                new CronJobController(as.apply("cronjob-controller")),
+                new EndpointSliceController(as.apply("endpointslice-controller")),
+                new EndpointsController(as.apply("endpoint-controller")),
+                new EndpointSliceMirroringController(as.apply("endpointslicemirroring-controller")),
                 new NodeLifecycleController(
-                    context, options.nodeGracePeriod(), options.evictions()),
-                new TaintEvictionController(context),
-                new PodGcController(context),
-                new PersistentVolumeController(context),
-                new EphemeralVolumeController(context),
-                new AttachDetachController(context),
-                new VolumeExpansionController(context),
-                StorageProtectionController.ofClaims(context),
-                StorageProtectionController.ofVolumes(context),
-                StorageProtectionController.ofAttributesClasses(context),
-                new GarbageCollector(context, informerStarter, quotas::observer),
+                    as.apply("node-controller"), options.nodeGracePeriod(), options.evictions()),
+                new TaintEvictionController(as.apply("node-controller")),
+                new NodeTtlController(as.apply("ttl-controller")),
+                new PodGcController(as.apply("pod-garbage-collector")),
+                new PersistentVolumeController(
+                    as.apply("persistent-volume-binder"), accounts.apply("node-disk-provisioner")),
+                new EphemeralVolumeController(as.apply("ephemeral-volume-controller")),
+                new AttachDetachController(as.apply("attachdetach-controller")),
+                new VolumeExpansionController(as.apply("expand-controller")),
+                StorageProtectionController.ofClaims(as.apply("pvc-protection-controller")),
+                StorageProtectionController.ofVolumes(as.apply("pv-protection-controller")),
+                StorageProtectionController.ofAttributesClasses(
+                    as.apply("volumeattributesclass-protection-controller")),
+                new GarbageCollector(
+                    as.apply("generic-garbage-collector"), informerStarter, quotas::observer),
                 quotas,
-                new BootstrapSigner(context),
-                new TokenCleaner(context),
-                new CsrApprovingController(context),
-                new CsrSigningController(context, options.signing()),
-                new CsrCleanerController(context),
-                new ClusterRoleAggregationController(context),
-                new ServiceCidrController(context),
-                new NamespaceController(context)));
+                new BootstrapSigner(as.apply("bootstrap-signer")),
+                new TokenCleaner(as.apply("token-cleaner")),
+                new CsrApprovingController(as.apply("certificate-controller")),
+                new CsrSigningController(as.apply("certificate-controller"), options.signing()),
+                new CsrCleanerController(as.apply("certificate-controller")),
+                new ClusterRoleAggregationController(
+                    as.apply("clusterrole-aggregation-controller")),
+                new ServiceCidrController(as.apply("service-cidrs-controller")),
+                new NamespaceController(as.apply("namespace-controller"))));
     options
         .tokens()
         .ifPresent(signer ->
@@ -116,8 +141,12 @@ public final class ControllerSet implements ElectedProcess.Loops {
     options.clusterDns().ifPresent(address -> all.add(new DnsServiceController(context, address)));
     options
         .loadBalancerPool()
-        .ifPresent(pool -> all.add(new LoadBalancerController(context, pool)));
-    options.diskClass().ifPresent(name -> all.add(new NodeDiskProvisioner(context, name)));
+        .ifPresent(
+            pool -> all.add(new LoadBalancerController(as.apply("service-controller"), pool)));
+    options
+        .diskClass()
+        .ifPresent(
+            name -> all.add(new NodeDiskProvisioner(as.apply("node-disk-provisioner"), name)));
     this.controllers = List.copyOf(all);
   }
 

@@ -13,6 +13,7 @@ import kontiki.orchestrator.client.DurationFlag;
 import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.HealthFlags;
+import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElectionFlags;
@@ -72,6 +73,16 @@ public final class ControllersCommand implements Callable<Integer> {
   private @Nullable Path serviceAccountKey;
 
   @Mixin private ControllerSelectionFlags selection = new ControllerSelectionFlags();
+  @Option(
+      names = "--use-service-account-credentials",
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description =
+          "Run each controller as its own service account in kube-system. Default: only if the"
+              + " kubeconfig's user lacks the controllers' permissions but may request tokens.")
+  private @Nullable Boolean useServiceAccounts;
+
   @Mixin private NodeIpamFlags podCidrs = new NodeIpamFlags();
 
   @Option(
@@ -140,7 +151,10 @@ public final class ControllersCommand implements Callable<Integer> {
             evictions,
             autoscaling,
             workers);
-    ApiClient client = ApiClient.unlimited(KubeConfig.load(kubeconfig), "kube-controller-manager");
+    KubeConfig config = KubeConfig.load(kubeconfig);
+    ApiClient client = ApiClient.unlimited(config, "kube-controller-manager");
+    ApiClient anonymous =
+        ApiClient.unlimited(config.withoutCredentials(), "kube-controller-manager");
     InstantSource clock = InstantSource.system();
     RandomGenerator random = RandomGenerator.getDefault();
     ControllerContext context =
@@ -151,7 +165,9 @@ public final class ControllersCommand implements Callable<Integer> {
             clock,
             random,
             ControllerApiCallBatch.bounded(MAX_CONCURRENT_POD_REQUESTS));
-    ControllerSet controllers = new ControllerSet(context, options);
+    ServiceAccountClients accounts =
+        new ServiceAccountClients(client, anonymous, clock, useServiceAccounts);
+    ControllerSet controllers = new ControllerSet(context, options, Informer::start, accounts::of);
     controllers.disable(selection.disabled());
     ElectedProcess process =
         new ElectedProcess(client, election.settings("kube-controller-manager"), controllers);

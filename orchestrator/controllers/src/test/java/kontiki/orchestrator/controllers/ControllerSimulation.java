@@ -123,7 +123,12 @@ final class ControllerSimulation {
             new NodeEvictionOptions(),
             new AutoscalerOptions(),
             1);
-    ControllerSet set = new ControllerSet(context, options, informers::add);
+    ControllerSet set =
+        new ControllerSet(
+            context,
+            options,
+            informers::add,
+            account -> new ApiClient(new RoleCheckingTransport(scaling, account)));
     informers.addAll(cluster.informers().all());
     set.controllers().forEach(controller -> controllerNames.add(controller.name()));
     set.controllers().forEach(controller -> loops.addAll(controller.loops()));

@@ -1,6 +1,8 @@
 package kontiki.orchestrator.scheduler;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
@@ -16,6 +18,10 @@ final class FilterRunner {
   /** The first filter that rejected the node. */
   record Rejection(FilterPlugin filter, FilterStatus.Rejected status) {}
 
+  /** The nodes to which a plugin limits the pod, and the rejection of all others. */
+  private record Candidates(Set<String> names, Rejection others) {}
+
+  private final List<Candidates> candidates = new ArrayList<>();
   private final List<FilterPlugin> filters;
   private final List<FilterPlugin.NodeTest> tests;
   private final ClusterSnapshot current;
@@ -31,6 +37,30 @@ final class FilterRunner {
         withNominated == current
             ? tests
             : filters.stream().map(filter -> filter.prepare(pod, withNominated)).toList();
+    for (FilterPlugin filter : filters) {
+      filter
+          .candidateNodes(pod)
+          .ifPresent(names -> {
+            String reason =
+                names.isEmpty()
+                    ? "pod affinity terms conflict"
+                    : "node(s) didn't satisfy plugin(s) [" + filter.name() + "]";
+            var status = new FilterStatus.Rejected(List.of(reason), false, names.isEmpty());
+            candidates.add(new Candidates(names, new Rejection(filter, status)));
+          });
+    }
+  }
+
+  /** Returns a rejection that depends only on the pod, and so applies to all nodes; or null. */
+  @Nullable Rejection testPod() {
+    for (int i = 0; i < tests.size(); i++) {
+      if (runFilter(filters.get(i), tests.get(i), current.nodes().getFirst())
+              instanceof FilterStatus.Rejected refused
+          && refused.isPodLevel()) {
+        return new Rejection(filters.get(i), refused);
+      }
+    }
+    return null;
   }
 
   /**
@@ -39,6 +69,11 @@ final class FilterRunner {
    */
   @Nullable Rejection test(int index) {
     NodeInfo node = current.nodes().get(index);
+    for (Candidates limit : candidates) {
+      if (!limit.names().contains(node.name())) {
+        return limit.others();
+      }
+    }
     Rejection rejection = test(tests, node);
     NodeInfo nodeWithNominated = withNominated.nodes().get(index);
     return rejection != null || nodeWithNominated == node

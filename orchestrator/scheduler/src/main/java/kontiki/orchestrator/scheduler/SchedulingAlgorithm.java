@@ -174,6 +174,14 @@ public final class SchedulingAlgorithm {
     }
     nextStartIndex = (nextStartIndex + evaluated) % nodes.size();
     if (feasible.isEmpty()) {
+      // kube-scheduler reports only this reason, since no node can change it.
+      FilterRunner.Rejection ofPod = filterRunner.testPod();
+      if (ofPod != null) {
+        reasons = new FailureReasons();
+        reasons.add(ofPod.status());
+        rejectingPlugins.add(ofPod.filter().name());
+        resolvable.clear();
+      }
       PreemptionEvaluator.Outcome outcome =
           profile.preempts()
               ? preemption.choose(pod, snapshot, resolvable, random)

@@ -205,6 +205,26 @@ class SchedulingAlgorithmTest {
   }
 
   @Test
+  void rejectsNodesThatTheAffinityDoesNotNameBeforeOtherFilters() {
+    add(node("a").editSpec().addNewTaint("NoSchedule", "gpu", null, "yes").endSpec().build());
+    add(node("b").editSpec().withUnschedulable(true).endSpec().build());
+    String affinity =
+        "'affinity':{'nodeAffinity':{'requiredDuringSchedulingIgnoredDuringExecution':{'nodeSelectorTerms':[{'matchFields':[{'key':'metadata.name','operator':'In','values':['a']}]}]}}}";
+    assertThat(rejection(SchedulerFixtures.pod("p", "", affinity)))
+        .isEqualTo(
+            "0/2 nodes are available: 1 node(s) didn't satisfy plugin(s) [NodeAffinity], 1 node(s)"
+                + " had untolerated taint(s).");
+  }
+
+  @Test
+  void reportsOnlyTheReasonThatNoNodeCanChange() {
+    add(node("a").editSpec().withUnschedulable(true).endSpec().build());
+    String volume = "'volumes':[{'name':'v','persistentVolumeClaim':{'claimName':'data'}}]";
+    assertThat(rejection(SchedulerFixtures.pod("p", "", volume)))
+        .isEqualTo("0/1 nodes are available: persistentvolumeclaim \"data\" not found.");
+  }
+
+  @Test
   void appliesPodAntiAffinity() {
     add(node("a").build());
     add(node("b").build());

@@ -99,7 +99,8 @@ class RequestTracingTest {
     Pod pod = await(pods, node, one -> isOwnedBy(one, replicaSet.uid()));
     assertThat(pod.getSpec().getNodeName()).isNull();
     LogLine creation = writerOf(pod);
-    assertThat(creation.value("user")).isEqualTo("system:kube-controller-manager");
+    assertThat(creation.value("user"))
+        .isEqualTo("system:serviceaccount:kube-system:replicaset-controller");
     assertThat(creation.value("verb")).isEqualTo("create");
     assertThat(creation.value("path")).isEqualTo("/api/v1/namespaces/default/pods");
     assertThat(event(node, replicaSet.uid(), "SuccessfulCreate").getMessage())

@@ -12,7 +12,6 @@ import kontiki.orchestrator.api.tree.JsonObject;
 /** The default RBAC roles and bindings from {@code bootstrap-policy.txt}. Immutable once loaded. */
 public final class BootstrapPolicy {
   private static final String GROUP = "rbac.authorization.k8s.io";
-  private static final String CONTROLLERS_USER = "user:system:kube-controller-manager";
 
   private final Map<String, JsonObject> objects = new LinkedHashMap<>();
   private final Map<String, List<RbacRule>> rulesByRole = new LinkedHashMap<>();
@@ -71,7 +70,7 @@ public final class BootstrapPolicy {
       case "controller" -> {
         String name = "system:controller:" + words[1];
         String key = role("ClusterRole", "", name);
-        bind("", name, List.of("serviceaccount:kube-system:" + words[1], CONTROLLERS_USER));
+        bind("", name, List.of("serviceaccount:kube-system:" + words[1]));
         yield key;
       }
       case "local" -> role("Role", words[1], words[2]);

@@ -156,7 +156,10 @@ final class FakeApiWriteHandler {
     if ("status".equals(path.subresource())) {
       Map<String, Object> changed = new LinkedHashMap<>(old);
       changed.put("status", object.getOrDefault("status", Map.of()));
-      object = changed;
+      // As in Kubernetes, a status update may also change annotations.
+      object =
+          UnstructuredMaps.withMeta(
+              changed, "annotations", UnstructuredMaps.at(object, "metadata", "annotations"));
     } else if (old.containsKey("status")) {
       object.put("status", old.get("status"));
     }

@@ -121,7 +121,7 @@ public final class AttachDetachController extends Controller {
    */
   private Optional<PersistentVolume> reconstructDeletedVolume(
       String name, List<VolumeAttachment> existing) {
-    return existing.isEmpty() || volumes.find(name).isPresent()
+    return existing.isEmpty() || ApiCalls.isListed(volumes, name)
         ? Optional.empty()
         : Optional.of(
             new PersistentVolumeBuilder()

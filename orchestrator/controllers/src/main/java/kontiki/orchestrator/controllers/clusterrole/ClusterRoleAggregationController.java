@@ -3,6 +3,7 @@ package kontiki.orchestrator.controllers.clusterrole;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +40,10 @@ public final class ClusterRoleAggregationController extends Controller {
         role.flatMap(found -> AggregatedRoleRules.decide(found, store.list()));
     if (rules.isPresent()) {
       String version = role.get().getMetadata().getResourceVersion();
-      roles.mergePatch(
-          name, Map.of("metadata", Map.of("resourceVersion", version), "rules", rules.get()));
+      Map<String, @Nullable Object> patch = new LinkedHashMap<>();
+      patch.put("metadata", Map.of("resourceVersion", version));
+      patch.put("rules", rules.get().isEmpty() ? null : rules.get());
+      roles.mergePatch(name, patch);
     }
     return null;
   }

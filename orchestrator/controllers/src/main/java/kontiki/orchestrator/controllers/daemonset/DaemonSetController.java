@@ -70,7 +70,9 @@ public final class DaemonSetController extends Controller {
     if (set.isMarkedForDeletion()) {
       return null;
     }
-    history.adopt(sets, set, set.getSpec().getSelector());
+    if (history.adopt(sets, set, set.getSpec().getSelector())) {
+      return RevisionHistory.CACHE_DELAY;
+    }
     ControllerRevision current = history.ensureCurrent(set, set.getSpec().getTemplate());
     history.canonicalize(set, current);
     String hash = ControllerRevisions.hashOf(current);

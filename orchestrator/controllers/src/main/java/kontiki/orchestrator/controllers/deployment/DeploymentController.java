@@ -2,19 +2,19 @@ package kontiki.orchestrator.controllers.deployment;
 
 import static kontiki.orchestrator.controllers.OptionalFields.orZero;
 
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.LabelSelectors;
@@ -152,13 +152,16 @@ public final class DeploymentController extends Controller {
         }
       }
       case DeploymentPlan.Step.Delete delete -> ApiCalls.delete(sets, delete.set());
-      case DeploymentPlan.Step.SetRevision(long revision) -> {
-        var annotations = Map.of(DeploymentAnnotations.REVISION, Long.toString(revision));
-        ObjectMeta meta = deployment.getMetadata();
-        deployments
-            .inNamespace(meta.getNamespace())
-            .mergePatch(meta.getName(), Map.of("metadata", Map.of("annotations", annotations)));
-      }
+      // Written through the status subresource, so that the generation does not change.
+      case DeploymentPlan.Step.SetRevision(long revision) ->
+          changeStatus(
+              deployment,
+              live ->
+                  new DeploymentBuilder(live)
+                      .editMetadata()
+                      .addToAnnotations(DeploymentAnnotations.REVISION, Long.toString(revision))
+                      .endMetadata()
+                      .build());
     }
     return false;
   }
@@ -200,21 +203,18 @@ public final class DeploymentController extends Controller {
         DeploymentStatusCalculator.of(
             deployment, owned, plan.newest(), collisions, clock.instant());
     if (differs(deployment.getStatus(), status)) {
-      String name = deployment.getMetadata().getName();
-      Resource<Deployment> namespaced =
-          deployments.inNamespace(deployment.getMetadata().getNamespace());
-      // Read it again: a step may have just changed it, and another client may have changed its
-      // conditions.
-      namespaced
-          .find(name)
-          .ifPresent(newest -> {
-            Map<String, Object> version =
-                Map.of("resourceVersion", newest.getMetadata().getResourceVersion());
-            DeploymentStatus merged =
-                DeploymentStatusCalculator.withForeignConditions(status, newest);
-            namespaced.mergePatchStatus(name, Map.of("metadata", version, "status", merged));
-          });
+      changeStatus(
+          deployment,
+          live ->
+              new DeploymentBuilder(live)
+                  .withStatus(DeploymentStatusCalculator.withForeignConditions(status, live))
+                  .build());
     }
+  }
+
+  /** Reads the Deployment again, since a step or another client may have just changed it. */
+  private void changeStatus(Deployment deployment, UnaryOperator<Deployment> change) {
+    ApiCalls.findLive(deployments, deployment).map(change).ifPresent(deployments::updateStatus);
   }
 
   private static boolean differs(@Nullable DeploymentStatus now, DeploymentStatus desired) {

@@ -31,11 +31,14 @@ final class EndpointsPlan {
   static List<EndpointSubset> subsets(Service service, List<Pod> pods) {
     boolean publishAll = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
     Map<List<EndpointPod.Port>, EndpointSubsetBuilder> groups = new LinkedHashMap<>();
+    // A headless Service without ports still lists its pods, for DNS.
+    boolean isPortless =
+        service.getSpec().getPorts().isEmpty() && "None".equals(service.getSpec().getClusterIP());
     int count = 0;
     for (EndpointPod backend :
         EndpointPod.of(service, pods, EndpointPod.families(service).get(0))) {
       boolean included = publishAll || !backend.terminating();
-      if (!included || backend.ports().isEmpty() || count == MAX_ADDRESSES) {
+      if (!included || (backend.ports().isEmpty() && !isPortless) || count == MAX_ADDRESSES) {
         continue;
       }
       count++;

@@ -17,6 +17,7 @@ import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.controllers.pod.CanonicalTemplates;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.util.RawValue;
 
 /** Builds and reads ControllerRevisions, which store a patch to restore a pod template. Pure. */
@@ -85,12 +86,10 @@ public final class ControllerRevisions {
 
   /** Returns the template stored in a revision. */
   public static PodTemplateSpec template(ControllerRevision revision) {
-    if (revision.getData() instanceof Map<?, ?> data
-        && data.get("spec") instanceof Map<?, ?> spec
-        && spec.get("template") instanceof Map<?, ?> template) {
-      Map<Object, Object> body = new LinkedHashMap<>(template);
-      body.remove(RevisionData.PATCH);
-      return Json.read(Json.write(body), PodTemplateSpec.class);
+    if (Json.tree(Json.write(revision.getData())).path("spec").path("template")
+        instanceof ObjectNode template) {
+      template.remove(RevisionData.PATCH);
+      return Json.read(Json.write(template), PodTemplateSpec.class);
     }
     throw new IllegalArgumentException(
         "revision " + revision.getMetadata().getName() + " contains no pod template");

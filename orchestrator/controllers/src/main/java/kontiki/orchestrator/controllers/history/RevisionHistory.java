@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Manages the ControllerRevisions of workloads, which {@code kubectl rollout history} shows. */
 public final class RevisionHistory {
+  /** How long a write usually takes to reach the cache. */
+  public static final Duration CACHE_DELAY = Duration.ofMillis(100);
+
   private static final int DEFAULT_HISTORY_LIMIT = 10;
   private static final int MAX_NAME_COLLISIONS = 100;
 
@@ -39,17 +42,24 @@ public final class RevisionHistory {
     return store.ownedBy(owner);
   }
 
-  /** Adopts the orphaned revisions that match the owner's selector. */
-  public <T extends HasMetadata> void adopt(
+  /**
+   * Adopts the orphaned revisions that match the owner's selector.
+   *
+   * @return whether it adopted any; the caller must then retry after {@link #CACHE_DELAY}, since
+   *     the cache does not list them as the owner's yet
+   */
+  public <T extends HasMetadata> boolean adopt(
       Resource<T> owners, T owner, @Nullable LabelSelector selector) {
     List<ControllerRevision> orphans =
         store.inNamespace(owner.getMetadata().getNamespace()).stream()
             .filter(revision -> Owners.controllerOf(revision).isEmpty())
             .filter(revision -> LabelSelectors.matches(selector, revision))
             .toList();
-    if (!orphans.isEmpty() && PodControl.canAdopt(owners, owner)) {
-      orphans.forEach(orphan -> adopt(owner, orphan));
+    if (orphans.isEmpty() || !PodControl.canAdopt(owners, owner)) {
+      return false;
     }
+    orphans.forEach(orphan -> adopt(owner, orphan));
+    return true;
   }
 
   private ControllerRevision adopt(HasMetadata owner, ControllerRevision orphan) {

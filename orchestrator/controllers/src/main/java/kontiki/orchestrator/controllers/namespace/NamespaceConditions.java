@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.NamespaceConditionBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.Timestamps;
 
@@ -17,8 +18,25 @@ final class NamespaceConditions {
       Map<String, Integer> remaining,
       Map<String, Integer> finalizers,
       List<String> failures,
+      Optional<String> discoveryFailure,
       Instant now) {
     return List.of(
+        condition(
+            old,
+            "NamespaceDeletionDiscoveryFailure",
+            discoveryFailure.isPresent(),
+            discoveryFailure.isPresent() ? "DiscoveryFailed" : "ResourcesDiscovered",
+            discoveryFailure.orElse("All resources successfully discovered"),
+            now),
+        // Discovery yields groups and versions separately, so there is nothing that can fail to
+        // parse.
+        condition(
+            old,
+            "NamespaceDeletionGroupVersionParsingFailure",
+            false,
+            "ParsedGroupVersions",
+            "All legacy kube types successfully parsed",
+            now),
         condition(
             old,
             "NamespaceDeletionContentFailure",

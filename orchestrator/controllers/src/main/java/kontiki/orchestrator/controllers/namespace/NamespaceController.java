@@ -54,8 +54,20 @@ public final class NamespaceController extends Controller {
     Map<String, Integer> remaining = new TreeMap<>();
     Map<String, Integer> finalizers = new TreeMap<>();
     List<String> failures = new ArrayList<>();
+    List<Discovery.Served> served;
+    try {
+      served = Discovery.all(client);
+    } catch (ApiException e) {
+      updateConditions(
+          namespace,
+          remaining,
+          finalizers,
+          failures,
+          Optional.of("Discovery failed: " + e.getMessage()));
+      throw e;
+    }
     List<Discovery.Served> kinds =
-        Discovery.all(client).stream()
+        served.stream()
             .filter(kind -> kind.ref().namespaced() && kind.preferred())
             .filter(kind -> kind.verbs().contains("list"))
             .toList();
@@ -72,7 +84,7 @@ public final class NamespaceController extends Controller {
       finalizeNamespace(namespace);
       return null;
     }
-    updateConditions(namespace, remaining, finalizers, failures);
+    updateConditions(namespace, remaining, finalizers, failures, Optional.empty());
     return RECHECK_DELAY;
   }
 
@@ -99,7 +111,8 @@ public final class NamespaceController extends Controller {
       deleteAll(served, resource);
       List<PartialObjectMetadata> items = resource.listAll(ListOptions.ALL).items();
       if (!items.isEmpty()) {
-        remaining.merge(served.ref().qualifiedName(), items.size(), Integer::sum);
+        remaining.merge(
+            served.ref().plural() + "." + served.ref().group(), items.size(), Integer::sum);
       }
       for (PartialObjectMetadata item : items) {
         item.getMetadata().getFinalizers().forEach(f -> finalizers.merge(f, 1, Integer::sum));
@@ -139,11 +152,13 @@ public final class NamespaceController extends Controller {
       Namespace namespace,
       Map<String, Integer> remaining,
       Map<String, Integer> finalizers,
-      List<String> failures) {
+      List<String> failures,
+      Optional<String> discoveryFailure) {
     List<NamespaceCondition> old =
         namespace.getStatus() == null ? List.of() : namespace.getStatus().getConditions();
     List<NamespaceCondition> desired =
-        NamespaceConditions.of(old, remaining, finalizers, failures, clock.instant());
+        NamespaceConditions.of(
+            old, remaining, finalizers, failures, discoveryFailure, clock.instant());
     if (!desired.equals(old)) {
       NamespaceStatus status =
           new NamespaceStatusBuilder().withPhase("Terminating").withConditions(desired).build();

@@ -49,6 +49,7 @@ public final class NodeLifecycleController extends Controller {
   private final Duration gracePeriod;
   private final NodeEvictionRateLimiter rateLimiter;
   private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
+  private final Map<String, Node> registered = new ConcurrentHashMap<>();
 
   public NodeLifecycleController(
       ControllerContext context, Duration gracePeriod, NodeEvictionOptions evictions) {
@@ -63,9 +64,22 @@ public final class NodeLifecycleController extends Controller {
     Optional<Node> found = nodeStore.get(name);
     if (found.isEmpty()) {
       heartbeats.remove(name);
+      Node removed = registered.remove(name);
+      if (removed != null) {
+        events.normal(
+            removed,
+            "RemovingNode",
+            "Node %1$s event: Removing Node %1$s from Controller".formatted(name));
+      }
       return null;
     }
     Node node = found.get();
+    if (registered.put(name, node) == null) {
+      events.normal(
+          node,
+          "RegisteredNode",
+          "Node %1$s event: Registered Node %1$s in Controller".formatted(name));
+    }
     Instant now = clock.instant();
     boolean unreachable = isUnreachable(node, now);
     if (unreachable && !NodeHealth.readyStatus(node).equals("Unknown")) {

@@ -7,9 +7,12 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Indexes;
+import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
@@ -47,10 +50,11 @@ public final class PersistentVolumeController extends Controller {
   private final VolumeRecycler recycler;
   private final WorkQueue<String> volumeQueue = new WorkQueue<>(clock);
 
-  public PersistentVolumeController(ControllerContext context) {
+  /** Creates the controller. The recycler's client needs access to {@code nodes/proxy}. */
+  public PersistentVolumeController(ControllerContext context, ApiClient recyclerClient) {
     super("persistentvolume-binder", context);
     this.binder = new PersistentVolumeBinder(client, writtenVersions);
-    this.recycler = new VolumeRecycler(context, events);
+    this.recycler = new VolumeRecycler(recyclerClient, cluster.nodes.store(), events);
     addLoop(context.loop("persistentvolume-claims", cluster.volumeClaims, queue, this::syncClaim));
     addLoop(
         context.loop("persistentvolume-volumes", cluster.volumes, volumeQueue, this::syncVolume));
@@ -117,10 +121,34 @@ public final class PersistentVolumeController extends Controller {
         if (step.phase().equals("Lost") && existsButNotCached(Claims.volumeName(claim))) {
           return STALE_CACHE_RETRY;
         }
-        setPhase(claim, step);
+        setPhase(claim, withWaitingPods(claim, step));
       }
     }
     return RESYNC_PERIOD;
+  }
+
+  /** If pods already wait for a PVC with delayed binding, names them in the event. */
+  private ClaimBindingStep.SetPhase withWaitingPods(
+      PersistentVolumeClaim claim, ClaimBindingStep.SetPhase step) {
+    if (!step.reason().equals("WaitForFirstConsumer")) {
+      return step;
+    }
+    String name = claim.getMetadata().getName();
+    List<String> waiting =
+        cluster.pods.store().inNamespace(claim.getMetadata().getNamespace()).stream()
+            .filter(pod -> Pods.nodeName(pod).isEmpty() && !Pods.isFinished(pod))
+            .filter(pod ->
+                Claims.volumes(pod)
+                    .anyMatch(volume -> Claims.name(pod, volume).filter(name::equals).isPresent()))
+            .map(pod -> pod.getMetadata().getName())
+            .sorted()
+            .toList();
+    return waiting.isEmpty()
+        ? step
+        : ClaimBindingStep.pending(
+            "WaitForPodScheduled",
+            "waiting for %s %s to be scheduled"
+                .formatted(waiting.size() == 1 ? "pod" : "pods", String.join(",", waiting)));
   }
 
   /** Checks with the API server, because the PV cache may lag behind the PVC cache. */

@@ -6,12 +6,12 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.volume.VolumeMatch;
-import kontiki.orchestrator.controllers.ControllerContext;
 
 /**
  * Asks kubelets to scrub a released PV with the Recycle reclaim policy. A hostPath volume may have
@@ -25,9 +25,9 @@ final class VolumeRecycler {
   private final Store<Node> nodeStore;
   private final Events events;
 
-  VolumeRecycler(ControllerContext context, Events events) {
-    this.nodes = context.client().resource(Node.class);
-    this.nodeStore = context.cluster().nodes.store();
+  VolumeRecycler(ApiClient client, Store<Node> nodeStore, Events events) {
+    this.nodes = client.resource(Node.class);
+    this.nodeStore = nodeStore;
     this.events = events;
   }
 

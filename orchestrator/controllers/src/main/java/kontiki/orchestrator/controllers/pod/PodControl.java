@@ -78,7 +78,7 @@ public final class PodControl {
     String key = Store.key(owner);
     Set<String> names = unconfirmedCreations.getOrDefault(key, Set.of());
     for (String name : Set.copyOf(names)) {
-      if (pods.inNamespace(owner.getMetadata().getNamespace()).find(name).isEmpty()) {
+      if (!ApiCalls.isListed(pods.inNamespace(owner.getMetadata().getNamespace()), name)) {
         expectations.creationObserved(key);
       }
       names.remove(name);

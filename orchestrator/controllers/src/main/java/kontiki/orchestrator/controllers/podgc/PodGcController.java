@@ -1,8 +1,8 @@
 package kontiki.orchestrator.controllers.podgc;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -110,8 +110,15 @@ public final class PodGcController extends Controller {
   /** Sets the phase to Failed first, so that the pod's controller sees it finish, not vanish. */
   private void failAndDelete(Pod pod) {
     if (!Pods.isFinished(pod)) {
-      Pod failed = new PodBuilder(pod).editOrNewStatus().withPhase("Failed").endStatus().build();
-      ApiCalls.ignoring(ApiException::isNotFound, () -> pods.updateStatus(failed));
+      ObjectMeta meta = pod.getMetadata();
+      var patch =
+          Map.of(
+              "metadata",
+                  Map.of("uid", meta.getUid(), "resourceVersion", meta.getResourceVersion()),
+              "status", Map.of("phase", "Failed"));
+      ApiCalls.ignoring(
+          ApiException::isNotFound,
+          () -> pods.inNamespace(meta.getNamespace()).mergePatchStatus(meta.getName(), patch));
     }
     forceDelete(pod);
   }

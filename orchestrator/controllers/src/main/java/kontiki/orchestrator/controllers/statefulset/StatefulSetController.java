@@ -87,7 +87,9 @@ public final class StatefulSetController extends Controller {
     if (set.isMarkedForDeletion()) {
       return null;
     }
-    history.adopt(sets, set, set.getSpec().getSelector());
+    if (history.adopt(sets, set, set.getSpec().getSelector())) {
+      return RevisionHistory.CACHE_DELAY;
+    }
     RevisionPair revisions = resolveRevisions(set);
     // Check before reading the pods, which may lack a pod that is observed in between.
     boolean expectationsSatisfied = podControl.satisfiesExpectations(set);

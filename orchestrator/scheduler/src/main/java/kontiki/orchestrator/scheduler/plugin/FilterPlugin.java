@@ -1,5 +1,6 @@
 package kontiki.orchestrator.scheduler.plugin;
 
+import java.util.Optional;
 import java.util.Set;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
@@ -17,6 +18,11 @@ public interface FilterPlugin {
   String name();
 
   NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot);
+
+  /** Returns the only nodes that can pass this filter, if the pod names them. */
+  default Optional<Set<String>> candidateNodes(PodInfo pod) {
+    return Optional.empty();
+  }
 
   /** Returns the events after which a pod rejected by this plugin should be retried. */
   Set<ClusterEvent> requeueEvents();

@@ -3,7 +3,9 @@ package kontiki.orchestrator.scheduler.plugin;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.NodeAffinity;
 import io.fabric8.kubernetes.api.model.PreferredSchedulingTerm;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import kontiki.orchestrator.client.NodeSelectors;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
@@ -35,6 +37,32 @@ public final class NodeAffinityPlugin implements FilterPlugin, ScorePlugin {
           ? FilterStatus.OK
           : FilterStatus.unresolvable("node(s) didn't match Pod's node affinity/selector");
     };
+  }
+
+  @Override
+  public Optional<Set<String>> candidateNodes(PodInfo pod) {
+    NodeAffinity affinity = affinity(pod);
+    var required =
+        affinity == null ? null : affinity.getRequiredDuringSchedulingIgnoredDuringExecution();
+    if (required == null || required.getNodeSelectorTerms().isEmpty()) {
+      return Optional.empty();
+    }
+    Set<String> names = new HashSet<>();
+    for (var term : required.getNodeSelectorTerms()) {
+      List<List<String>> lists =
+          term.getMatchFields().stream()
+              .filter(
+                  rule -> "metadata.name".equals(rule.getKey()) && "In".equals(rule.getOperator()))
+              .map(rule -> rule.getValues())
+              .toList();
+      if (lists.isEmpty()) {
+        return Optional.empty();
+      }
+      lists.getFirst().stream()
+          .filter(name -> lists.stream().allMatch(list -> list.contains(name)))
+          .forEach(names::add);
+    }
+    return Optional.of(names);
   }
 
   private boolean matchesAddedAffinity(NodeInfo node) {

@@ -1,0 +1,156 @@
+package kontiki.orchestrator.controllers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Endpoints;
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.NamespaceCondition;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
+import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.Json;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Events, labels and conditions that clients can see, as kube-controller-manager writes them. */
+class KubernetesParitySimulationTest {
+  private static final String WORKLOAD =
+      "'selector':{'matchLabels':{'app':'a'}},'template':{'metadata':{'labels':{'app':'a'}},'spec':{'containers':[{'name':'c','image':'one'}]}}";
+
+  private final ControllerSimulation sim = new ControllerSimulation(11);
+
+  @BeforeEach
+  void addNode() {
+    sim.addNode("n1");
+    sim.settle(() -> true);
+  }
+
+  @Test
+  void nodeGetsTtlAnnotationAndLifecycleEvents() {
+    Resource<Node> nodes = sim.client.resource(Node.class);
+    nodes.create(read(Node.class, "{'metadata':{'name':'n2'}}"));
+    sim.settle(() -> true);
+    assertThat(nodes.get("n2").getMetadata().getAnnotations())
+        .containsEntry("node.alpha.kubernetes.io/ttl", "0");
+
+    nodes.delete("n2", DeleteOptions.DEFAULT);
+    sim.settle(() -> true);
+    assertThat(sim.events)
+        .containsOnlyOnce(
+            "RegisteredNode: Node n2 event: Registered Node n2 in Controller",
+            "RemovingNode: Node n2 event: Removing Node n2 from Controller");
+  }
+
+  @Test
+  void headlessServiceWithoutPortsListsItsPods() {
+    create(
+        Pod.class,
+        "{'metadata':{'name':'p','labels':{'app':'a'}},'spec':{'containers':[{'name':'c'}]}}");
+    create(
+        Service.class,
+        "{'metadata':{'name':'s'},'spec':{'clusterIP':'None','selector':{'app':'a'}}}");
+    sim.settle(() -> true);
+
+    assertThat(in(Endpoints.class).get("s").getSubsets())
+        .singleElement()
+        .satisfies(subset -> {
+          assertThat(subset.getAddresses()).hasSize(1);
+          assertThat(subset.getPorts()).isEmpty();
+        });
+  }
+
+  @Test
+  void terminatingNamespaceHasAllConditions() {
+    create(ConfigMap.class, "{'metadata':{'name':'held','finalizers':['a.io/hold']}}");
+    Resource<Namespace> namespaces = sim.client.resource(Namespace.class);
+    namespaces.delete("default", DeleteOptions.DEFAULT);
+    sim.settle(() -> true);
+
+    assertThat(namespaces.get("default").getStatus().getConditions())
+        .extracting(NamespaceCondition::getMessage)
+        .contains(
+            "All resources successfully discovered",
+            "All legacy kube types successfully parsed",
+            "Some resources are remaining: configmaps. has 1 resource instances");
+  }
+
+  @Test
+  void delayedPvcNamesThePodThatWaitsForIt() {
+    sim.client
+        .resource(StorageClass.class)
+        .create(
+            read(
+                StorageClass.class,
+                "{'metadata':{'name':'late'},'provisioner':'a.io/b','volumeBindingMode':'WaitForFirstConsumer'}"));
+    create(
+        Pod.class,
+        "{'metadata':{'name':'p'},'spec':{'containers':[{'name':'c'}],'volumes':[{'name':'v','persistentVolumeClaim':{'claimName':'data'}}]}}");
+    create(
+        PersistentVolumeClaim.class,
+        "{'metadata':{'name':'data'},'spec':{'storageClassName':'late','resources':{'requests':{'storage':'1Gi'}}}}");
+    sim.settle(() -> true);
+
+    assertThat(sim.events).contains("WaitForPodScheduled: waiting for pod p to be scheduled");
+  }
+
+  @Test
+  void changeOfRetentionPolicyIsRecordedAsPodUpdate() {
+    create(
+        StatefulSet.class,
+        "{'metadata':{'name':'db'},'spec':{%s,'volumeClaimTemplates':[{'metadata':{'name':'v'},'spec':{'resources':{'requests':{'storage':'1Gi'}}}}]}}"
+            .formatted(WORKLOAD));
+    sim.settle(() -> sim.activePods().size() == 1);
+    String updated = "SuccessfulUpdate: update Pod db-0 in StatefulSet db successful";
+    assertThat(sim.events).doesNotContain(updated);
+
+    in(StatefulSet.class)
+        .mergePatch(
+            "db",
+            Map.of(
+                "spec",
+                Map.of("persistentVolumeClaimRetentionPolicy", Map.of("whenDeleted", "Delete"))));
+    sim.settle(() -> true);
+    assertThat(sim.events).contains(updated);
+  }
+
+  @Test
+  void daemonPodHasTemplateGenerationAndRevisionsInUseCountTowardTheLimit() {
+    create(
+        DaemonSet.class,
+        "{'metadata':{'name':'d','annotations':{'deprecated.daemonset.template.generation':'4'}},'spec':{%s,'revisionHistoryLimit':1,'updateStrategy':{'type':'OnDelete'}}}"
+            .formatted(WORKLOAD));
+    sim.settle(() -> sim.activePods().size() == 1);
+    assertThat(sim.activePods().getFirst().getMetadata().getLabels())
+        .containsEntry("pod-template-generation", "4");
+
+    for (String image : List.of("two", "three")) {
+      DaemonSet set = in(DaemonSet.class).get("d");
+      set.getSpec().getTemplate().getSpec().getContainers().getFirst().setImage(image);
+      in(DaemonSet.class).update(set);
+      sim.settle(() -> true);
+    }
+    assertThat(in(ControllerRevision.class).listAll(ListOptions.ALL).items())
+        .extracting(ControllerRevision::getRevision)
+        .containsExactlyInAnyOrder(1L, 3L);
+  }
+
+  private <T extends HasMetadata> Resource<T> in(Class<T> type) {
+    return sim.client.resource(type).inNamespace("default");
+  }
+
+  private <T extends HasMetadata> void create(Class<T> type, String json) {
+    T object = read(type, json);
+    object.getMetadata().setNamespace("default");
+    in(type).create(object);
+  }
+
+  private static <T> T read(Class<T> type, String json) {
+    return Json.read(json.replace('\'', '"').getBytes(UTF_8), type);
+  }
+}
