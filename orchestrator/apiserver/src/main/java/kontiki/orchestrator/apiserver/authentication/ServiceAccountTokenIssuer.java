@@ -36,7 +36,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.pki.ca.Pem;
@@ -64,6 +66,9 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
 
   private static final String PRIVATE_CLAIM = "kubernetes.io";
   private static final long LEEWAY_SECONDS = 10;
+
+  /** The cache of verified tokens is cleared when it reaches this size. */
+  private static final int MAX_VERIFIED = 2_000;
 
   /** Looks up an object that a token is bound to. Returns null if it does not exist. */
   @FunctionalInterface
@@ -103,6 +108,9 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
   private final List<PublicKey> verifyingKeys;
   private final InstantSource clock;
   private final BoundObjectLookup lookup;
+
+  /** Tokens with a valid signature, which costs more to verify than the rest of most requests. */
+  private final Set<String> verified = ConcurrentHashMap.newKeySet();
 
   /**
    * @param signingKey null if this server does not issue tokens
@@ -257,7 +265,7 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
   public Optional<Result> authenticate(String token, List<String> audiences) {
     try {
       SignedJWT parsed = JwtParser.parse(token);
-      if (!hasValidSignature(parsed)) {
+      if (!isVerified(token, parsed)) {
         return Optional.empty();
       }
       JWTClaimsSet claims = parsed.getJWTClaimsSet();
@@ -273,6 +281,21 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
     } catch (ParseException | JOSEException e) {
       return Optional.empty();
     }
+  }
+
+  /** Only the signature is cached. Expiry and bound objects are checked for each request. */
+  private boolean isVerified(String token, SignedJWT parsed) throws JOSEException {
+    if (verified.contains(token)) {
+      return true;
+    }
+    if (!hasValidSignature(parsed)) {
+      return false;
+    }
+    if (verified.size() >= MAX_VERIFIED) {
+      verified.clear();
+    }
+    verified.add(token);
+    return true;
   }
 
   private boolean hasValidSignature(SignedJWT token) throws JOSEException {
