@@ -56,6 +56,7 @@ public final class ControllerSelectionFlags {
           statefulset
           taint-eviction
           token-cleaner tokencleaner
+          ttl
           ttl-after-finished
           vac-protection volumeattributesclass-protection
           """);
@@ -79,7 +80,6 @@ public final class ControllerSelectionFlags {
           "storage-version-gc",
           "storage-version-migrator",
           "storageversion-garbage-collector",
-          "ttl",
           "validatingadmissionpolicy-status");
 
   @Option(

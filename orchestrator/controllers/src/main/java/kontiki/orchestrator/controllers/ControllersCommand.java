@@ -73,6 +73,7 @@ public final class ControllersCommand implements Callable<Integer> {
   private @Nullable Path serviceAccountKey;
 
   @Mixin private ControllerSelectionFlags selection = new ControllerSelectionFlags();
+
   @Option(
       names = "--use-service-account-credentials",
       arity = "0..1",
