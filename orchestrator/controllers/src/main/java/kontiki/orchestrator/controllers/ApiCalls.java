@@ -24,9 +24,9 @@ public final class ApiCalls {
         .filter(live -> live.getMetadata().getUid().equals(meta.getUid()));
   }
 
-  /** Returns whether the API server has the object. Needs only the list permission, not get. */
-  public static boolean isListed(Resource<?> resource, String name) {
-    return !resource.list(ListOptions.fields("metadata.name=" + name)).items().isEmpty();
+  /** Reads an object from the API server. Needs only the list permission, not get. */
+  public static <T extends HasMetadata> Optional<T> findByList(Resource<T> resource, String name) {
+    return resource.list(ListOptions.fields("metadata.name=" + name)).items().stream().findFirst();
   }
 
   /** Creates the object, unless one of that name exists. */

@@ -121,7 +121,7 @@ public final class AttachDetachController extends Controller {
    */
   private Optional<PersistentVolume> reconstructDeletedVolume(
       String name, List<VolumeAttachment> existing) {
-    return existing.isEmpty() || ApiCalls.isListed(volumes, name)
+    return existing.isEmpty() || ApiCalls.findByList(volumes, name).isPresent()
         ? Optional.empty()
         : Optional.of(
             new PersistentVolumeBuilder()

@@ -78,7 +78,7 @@ public final class PodControl {
     String key = Store.key(owner);
     Set<String> names = unconfirmedCreations.getOrDefault(key, Set.of());
     for (String name : Set.copyOf(names)) {
-      if (!ApiCalls.isListed(pods.inNamespace(owner.getMetadata().getNamespace()), name)) {
+      if (ApiCalls.findByList(pods.inNamespace(owner.getMetadata().getNamespace()), name).isEmpty()) {
         expectations.creationObserved(key);
       }
       names.remove(name);
@@ -278,7 +278,10 @@ public final class PodControl {
       if (!e.isConflict() || Pods.isActive(pod)) {
         throw e;
       }
-      ApiCalls.findLive(pods, pod).ifPresent(this::patchWithoutFinalizers);
+      ObjectMeta meta = pod.getMetadata();
+      ApiCalls.findByList(pods.inNamespace(meta.getNamespace()), meta.getName())
+          .filter(live -> live.getMetadata().getUid().equals(meta.getUid()))
+          .ifPresent(this::patchWithoutFinalizers);
     }
   }
 
