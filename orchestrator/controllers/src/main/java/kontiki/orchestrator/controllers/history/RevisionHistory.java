@@ -148,13 +148,17 @@ public final class RevisionHistory {
       Predicate<ControllerRevision> inUse,
       @Nullable Integer limit) {
     int keep = limit == null ? DEFAULT_HISTORY_LIMIT : limit;
-    if (keep >= 0 && candidates.size() > keep) {
-      candidates.stream()
-          .filter(inUse.negate())
-          .sorted(Comparator.comparing(ControllerRevision::getRevision))
-          .limit(candidates.size() - keep)
-          .forEach(old -> ApiCalls.delete(revisions, old));
+    if (keep < 0 || candidates.size() <= keep || candidates.stream().allMatch(inUse)) {
+      return;
     }
+    // The cache may still list a revision that the last sync deleted.
+    List<ControllerRevision> live =
+        candidates.stream().filter(old -> ApiCalls.findLive(revisions, old).isPresent()).toList();
+    live.stream()
+        .filter(inUse.negate())
+        .sorted(Comparator.comparing(ControllerRevision::getRevision))
+        .limit(Math.max(0, live.size() - keep))
+        .forEach(old -> ApiCalls.delete(revisions, old));
   }
 
   private Resource<ControllerRevision> clientFor(ControllerRevision revision) {

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.controllers.pod;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -78,7 +79,8 @@ public final class PodControl {
     String key = Store.key(owner);
     Set<String> names = unconfirmedCreations.getOrDefault(key, Set.of());
     for (String name : Set.copyOf(names)) {
-      if (ApiCalls.findByList(pods.inNamespace(owner.getMetadata().getNamespace()), name).isEmpty()) {
+      if (ApiCalls.findByList(pods.inNamespace(owner.getMetadata().getNamespace()), name)
+          .isEmpty()) {
         expectations.creationObserved(key);
       }
       names.remove(name);
