@@ -248,20 +248,23 @@ public final class FaultyDisk implements AutoCloseable {
         String image = Files.readString(backing).strip().replaceFirst(" \\(deleted\\)$", "");
         Matcher matcher = IMAGE.matcher(image);
         if (matcher.matches() && ProcessHandle.of(Long.parseLong(matcher.group(1))).isEmpty()) {
-          thaw("/dev/" + device.getFileName());
-          run("umount", "--lazy", "/dev/" + device.getFileName());
+          unmountLeftover("/dev/" + device.getFileName());
           Files.deleteIfExists(Path.of(image));
         }
       }
     }
   }
 
-  /** Thaws a file system whose owner died during a stall. Fails harmlessly if it is not frozen. */
-  private static void thaw(String device) throws IOException {
+  /**
+   * Unmounts a device, unless only other mount namespaces still have it. First thaws it, in case
+   * its owner died during a stall; that fails harmlessly if it is not frozen.
+   */
+  private static void unmountLeftover(String device) throws IOException {
     for (String mount : Files.readAllLines(Path.of("/proc/self/mounts"))) {
       String[] fields = mount.split(" ");
       if (fields[0].equals(device)) {
         new ProcessBuilder("fsfreeze", "--unfreeze", fields[1]).start().onExit().join();
+        run("umount", "--lazy", device);
       }
     }
   }
