@@ -36,6 +36,10 @@ record ContextSettings(Connection connection, JsonObject cluster, JsonObject use
       throw new IllegalArgumentException(
           userName + " sets auth-provider, which is not supported; use an exec credential plugin");
     }
+    if (!user.string("as", "").isEmpty()) {
+      throw new IllegalArgumentException(
+          userName + " sets as, but impersonation is not supported; use that user's own credentials");
+    }
     Object skipVerify = cluster.get("insecure-skip-tls-verify");
     if (skipVerify != null && !skipVerify.equals(false)) {
       throw new IllegalArgumentException(

@@ -235,6 +235,11 @@ class ContextClientTest {
   }
 
   @Test
+  void rejectsImpersonationRatherThanUseWiderPermissions() {
+    assertThatThrownBy(() -> connect("token: t, as: viewer")).hasMessageContaining("impersonation");
+  }
+
+  @Test
   void verifiesCertificateAgainstServerName() throws Exception {
     assertThat(echo(config("localhost", "tls-server-name: " + REMOTE, "token: t")))
         .isEqualTo("Bearer t");
