@@ -38,7 +38,8 @@ record ContextSettings(Connection connection, JsonObject cluster, JsonObject use
     }
     if (!user.string("as", "").isEmpty()) {
       throw new IllegalArgumentException(
-          userName + " sets as, but impersonation is not supported; use that user's own credentials");
+          userName
+              + " sets as, but impersonation is not supported; use that user's own credentials");
     }
     Object skipVerify = cluster.get("insecure-skip-tls-verify");
     if (skipVerify != null && !skipVerify.equals(false)) {
