@@ -80,7 +80,10 @@ final class RegistryComponents {
     ServiceResolver addresses = new ServiceResolver(access.resourceNamed("services"));
     this.webhookClient = new WebhookClient(addresses);
     this.frontProxy = new FrontProxy(identities.frontProxy(), addresses);
-    this.policy = BootstrapPolicy.read();
+    this.policy =
+        configuration.accounts().signingKey() == null
+            ? BootstrapPolicy.readWithoutTokens()
+            : BootstrapPolicy.read();
     this.rbac = access.rbac();
     this.authorizer =
         new ReloadableAuthorizer(

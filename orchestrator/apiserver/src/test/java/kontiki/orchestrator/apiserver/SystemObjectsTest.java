@@ -87,4 +87,25 @@ class SystemObjectsTest {
   void unknownVersionGetsStatus() throws Exception {
     assertThat(client.get("/apis/apps/v9").rejected(404)).contains("could not find");
   }
+
+  @Test
+  void impersonatedAnonymousUserHasPublicPermissions() throws Exception {
+    client.as("system:anonymous").get("/version").ok();
+    client.as("system:anonymous").get("/api").rejected(403);
+  }
+
+  @Test
+  void accessReviewNamesBindingAndSubject() throws Exception {
+    JsonObject review =
+        client
+            .as("vic")
+            .post(
+                "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
+                "{'spec':{'nonResourceAttributes':{'path':'/api','verb':'get'}}}")
+            .ok();
+    assertThat(review.stringAt("status", "reason"))
+        .isEqualTo(
+            "RBAC: allowed by ClusterRoleBinding \"system:discovery\" of ClusterRole"
+                + " \"system:discovery\" to Group \"system:authenticated\"");
+  }
 }

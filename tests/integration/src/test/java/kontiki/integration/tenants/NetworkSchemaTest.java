@@ -24,12 +24,9 @@ class NetworkSchemaTest {
   @Test
   void ingress() {
     SchemaCoverage coverage =
-        new SchemaCoverage("networking.k8s.io/v1", "Ingress")
-            .readBy("node/gateway")
-            .warnedOf(
-                "IngressBackend.resource",
-                "{'rules':[{'http':{'paths':[{'backend':{'resource':{'kind':'Bucket'}}}]}}]}");
-    assertThat(coverage.ignoredFields()).isEmpty();
+        new SchemaCoverage("networking.k8s.io/v1", "Ingress").readBy("node/gateway");
+    // The gateway reports a backend without a Service in an event.
+    assertThat(coverage.ignoredFields()).containsExactly("IngressBackend.resource");
   }
 
   @Test

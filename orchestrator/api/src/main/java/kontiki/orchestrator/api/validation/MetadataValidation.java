@@ -54,6 +54,7 @@ final class MetadataValidation {
           "PriorityClass",
           "CSIDriver",
           "ResourceSlice",
+          "CustomResourceDefinition",
           "Namespace");
 
   /** Name validators by resource. Names of other resources must be DNS subdomains. */

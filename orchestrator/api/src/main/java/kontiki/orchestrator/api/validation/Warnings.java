@@ -47,7 +47,6 @@ public final class Warnings {
           Map.entry("core/v1.Node", NetworkWarnings::node),
           Map.entry("core/v1.Secret", SecretWarnings::secret),
           Map.entry("core/v1.ServiceAccount", SecretWarnings::serviceAccount),
-          Map.entry("networking/v1.Ingress", Warnings::ingress),
           Map.entry("storage/v1.StorageClass", StorageWarnings::storageClass),
           Map.entry("storage/v1.CSIStorageCapacity", StorageWarnings::storageCapacity),
           Map.entry("node/v1.RuntimeClass", StorageWarnings::runtimeClass),
@@ -181,20 +180,6 @@ public final class Warnings {
     } else if (!type.equals("ExternalName") && !spec.string("externalName").isEmpty()) {
       found.add("spec.externalName is ignored when spec.type is not \"ExternalName\"");
     }
-  }
-
-  private static void ingress(ValidatedObjectView ingress, List<String> found) {
-    List<ValidatedObjectView> backends =
-        new ArrayList<>(List.of(ingress.child("spec").child("defaultBackend")));
-    for (ValidatedObjectView rule : ingress.child("spec").children("rules")) {
-      rule.child("http").children("paths").forEach(path -> backends.add(path.child("backend")));
-    }
-    backends.stream()
-        .filter(backend -> backend.has("resource"))
-        .findFirst()
-        .ifPresent(backend ->
-            found.add(
-                backend.path("resource") + ": Kontiki's gateway serves only Service backends"));
   }
 
   private static void storageClass(ValidatedObjectView object, List<String> found) {

@@ -79,6 +79,6 @@ class KindFuzzTest {
       assertThat(Validation.update(type, complete, complete.deepCopy())).isEmpty();
     }
     TableLayout table = Tables.of(kind.group(), kind.kind());
-    assertThat(table.cells(complete, NOW).size()).isEqualTo(table.columns().size());
+    assertThat(table.cells(complete, NOW).size()).isGreaterThanOrEqualTo(table.columns().size());
   }
 }

@@ -129,12 +129,13 @@ class LargeInputTest {
     JsonArray order = new JsonArray();
     JsonArray finalizers = new JsonArray();
     for (int i = 0; i < 60_000; i++) {
+      int reversed = 59_999 - i;
       items.append(JsonObject.of("ip", "a" + i));
       patched.append(
-          i % 3 == 0
-              ? JsonObject.of("$patch", "delete", "ip", "a" + i)
-              : JsonObject.of("ip", "a" + i, "hostnames", JsonArray.of("h")));
-      order.append(JsonObject.of("ip", "a" + (59_999 - i)));
+          reversed % 3 == 0
+              ? JsonObject.of("$patch", "delete", "ip", "a" + reversed)
+              : JsonObject.of("ip", "a" + reversed, "hostnames", JsonArray.of("h")));
+      order.append(JsonObject.of("ip", "a" + reversed));
       finalizers.append("f" + i);
     }
     JsonObject pod =

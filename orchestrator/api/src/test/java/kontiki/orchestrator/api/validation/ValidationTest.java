@@ -79,7 +79,7 @@ class ValidationTest {
         Json.parseObject("{\"metadata\":{\"name\":\"a.b\",\"finalizers\":[\"cleanup.b\"]}}");
     ResourceType type = ResourceCatalog.builtin().byKind(version, kind);
     List<String> errors =
-        texts(Validation.metadata(type, object, object)).stream()
+        texts(Validation.metadata(type, object, null)).stream()
             .filter(error -> error.startsWith("metadata.finalizers"))
             .toList();
     assertThat(errors.isEmpty()).as("%s", errors).isEqualTo(allowed);

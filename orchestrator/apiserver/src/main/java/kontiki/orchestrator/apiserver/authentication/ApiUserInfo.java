@@ -59,13 +59,14 @@ public record ApiUserInfo(
     return name.equals(ANONYMOUS);
   }
 
-  /** Returns this user with the system:authenticated group added. */
+  /** Returns this user with system:authenticated added, or system:unauthenticated if anonymous. */
   public ApiUserInfo authenticated() {
-    if (groups.contains(AUTHENTICATED_GROUP) || isAnonymous()) {
+    String group = isAnonymous() ? UNAUTHENTICATED_GROUP : AUTHENTICATED_GROUP;
+    if (groups.contains(group) || groups.contains(UNAUTHENTICATED_GROUP)) {
       return this;
     }
     List<String> all = new ArrayList<>(groups);
-    all.add(AUTHENTICATED_GROUP);
+    all.add(group);
     return new ApiUserInfo(name, uid, all, extra);
   }
 

@@ -38,6 +38,23 @@ public final class BootstrapPolicy {
     return policy;
   }
 
+  /**
+   * Returns the policy for a server that issues no service account tokens. It binds the
+   * controllers' roles to the controller manager's user too.
+   */
+  public static BootstrapPolicy readWithoutTokens() {
+    BootstrapPolicy policy = read();
+    for (JsonObject object : policy.objects()) {
+      String role = object.stringAt("roleRef", "name");
+      if (role != null
+          && (role.startsWith("system:controller:")
+              || role.equals("kontiki:certificate-controller"))) {
+        object.ensureList("subjects").append(subject("user:system:kube-controller-manager"));
+      }
+    }
+    return policy;
+  }
+
   /** Returns the roles, then the bindings, each with apiVersion, kind and metadata. */
   public List<JsonObject> objects() {
     return List.copyOf(objects.values());

@@ -45,14 +45,14 @@ public final class RbacAuthorizer implements Authorizer {
     Index snapshot = current();
     for (Binding binding : snapshot.clusterBindings()) {
       if (appliesTo(binding, "", request.user()) && allows(binding, request)) {
-        return allowed("ClusterRoleBinding", binding);
+        return allowed(binding, "", request.user());
       }
     }
     if (!request.namespace().isEmpty()) {
       for (Binding binding :
           snapshot.namespaceBindings().getOrDefault(request.namespace(), List.of())) {
         if (appliesTo(binding, request.namespace(), request.user()) && allows(binding, request)) {
-          return allowed("RoleBinding", binding);
+          return allowed(binding, request.namespace(), request.user());
         }
       }
     }
@@ -63,9 +63,34 @@ public final class RbacAuthorizer implements Authorizer {
     return binding.rules().stream().anyMatch(rule -> rule.allows(request));
   }
 
-  private static AuthorizationDecision allowed(String kind, Binding binding) {
+  /**
+   * @param namespace that of the binding; empty for a ClusterRoleBinding
+   */
+  private static AuthorizationDecision allowed(
+      Binding binding, String namespace, ApiUserInfo user) {
+    JsonObject subject =
+        binding.subjects().stream()
+            .filter(each -> isSubject(each, namespace, user))
+            .findFirst()
+            .orElseThrow();
+    String kind = subject.string("kind", "");
+    String subjectName =
+        subject.string("name", "")
+            + (kind.equals("ServiceAccount") ? "/" + subject.string("namespace", namespace) : "");
+    String bindingName =
+        namespace.isEmpty()
+            ? "ClusterRoleBinding \"" + binding.name()
+            : "RoleBinding \"" + binding.name() + "/" + namespace;
     return new AuthorizationDecision.Allow(
-        "RBAC: allowed by " + kind + " \"" + binding.name() + "\" of " + binding.role());
+        "RBAC: allowed by "
+            + bindingName
+            + "\" of "
+            + binding.role()
+            + " to "
+            + kind
+            + " \""
+            + subjectName
+            + "\"");
   }
 
   /** Returns a user's rules in a namespace, or only cluster-wide ones for an empty namespace. */

@@ -104,7 +104,9 @@ record EvictionRoute(ResourceRegistry registry, ResponseWriter responses, Instan
       }
     }
     if (matching.size() > 1) {
-      throw ApiErrors.internal(
+      throw new StatusException(
+          500,
+          "",
           "This pod has more than one PodDisruptionBudget, which the eviction subresource does not"
               + " support.");
     }

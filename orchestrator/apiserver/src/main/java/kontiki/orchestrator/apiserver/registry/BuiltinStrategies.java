@@ -206,6 +206,7 @@ public final class BuiltinStrategies {
     @Override
     public void prepareForDelete(JsonObject object) {
       object.ensureObject("status").put("phase", "Terminating");
+      object.ensureObject("metadata").remove("deletionGracePeriodSeconds");
     }
 
     @Override

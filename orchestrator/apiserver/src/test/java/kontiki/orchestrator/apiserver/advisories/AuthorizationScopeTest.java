@@ -66,7 +66,7 @@ class AuthorizationScopeTest extends SharedApiServerTestBase {
     tenant.post(DEFAULT + "/namespaces", "{'metadata':{'name':'created'}}").rejected(404);
     String created = "{'apiVersion':'v1','kind':'Namespace','metadata':{'name':'created'}}";
     tenant.patch(DEFAULT + "?fieldManager=a", "apply-patch", created).rejected(400);
-    tenant.patch(DEFAULT, "merge-patch", created).rejected(422);
+    tenant.patch(DEFAULT, "merge-patch", created).rejected(400);
     admin.get("/api/v1/namespaces/created").rejected(404);
   }
 

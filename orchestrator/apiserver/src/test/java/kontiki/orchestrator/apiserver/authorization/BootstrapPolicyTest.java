@@ -73,4 +73,20 @@ class BootstrapPolicyTest {
     assertThat(RbacRule.covers(List.of(narrow), wide)).isFalse();
     assertThat(RbacRule.covers(List.of(), narrow)).isFalse();
   }
+
+  private static List<String> garbageCollectorSubjects(BootstrapPolicy policy) {
+    return policy.objects().stream()
+        .filter(each ->
+            "system:controller:generic-garbage-collector".equals(each.stringAt("roleRef", "name")))
+        .flatMap(binding -> binding.objects("subjects").stream())
+        .map(subject -> subject.string("name", ""))
+        .toList();
+  }
+
+  @Test
+  void controllerManagerGetsControllerRolesOnlyWithoutTokens() {
+    assertThat(garbageCollectorSubjects(policy)).containsExactly("generic-garbage-collector");
+    assertThat(garbageCollectorSubjects(BootstrapPolicy.readWithoutTokens()))
+        .contains("system:kube-controller-manager");
+  }
 }

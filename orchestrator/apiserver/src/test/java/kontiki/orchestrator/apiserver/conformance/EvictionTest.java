@@ -143,7 +143,8 @@ class EvictionTest {
     api.create(
         api.namespacedPath(BUDGETS),
         "'metadata':{'name':'all'},'spec':{'maxUnavailable':1,'selector':{}}");
-    assertThat(evict(api, pod, "").rejected(500)).contains("more than one PodDisruptionBudget");
+    assertThat(evict(api, pod, "").rejected(500))
+        .startsWith("This pod has more than one PodDisruptionBudget");
   }
 
   @Test
