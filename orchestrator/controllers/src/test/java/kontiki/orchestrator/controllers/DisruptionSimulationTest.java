@@ -194,6 +194,29 @@ class DisruptionSimulationTest {
   }
 
   @Test
+  void podOfMissingNodeIsMarkedAsDisrupted() {
+    sim.pods()
+        .create(
+            new PodBuilder()
+                .withNewMetadata()
+                .withName("held")
+                .withNamespace("default")
+                .addToFinalizers("example.com/held")
+                .endMetadata()
+                .withNewSpec()
+                .withNodeName("missing")
+                .addNewContainer()
+                .withName("c")
+                .withImage("i")
+                .endContainer()
+                .endSpec()
+                .build());
+    sim.settle(() -> sim.pods().get("held").getMetadata().getDeletionTimestamp() != null);
+    assertThat(sim.pods().get("held").getStatus().getConditions())
+        .anyMatch(condition -> "DeletionByPodGC".equals(condition.getReason()));
+  }
+
+  @Test
   void allowsNoDisruptionsWhenScaleIsUnknown() {
     sim.addNode("n1");
     sim.pods()

@@ -114,7 +114,7 @@ class KontikiClusterLifecycleTest {
     assertThat(SEEN.stream().map(Seen::namespace).distinct()).hasSize(2);
   }
 
-  static class PerTest {
+  static class InstanceField {
     @RegisterExtension final KontikiCluster cluster = KontikiCluster.create();
 
     @RepeatedTest(2)
@@ -125,7 +125,7 @@ class KontikiClusterLifecycleTest {
 
   @Test
   void instanceFieldStartsClusterForEachTest() {
-    assertPasses(PerTest.class);
+    assertPasses(InstanceField.class);
     assertThat(SEEN.stream().map(Seen::directory).distinct()).hasSize(2);
   }
 

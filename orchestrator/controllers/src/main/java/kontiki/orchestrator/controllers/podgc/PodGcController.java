@@ -3,6 +3,7 @@ package kontiki.orchestrator.controllers.podgc;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,11 +112,13 @@ public final class PodGcController extends Controller {
   private void failAndDelete(Pod pod) {
     if (!Pods.isFinished(pod)) {
       ObjectMeta meta = pod.getMetadata();
+      List<PodCondition> conditions =
+          pod.getStatus() == null ? List.of() : pod.getStatus().getConditions();
       var patch =
           Map.of(
               "metadata",
                   Map.of("uid", meta.getUid(), "resourceVersion", meta.getResourceVersion()),
-              "status", Map.of("phase", "Failed"));
+              "status", Map.of("phase", "Failed", "conditions", conditions));
       ApiCalls.ignoring(
           ApiException::isNotFound,
           () -> pods.inNamespace(meta.getNamespace()).mergePatchStatus(meta.getName(), patch));
