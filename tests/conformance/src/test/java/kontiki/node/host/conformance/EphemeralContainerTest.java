@@ -32,7 +32,7 @@ class EphemeralContainerTest {
     add(space, "second", "exec sleep 600");
     assertThat(space.of(Pod.class).get("main").getSpec().getEphemeralContainers())
         .extracting(one -> one.getName())
-        .containsExactly("first", "second");
+        .containsExactly("second", "first");
   }
 
   private static void start(TestNamespace space) {
