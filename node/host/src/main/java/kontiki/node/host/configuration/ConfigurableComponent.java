@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import kontiki.kvstore.server.EtcdCommand;
-import kontiki.node.host.flags.KubernetesFlagPreprocessor;
 import kontiki.node.kubelet.KubeletCommand;
 import kontiki.node.proxy.ProxyCommand;
 import kontiki.orchestrator.apiserver.ApiServerCommand;
@@ -94,13 +93,8 @@ public enum ConfigurableComponent {
         || name.equals("cluster-dns") && this != KUBELET;
   }
 
-  /**
-   * Returns whether the user may set this flag and the component decides about it. That includes
-   * flags that it refuses, so that a restriction in a kubeadm file is never dropped.
-   */
+  /** Returns whether the component has this flag and the user may set it. */
   boolean accepts(String name) {
-    return !isReserved(name)
-        && (parser().getCommandSpec().optionsMap().containsKey("--" + name)
-            || KubernetesFlagPreprocessor.mayRefuse(commandName(), "--" + name));
+    return !isReserved(name) && parser().getCommandSpec().optionsMap().containsKey("--" + name);
   }
 }

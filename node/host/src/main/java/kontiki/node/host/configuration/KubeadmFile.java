@@ -151,6 +151,13 @@ public record KubeadmFile(
 
   /** Translates the fields of one document. */
   private record FieldVisitor(KubeadmKind kind, FlagsFromKubeadmConfig translation) {
+    private static final Set<String> FEATURE_LISTS =
+        Set.of(
+            "admission-control",
+            "enable-admission-plugins",
+            "disable-admission-plugins",
+            "runtime-config",
+            "controllers");
     private static final Set<String> ARGUMENTS = Set.of("extraArgs", "kubeletExtraArgs");
 
     void visitDocument(JsonObject document) {
@@ -205,9 +212,22 @@ public record KubeadmFile(
       String name = path.substring(dot + 1);
       Optional<ConfigurableComponent> component =
           ConfigurableComponent.atKubeadmPath(path.substring(0, Math.max(dot, 0)))
-              .filter(one -> one.accepts(name));
+              .filter(one -> one.accepts(name) && supports(one, name, value));
       component.ifPresent(one -> add(one.flag(), name + "=" + value));
       return component.isPresent();
+    }
+
+    /** Returns false if a flag selects a feature that the component lacks. */
+    private static boolean supports(ConfigurableComponent component, String name, String value) {
+      if (!FEATURE_LISTS.contains(name)) {
+        return true;
+      }
+      try {
+        var _ = ComponentFlagValidator.check(component, List.of(name + "=" + value));
+        return true;
+      } catch (IllegalArgumentException unsupported) {
+        return false; // The caller warns that the flag is ignored.
+      }
     }
 
     private void add(String flag, String value) {

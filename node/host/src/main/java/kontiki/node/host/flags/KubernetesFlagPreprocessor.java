@@ -52,14 +52,6 @@ public final class KubernetesFlagPreprocessor implements IParameterPreprocessor 
     }
   }
 
-  /** Returns whether the command refuses at least some values of a flag that is not its option. */
-  public static boolean mayRefuse(String command, String flag) {
-    return (COMMANDS.contains(command) && flag.equals(FeatureGates.FLAG))
-        || UnimplementedFlag.all().stream()
-            .filter(each -> each.name().equals(flag) && each.group().isRefused())
-            .anyMatch(each -> each.group().commands().contains(command));
-  }
-
   @Override
   public boolean preprocess(
       Stack<String> arguments,

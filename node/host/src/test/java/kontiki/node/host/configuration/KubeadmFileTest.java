@@ -117,6 +117,8 @@ class KubeadmFileTest {
           - {name: oidc-required-claim, value: b=2}
           - {name: profiling, value: "false"}
           - {name: service-account-max-token-expiration, value: 1h}
+          - {name: runtime-config, value: resource.k8s.io/v1beta1=true}
+          - {name: enable-admission-plugins, value: AlwaysPullImages}
         scheduler: {extraArgs: {bind-address: 0.0.0.0, scheduler-name: second}}
         etcd: {local: {extraArgs: {quota-backend-bytes: 4000000000}}}
         ---
@@ -128,15 +130,17 @@ class KubeadmFileTest {
     assertThat(args(translation))
         .containsExactly(
             "--apiserver-arg=anonymous-auth=false",
+            "--apiserver-arg=enable-admission-plugins=AlwaysPullImages",
             "--apiserver-arg=oidc-required-claim=a=1",
             "--apiserver-arg=oidc-required-claim=b=2",
-            "--apiserver-arg=service-account-max-token-expiration=1h",
             "--etcd-arg=quota-backend-bytes=4000000000",
             "--kubelet-arg=pod-max-pids=100",
             "--scheduler-arg=scheduler-name=second");
     assertThat(translation.ignored())
         .containsExactly(
             "ClusterConfiguration.apiServer.extraArgs.profiling",
+            "ClusterConfiguration.apiServer.extraArgs.runtime-config",
+            "ClusterConfiguration.apiServer.extraArgs.service-account-max-token-expiration",
             "ClusterConfiguration.scheduler.extraArgs.bind-address");
   }
 
