@@ -44,7 +44,8 @@ class PodSchemaTest {
     handledByTheApiServer();
     warnedOf();
 
-    assertThat(coverage.ignoredFields()).isEmpty();
+    // As in Kubernetes, the limit is only copied into the PVC, for its provisioner.
+    assertThat(coverage.ignoredFields()).containsExactly("VolumeResourceRequirements.limits");
   }
 
   private void handledByTheApiServer() throws IOException {
@@ -63,6 +64,9 @@ class PodSchemaTest {
             "EphemeralContainer.resources",
             "EphemeralContainer.restartPolicy",
             "EphemeralContainer.startupProbe")
+        .implementedIn(API + "validation/EnvVarValidation.java", "ObjectFieldSelector.apiVersion")
+        .implementedIn(
+            API + "validation/VolumeValidation.java", "PersistentVolumeClaimTemplate.metadata")
         // Its warning spells it storageOS, as Kubernetes does.
         .implementedIn(API + "validation/PodWarnings.java", "Volume.storageos");
   }
@@ -84,12 +88,6 @@ class PodSchemaTest {
             "{'securityContext':{'seLinuxChangePolicy':'MountOption'}}")
         .warnedOf("PodSecurityContext.windowsOptions", "{" + windows + "}")
         .warnedOf("SecurityContext.windowsOptions", "{'containers':[{" + windows + "}]}")
-        .warnedOf(
-            "ObjectFieldSelector.apiVersion",
-            "{'containers':[{'env':[{'valueFrom':{'fieldRef':{'apiVersion':'v2'}}}]}]}")
-        .warnedOf(
-            "PersistentVolumeClaimTemplate.metadata",
-            "{'volumes':[{'ephemeral':{'volumeClaimTemplate':{'metadata':{'name':'a'}}}}]}")
         .warnedOf("PodSpec.hostUsers", "{'hostUsers':false}")
         .warnedOf("PodSpec.resourceClaims", "{'resourceClaims':[{'name':'a'}]}")
         .warnedOf("PodSpec.schedulingGroup", "{'schedulingGroup':{'podGroupName':'a'}}")
@@ -101,9 +99,6 @@ class PodSchemaTest {
             "{'volumes':[{'projected':{'sources':[{'clusterTrustBundle':{'path':'a'}}]}}]}")
         .warnedOf(
             "VolumeProjection.podCertificate",
-            "{'volumes':[{'projected':{'sources':[{'podCertificate':{'keyPath':'a'}}]}}]}")
-        .warnedOf(
-            "VolumeResourceRequirements.limits",
-            "{'volumes':[{'ephemeral':{'volumeClaimTemplate':{'spec':{'resources':{'limits':{'storage':'1'}}}}}}]}");
+            "{'volumes':[{'projected':{'sources':[{'podCertificate':{'keyPath':'a'}}]}}]}");
   }
 }

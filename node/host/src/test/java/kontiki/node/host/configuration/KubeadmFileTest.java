@@ -139,8 +139,8 @@ class KubeadmFileTest {
     assertThat(translation.ignored())
         .containsExactly(
             "ClusterConfiguration.apiServer.extraArgs.profiling",
-            "ClusterConfiguration.apiServer.extraArgs.runtime-config",
             "ClusterConfiguration.apiServer.extraArgs.service-account-max-token-expiration",
+            "ClusterConfiguration.apiServer.extraArgs.runtime-config",
             "ClusterConfiguration.scheduler.extraArgs.bind-address");
   }
 
