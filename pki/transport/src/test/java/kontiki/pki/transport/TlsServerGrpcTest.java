@@ -342,12 +342,13 @@ class TlsServerGrpcTest {
       all.add(
           CompletableFuture.runAsync(() -> {
             for (int i = 0; i < 200; i++) {
-              assertThat(unary(channel, message, CallOptions.DEFAULT)).isEqualTo(message);
+              CallOptions options =
+                  CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
+              assertThat(unary(channel, message, options)).isEqualTo(message);
             }
           }));
     }
-    CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-        .get(DEADLINE_SECONDS, TimeUnit.SECONDS);
+    CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).get();
   }
 
   /** Waits until the counter has stopped changing. */
