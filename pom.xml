@@ -68,6 +68,7 @@
       <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>kvstore-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>orchestrator-logs</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-controllers</artifactId><version>${project.version}</version></dependency>

@@ -7,6 +7,7 @@
   <name>Orchestrator</name>
   <modules>
     <module>api</module>
+    <module>logs</module>
     <module>client</module>
     <module>apiserver</module>
     <module>controllers</module>

@@ -6,6 +6,7 @@
   <name>Orchestrator: API server</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-logs</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>

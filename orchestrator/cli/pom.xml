@@ -6,6 +6,7 @@
   <name>Orchestrator: commands</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-logs</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>

@@ -59,11 +59,12 @@ final class ModuleGraph {
           module("kvstore/cli", PKI + "kvstore/api"),
           module("kvstore/junit", PKI + "kvstore/api kvstore/mvcc kvstore/server"),
           module("orchestrator/api", ""),
+          module("orchestrator/logs", "orchestrator/api"),
           module("orchestrator/client", PKI + "orchestrator/api"),
-          module("orchestrator/apiserver", PKI + "orchestrator/api kvstore/api"),
+          module("orchestrator/apiserver", PKI + "orchestrator/api orchestrator/logs kvstore/api"),
           module("orchestrator/controllers", CLIENT + "pki/ca"),
           module("orchestrator/scheduler", CLIENT),
-          module("orchestrator/cli", PKI + CLIENT),
+          module("orchestrator/cli", PKI + CLIENT + "orchestrator/logs"),
           module(
               "orchestrator/junit",
               PKI
@@ -72,7 +73,7 @@ final class ModuleGraph {
                   + " orchestrator/scheduler"),
           module("node/cri", ""),
           module("node/csi", "node/cri"),
-          module("node/kubelet", PKI + CLIENT + "node/cri node/csi"),
+          module("node/kubelet", PKI + CLIENT + "orchestrator/logs node/cri node/csi"),
           module("node/proxy", PKI + CLIENT),
           module("node/gateway", PKI + CLIENT),
           hostModule(
