@@ -1,9 +1,10 @@
 package kontiki.orchestrator.client;
 
-import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import kontiki.pki.transport.HttpExchange;
+import kontiki.pki.transport.internal.metrics.HealthCheckMetrics;
 
 /**
  * The health checks of a process, served as in Kubernetes components. {@code /livez} (and {@code
@@ -23,6 +24,7 @@ public final class Health {
 
   private final Map<String, Check> live = new ConcurrentSkipListMap<>();
   private final Map<String, Check> ready = new ConcurrentSkipListMap<>();
+  private final HealthCheckMetrics results = new HealthCheckMetrics();
 
   /** Adds a liveness check, which fails when the process must be restarted. */
   public Health live(String name, Check check) {
@@ -49,22 +51,29 @@ public final class Health {
     };
   }
 
-  private static Answer answer(
+  /** Serves {@code /metrics/slis}: the results of the checks that {@link #answer} has run. */
+  public void respondWithMetrics(HttpExchange exchange) {
+    results.page().respond(exchange);
+  }
+
+  private Answer answer(
       String path, Map<String, Check> first, Map<String, Check> second, boolean isVerbose) {
     StringBuilder lines = new StringBuilder("[+]ping ok\n");
-    boolean healthy = append(lines, first.entrySet()) & append(lines, second.entrySet());
     String name = path.substring(1);
+    results.record("ping", name, true);
+    boolean healthy = append(lines, name, first) & append(lines, name, second);
     if (!healthy) {
       return new Answer(500, lines + name + " check failed\n");
     }
     return new Answer(200, isVerbose ? lines + name + " check passed\n" : "ok");
   }
 
-  private static boolean append(StringBuilder lines, Collection<Map.Entry<String, Check>> checks) {
+  private boolean append(StringBuilder lines, String type, Map<String, Check> checks) {
     boolean healthy = true;
-    for (Map.Entry<String, Check> check : checks) {
+    for (Map.Entry<String, Check> check : checks.entrySet()) {
       Optional<String> problem = check.getValue().problem();
       healthy &= problem.isEmpty();
+      results.record(check.getKey(), type, problem.isEmpty());
       lines
           .append(problem.isEmpty() ? "[+]" : "[-]")
           .append(check.getKey())

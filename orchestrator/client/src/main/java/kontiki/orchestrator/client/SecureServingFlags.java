@@ -12,6 +12,7 @@ import java.util.Optional;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.ca.TextFiles;
+import kontiki.pki.transport.HttpHandler;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsParameters;
 import kontiki.pki.transport.TlsServer;
@@ -84,6 +85,21 @@ public final class SecureServingFlags {
    */
   public Optional<TlsServer> serve(
       HealthFlags flags, Health health, String component, int kubernetesPort) throws IOException {
+    return serve(flags, health, component, kubernetesPort, Map.of());
+  }
+
+  /**
+   * Starts the server with additional handlers, by path. Only authenticated clients reach them.
+   *
+   * @see #serve(HealthFlags, Health, String, int)
+   */
+  public Optional<TlsServer> serve(
+      HealthFlags flags,
+      Health health,
+      String component,
+      int kubernetesPort,
+      Map<String, HttpHandler> extraHandlers)
+      throws IOException {
     TlsParameters parameters = KubernetesTlsFlags.parse(tlsMinVersion, cipherSuites);
     if (openPaths != null && !openPaths.containsAll(HEALTH_PATHS)) {
       throw new IllegalArgumentException(
@@ -113,7 +129,8 @@ public final class SecureServingFlags {
             .listen(address)
             .identity(identity(flags, component, clientCa).restrictedTo(parameters))
             .clientAuth(isOpen ? TlsServer.ClientAuth.NONE : TlsServer.ClientAuth.REQUIRED)
-            .http(exchange -> HealthFlags.handle(exchange, health, Map.of()))
+            .http(
+                exchange -> HealthFlags.handle(exchange, health, isOpen ? Map.of() : extraHandlers))
             .start());
   }
 

@@ -11,6 +11,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Optional;
+import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
@@ -33,7 +34,13 @@ class SecureServingFlagsTest {
 
   private Optional<TlsServer> serve(int kubernetesPort, String... arguments) throws IOException {
     Flags flags = CommandLine.populateCommand(new Flags(), arguments);
-    return flags.serving.serve(flags.health, new Health(), "kube-scheduler", kubernetesPort);
+    Health checks = new Health();
+    return flags.serving.serve(
+        flags.health,
+        checks,
+        "kube-scheduler",
+        kubernetesPort,
+        new ComponentMetrics().handlers(checks));
   }
 
   private static int freePort() throws IOException {

@@ -5,6 +5,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
@@ -12,12 +14,14 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DurationFlag;
 import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.EventRecorder;
+import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElectionFlags;
 import kontiki.orchestrator.client.SecureServingFlags;
+import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.orchestrator.controllers.autoscaling.AutoscalerOptions;
 import kontiki.orchestrator.controllers.certificates.CsrSigningFlags;
 import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
@@ -26,6 +30,7 @@ import kontiki.orchestrator.controllers.nodelifecycle.NodeEvictionOptions;
 import kontiki.orchestrator.controllers.serviceaccount.LegacyTokenSigner;
 import kontiki.orchestrator.controllers.serviceaccount.RootCaBundle;
 import kontiki.pki.ca.TextFiles;
+import kontiki.pki.transport.HttpHandler;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,6 +52,7 @@ import picocli.CommandLine.Option;
       "      --root-ca-file ca.crt --cluster-cidr 10.244.0.0/16"
     })
 public final class ControllersCommand implements Callable<Integer> {
+  private static final String COMPONENT = "kube-controller-manager";
   private static final int KUBERNETES_PORT = 10_257;
 
   /** Maximum number of concurrent pod creations and deletions, across all owners. */
@@ -153,9 +159,10 @@ public final class ControllersCommand implements Callable<Integer> {
             autoscaling,
             workers);
     KubeConfig config = KubeConfig.load(kubeconfig);
-    ApiClient client = ApiClient.unlimited(config, "kube-controller-manager");
+    ComponentMetrics metrics = new ComponentMetrics();
+    ApiClient client = metrics.instrument(ApiClient.unlimited(config, COMPONENT));
     ApiClient anonymous =
-        ApiClient.unlimited(config.withoutCredentials(), "kube-controller-manager");
+        metrics.instrument(ApiClient.unlimited(config.withoutCredentials(), COMPONENT));
     InstantSource clock = InstantSource.system();
     RandomGenerator random = RandomGenerator.getDefault();
     ControllerContext context =
@@ -170,9 +177,10 @@ public final class ControllersCommand implements Callable<Integer> {
         new ServiceAccountClients(client, anonymous, clock, useServiceAccounts);
     ControllerSet controllers = new ControllerSet(context, options, Informer::start, accounts::of);
     controllers.disable(selection.disabled());
-    ElectedProcess process =
-        new ElectedProcess(client, election.settings("kube-controller-manager"), controllers);
-    serving.serve(health, process.health(), "kube-controller-manager", KUBERNETES_PORT);
+    ElectedProcess process = new ElectedProcess(client, election.settings(COMPONENT), controllers);
+    Health checks = process.health();
+    Map<String, HttpHandler> handlers = new HashMap<>(metrics.handlers(checks));
+    serving.serve(health, checks, COMPONENT, KUBERNETES_PORT, handlers);
     process.run();
     return 0;
   }

@@ -7,10 +7,12 @@ import java.util.concurrent.Callable;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.EventRecorder;
+import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElectionFlags;
 import kontiki.orchestrator.client.SecureServingFlags;
+import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
 import org.jspecify.annotations.Nullable;
@@ -74,15 +76,23 @@ public final class SchedulerCommand implements Callable<Integer> {
           spec.commandLine(),
           "no kubeconfig specified: set --kubeconfig, or clientConnection.kubeconfig in --config");
     }
+    ComponentMetrics metrics = new ComponentMetrics();
     ApiClient client =
-        ApiClient.unlimited(KubeConfig.load(kubeconfigFile), SchedulerConfiguration.COMPONENT);
+        metrics.instrument(
+            ApiClient.unlimited(KubeConfig.load(kubeconfigFile), SchedulerConfiguration.COMPONENT));
     String source = settings.profiles().getFirst().name();
     EventRecorder events = new EventRecorder(client, source, null, InstantSource.system());
     SchedulerLoops loops = new SchedulerLoops(client, settings, events);
     ElectedProcess.Settings electionSettings =
         settings.election().orElseGet(() -> election.settings(SchedulerConfiguration.COMPONENT));
     ElectedProcess process = new ElectedProcess(client, electionSettings, loops);
-    serving.serve(health, process.health(), SchedulerConfiguration.COMPONENT, KUBERNETES_PORT);
+    Health checks = process.health();
+    serving.serve(
+        health,
+        checks,
+        SchedulerConfiguration.COMPONENT,
+        KUBERNETES_PORT,
+        metrics.handlers(checks));
     process.run();
     return 0;
   }

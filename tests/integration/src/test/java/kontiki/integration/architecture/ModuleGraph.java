@@ -62,8 +62,8 @@ final class ModuleGraph {
           module("orchestrator/logs", "orchestrator/api"),
           module("orchestrator/client", PKI + "orchestrator/api"),
           module("orchestrator/apiserver", PKI + "orchestrator/api orchestrator/logs kvstore/api"),
-          module("orchestrator/controllers", CLIENT + "pki/ca"),
-          module("orchestrator/scheduler", CLIENT),
+          module("orchestrator/controllers", PKI + CLIENT),
+          module("orchestrator/scheduler", CLIENT + "pki/transport"),
           module("orchestrator/cli", PKI + CLIENT + "orchestrator/logs"),
           module(
               "orchestrator/junit",

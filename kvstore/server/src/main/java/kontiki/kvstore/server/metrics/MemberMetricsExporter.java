@@ -14,6 +14,7 @@ import kontiki.kvstore.server.peer.PeerTraffic;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftStatus;
 import kontiki.kvstore.server.watch.WatchHub;
+import kontiki.pki.transport.internal.metrics.JvmProcessMetrics;
 import kontiki.pki.transport.internal.metrics.MetricNumbers;
 import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
@@ -71,6 +72,7 @@ public final class MemberMetricsExporter {
     sources.node.snapshotMetrics().write(out);
     health.write(out);
     JvmProcessMetrics.write(out);
+    JvmProcessMetrics.writeFileDescriptors(out, "os_fd_used", "os_fd_limit");
     String text = COUNTER_WITHOUT_SUFFIX.matcher(out.text()).replaceAll("$1");
     return MetricNumbers.withPlainValues(MetricNumbers.withGoBounds(text));
   }

@@ -1,12 +1,13 @@
 package kontiki.orchestrator.apiserver.health;
 
+import kontiki.orchestrator.api.internal.KubernetesVersion;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** The {@code /version} response: the Kubernetes API version and the build information. */
 public final class ServerVersion {
   public static final String MAJOR = "1";
   public static final String MINOR = "36";
-  public static final String GIT_VERSION = "v1.36.0+kontiki";
+  public static final String GIT_VERSION = KubernetesVersion.GIT_VERSION;
 
   private ServerVersion() {}
 

@@ -57,11 +57,16 @@ public final class Histogram {
 
   /** Returns {@code count} bucket bounds that start at {@code first} and double each time. */
   public static double[] exponentialBuckets(double first, int count) {
+    return exponentialBuckets(first, 2, count);
+  }
+
+  /** Returns {@code count} bucket bounds that start at {@code first} and grow by a factor. */
+  public static double[] exponentialBuckets(double first, double factor, int count) {
     double[] bounds = new double[count];
     double bound = first;
     for (int i = 0; i < count; i++) {
       bounds[i] = bound;
-      bound *= 2;
+      bound *= factor;
     }
     return bounds;
   }

@@ -1,4 +1,4 @@
-package kontiki.kvstore.server.metrics;
+package kontiki.pki.transport.internal.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.BufferPoolMXBean;
@@ -6,17 +6,15 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.util.Map;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
-import kontiki.pki.transport.internal.metrics.ProcessMetrics;
 
 /** Writes the standard process and JVM metrics of the Prometheus client libraries. */
-final class JvmProcessMetrics {
+public final class JvmProcessMetrics {
   private static final double MILLIS = 1e3;
 
   private JvmProcessMetrics() {}
 
-  static void write(MetricsWriter out) {
+  public static void write(MetricsWriter out) {
     process(out);
     memory(out);
     garbageCollection(out);
@@ -28,20 +26,26 @@ final class JvmProcessMetrics {
         "jvm_runtime_info", "JVM version information.", 1, "version", Runtime.version().toString());
   }
 
-  private static void process(MetricsWriter out) {
-    ProcessMetrics.write(out);
+  static void writeStartTime(MetricsWriter out) {
     out.gauge(
         "process_start_time_seconds",
         "Start time of the process in seconds since the Unix epoch.",
         ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS);
+  }
+
+  /** Writes the number of open file descriptors and its limit, under the given names. */
+  public static void writeFileDescriptors(MetricsWriter out, String openName, String limitName) {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-      long open = unix.getOpenFileDescriptorCount();
-      long limit = unix.getMaxFileDescriptorCount();
-      out.gauge("process_open_fds", "Open file descriptors.", open);
-      out.gauge("process_max_fds", "Maximum number of open file descriptors.", limit);
-      out.gauge("os_fd_used", "Open file descriptors.", open);
-      out.gauge("os_fd_limit", "Maximum number of open file descriptors.", limit);
+      out.gauge(openName, "Open file descriptors.", unix.getOpenFileDescriptorCount());
+      out.gauge(
+          limitName, "Maximum number of open file descriptors.", unix.getMaxFileDescriptorCount());
     }
+  }
+
+  private static void process(MetricsWriter out) {
+    ProcessMetrics.write(out);
+    writeStartTime(out);
+    writeFileDescriptors(out, "process_open_fds", "process_max_fds");
     out.gauge(
         "process_virtual_memory_bytes",
         "Virtual memory size in bytes.",

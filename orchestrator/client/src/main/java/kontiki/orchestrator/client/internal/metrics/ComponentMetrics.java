@@ -1,0 +1,79 @@
+package kontiki.orchestrator.client.internal.metrics;
+
+import java.util.Map;
+import kontiki.orchestrator.api.internal.KubernetesVersion;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.Health;
+import kontiki.orchestrator.client.MetricsPage;
+import kontiki.pki.transport.HttpHandler;
+import kontiki.pki.transport.internal.metrics.BuildInfoMetrics;
+import kontiki.pki.transport.internal.metrics.HealthCheckMetrics;
+import kontiki.pki.transport.internal.metrics.JvmProcessMetrics;
+import kontiki.pki.transport.internal.metrics.MetricsRegistry;
+import kontiki.pki.transport.internal.metrics.RestClientMetrics;
+
+/**
+ * The metrics of one component. Its registry starts with the series that all components export:
+ * those of the process, the version, and the requests to the API server. Thread-safe.
+ */
+public final class ComponentMetrics {
+  private final RestClientMetrics requests = new RestClientMetrics();
+  private final MetricsRegistry registry =
+      new MetricsRegistry()
+          .add(JvmProcessMetrics::write)
+          .add(out -> BuildInfoMetrics.write(out, KubernetesVersion.GIT_VERSION))
+          .add(requests::write);
+
+  public MetricsRegistry registry() {
+    return registry;
+  }
+
+  /** Returns a client that records its requests. Closing it closes the given client. */
+  public ApiClient instrument(ApiClient client) {
+    return new ApiClient(new RecordingTransport(client, requests));
+  }
+
+  /** Returns the handlers of {@code /metrics} and {@code /metrics/slis}, by path. */
+  public Map<String, HttpHandler> handlers(Health health) {
+    return Map.of(
+        MetricsPage.PATH, registry::respond, HealthCheckMetrics.PATH, health::respondWithMetrics);
+  }
+
+  private record RecordingTransport(ApiClient client, RestClientMetrics requests)
+      implements ApiTransport {
+    @Override
+    public Answer send(ApiRequest request) {
+      long startNanos = System.nanoTime();
+      int status = RestClientMetrics.NO_RESPONSE;
+      try {
+        Answer response = client.raw(request);
+        status = response.status();
+        return response;
+      } finally {
+        requests.record(host(), request.method(), status, System.nanoTime() - startNanos);
+      }
+    }
+
+    /** Returns the host and port of the server's URL, without any user name or path. */
+    private String host() {
+      String url = server();
+      int scheme = url.indexOf("://");
+      int start = scheme < 0 ? 0 : scheme + "://".length();
+      int path = url.indexOf('/', start);
+      String authority = url.substring(start, path < 0 ? url.length() : path);
+      return authority.substring(authority.lastIndexOf('@') + 1);
+    }
+
+    @Override
+    public String server() {
+      return client.server();
+    }
+
+    @Override
+    public void close() {
+      client.close();
+    }
+  }
+}
