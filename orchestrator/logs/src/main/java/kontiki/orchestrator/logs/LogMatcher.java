@@ -1,0 +1,118 @@
+package kontiki.orchestrator.logs;
+
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import kontiki.orchestrator.api.value.RegularExpressions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which lines a search returns. RE2/J and the JSON parser are slow, so they only see lines
+ * that contain the literals that a match requires. Thread-safe.
+ */
+public final class LogMatcher {
+  public static final int MAX_PATTERN_LENGTH = 1024;
+  public static final int MAX_FIELDS = 16;
+
+  /** The limit on compiled instructions. The time to match a byte grows with their number. */
+  private static final int MAX_PROGRAM_SIZE = 2000;
+
+  private final List<LiteralFinder> finders = new ArrayList<>();
+  private final @Nullable Pattern pattern;
+  private final List<FieldCondition> fields;
+
+  private LogMatcher(String expression, boolean ignoreCase, List<FieldCondition> fields) {
+    this.fields = fields;
+    Pattern compiled = compile(expression, ignoreCase);
+    boolean flagInPattern = expression.startsWith("(?i)");
+    boolean folds = ignoreCase || flagInPattern;
+    RequiredLiterals literals =
+        RequiredLiterals.of(expression.substring(flagInPattern ? 4 : 0), folds);
+    pattern = expression.isEmpty() || literals.exact() ? null : compiled;
+    require(literals, folds);
+    fields.forEach(field -> require(field.literals(), ignoreCase));
+  }
+
+  private void require(RequiredLiterals literals, boolean ignoreCase) {
+    if (!literals.anyOf().isEmpty()) {
+      finders.add(new LiteralFinder(literals.anyOf(), ignoreCase));
+    }
+  }
+
+  /**
+   * Returns a matcher for lines that contain {@code text} and meet all field conditions.
+   *
+   * @param text an RE2 pattern, or a substring if {@code fixed}; empty matches every line
+   * @param fields conditions such as {@code level=error}
+   * @throws IllegalArgumentException with a message for the user
+   */
+  public static LogMatcher of(String text, boolean fixed, boolean ignoreCase, List<String> fields) {
+    if (text.length() > MAX_PATTERN_LENGTH) {
+      throw new IllegalArgumentException(
+          "the pattern has %d characters, but the limit is %d"
+              .formatted(text.length(), MAX_PATTERN_LENGTH));
+    }
+    if (fields.size() > MAX_FIELDS) {
+      throw new IllegalArgumentException("at most " + MAX_FIELDS + " field conditions are allowed");
+    }
+    return new LogMatcher(
+        fixed ? Pattern.quote(text) : text,
+        ignoreCase,
+        fields.stream().map(field -> FieldCondition.parse(field, ignoreCase)).toList());
+  }
+
+  private static Pattern compile(String expression, boolean ignoreCase) {
+    try {
+      // Alone first: after a flag group, RE2/J accepts some patterns that are invalid.
+      var _ = RegularExpressions.compile(expression, MAX_PROGRAM_SIZE);
+      return RegularExpressions.compile(
+          (ignoreCase ? "(?mi)" : "(?m)") + expression, MAX_PROGRAM_SIZE);
+    } catch (PatternSyntaxException invalid) {
+      throw new IllegalArgumentException(
+          "invalid pattern: %s; use RE2 syntax with small repeat counts, or search for a fixed string"
+              .formatted(invalid.getDescription()),
+          invalid);
+    }
+  }
+
+  /** Whether there is no condition. */
+  public boolean matchesEverything() {
+    return finders.isEmpty() && pattern == null && fields.isEmpty();
+  }
+
+  /**
+   * Skips text that cannot match, at gigabytes a second. The block may hold many lines with any
+   * prefixes. A line that is split into parts must be joined and passed to {@link #matches}.
+   *
+   * @return an index in {@code [from, to)} such that no line that ends before it matches, or -1 if
+   *     no line in the range matches; {@code from} if the conditions require no literal
+   */
+  public int nextCandidate(byte[] block, int from, int to) {
+    if (finders.isEmpty()) {
+      return from < to ? from : -1;
+    }
+    return finders.getFirst().find(block, from, to);
+  }
+
+  /** Whether the message {@code text[from, to)}, without its final newline, matches. */
+  public boolean matches(byte[] text, int from, int to) {
+    for (int i = 0; i < finders.size(); i++) {
+      if (finders.get(i).find(text, from, to) < 0) {
+        return false;
+      }
+    }
+    if (pattern == null && fields.isEmpty()) {
+      return true;
+    }
+    String line = new String(text, from, to - from, StandardCharsets.UTF_8);
+    return fields.stream().allMatch(field -> field.matches(line))
+        && (pattern == null || pattern.matcher(line).find());
+  }
+
+  public boolean matches(String message) {
+    byte[] text = message.getBytes(StandardCharsets.UTF_8);
+    return matches(text, 0, text.length);
+  }
+}
