@@ -76,6 +76,10 @@ class BuiltinKindRulesTest {
           /nodes|'spec':{'podCIDR':'10.1.0.0/24','configSource':{}}|"spec":{"podCIDR":"10.1.0.0/24","podCIDRs":["10.1.0.0/24"],"taints":[{"key":"node.kubernetes.io/not-ready","effect":"NoSchedule"}]}
           /nodes|'spec':{'podCIDRs':['10.1.0.0/24']}|"podCIDR":"10.1.0.0/24"
           limitranges|'metadata':{},'spec':{'limits':[]}|"limits":null
+          limitranges|'spec':{'limits':[]}|"f:limits":{}
+          rbac.authorization.k8s.io/v1/roles|'rules':[]|"f:rules":{}
+          discovery.k8s.io/v1/endpointslices|'addressType':'IPv4','ports':[],'endpoints':[]|"f:endpoints":{},"f:ports":{}
+          authorization.k8s.io/v1/localsubjectaccessreviews|'metadata':{},'spec':{'user':'u','resourceAttributes':{'namespace':'default'}}|"f:user":{}
           rbac.authorization.k8s.io/v1/roles|'rules':[]|"rules":null
           discovery.k8s.io/v1/endpointslices|'addressType':'IPv4','ports':[],'endpoints':[{'addresses':['192.0.2.1'],'deprecatedTopology':{'a':'b c'}}]|"conditions":{}}],"ports":null
           services|'metadata':{'name':'1st'},'spec':{'type':'NodePort','ports':[{'port':80,'nodePort':1}]}|"nodePort":1
@@ -124,6 +128,29 @@ class BuiltinKindRulesTest {
     TestClient.Response response = dryRun(resource, fields);
     response.ok();
     assertThat(response.warnings()).contains(warning);
+  }
+
+  @Test
+  void serviceAccountWithAnUnnamedSecretHasNoManagers() throws Exception {
+    JsonObject named = dryRun("serviceaccounts", "'secrets':[{'name':'s'}]").ok();
+    JsonObject unnamed = dryRun("serviceaccounts", "'secrets':[{}]").ok();
+    assertThat(named.at("metadata", "managedFields")).isNotNull();
+    assertThat(unnamed.at("metadata", "managedFields")).isNull();
+  }
+
+  @Test
+  void emptyListThatIsSentAgainChangesNothing() throws Exception {
+    String roles = collection("rbac.authorization.k8s.io/v1/roles");
+    JsonObject created = client.post(roles, "{'metadata':{'name':'empty'},'rules':[]}").ok();
+    assertThat(merge(roles + "/empty", "{'rules':[]}").ok()).isEqualTo(created);
+  }
+
+  @Test
+  void deletedNamespaceHasNoGracePeriod() throws Exception {
+    client.post("/api/v1/namespaces", "{'metadata':{'name':'deleted'}}").ok();
+    JsonObject deleted = client.delete("/api/v1/namespaces/deleted").ok();
+    assertThat(deleted.at("metadata", "deletionTimestamp")).isNotNull();
+    assertThat(deleted.at("metadata", "deletionGracePeriodSeconds")).isNull();
   }
 
   @Test

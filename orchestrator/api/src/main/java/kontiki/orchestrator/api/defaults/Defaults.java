@@ -37,8 +37,6 @@ public final class Defaults {
           Map.entry("discovery/v1.EndpointSlice", ServiceDefaults::endpointSlice),
           Map.entry("networking/v1.NetworkPolicy", ServiceDefaults::networkPolicy),
           Map.entry("networking/v1.IngressClass", ServiceDefaults::ingressClass),
-          Map.entry("rbac/v1.Role", MiscApiKindDefaults::role),
-          Map.entry("rbac/v1.ClusterRole", MiscApiKindDefaults::role),
           Map.entry("rbac/v1.RoleBinding", MiscApiKindDefaults::roleBinding),
           Map.entry("rbac/v1.ClusterRoleBinding", MiscApiKindDefaults::roleBinding),
           Map.entry("resource/v1.ResourceClaim", ResourceClaimDefaults::claim),

@@ -8,8 +8,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets the defaults of Secrets, Namespaces, Nodes, ResourceQuotas, LimitRanges, roles, role
- * bindings, API Priority and Fairness objects and TokenRequests.
+ * Sets the defaults of Secrets, Namespaces, Nodes, ResourceQuotas, LimitRanges, role bindings, API
+ * Priority and Fairness objects and TokenRequests.
  */
 final class MiscApiKindDefaults {
   private static final String NAME_LABEL = "kubernetes.io/metadata.name";
@@ -64,10 +64,6 @@ final class MiscApiKindDefaults {
     }
   }
 
-  static void role(JsonObject role) {
-    FieldDefaulter.clearIfEmpty(role, "rules");
-  }
-
   static void resourceQuota(JsonObject quota) {
     PodDefaults.roundUp(quota.objectAt("spec", "hard"));
     PodDefaults.roundUp(quota.objectAt("status", "hard"));
@@ -75,7 +71,6 @@ final class MiscApiKindDefaults {
   }
 
   static void limitRange(JsonObject range) {
-    FieldDefaulter.clearIfEmpty(range.ensureObject("spec"), "limits");
     for (JsonObject item : range.ensureObject("spec").objects("limits")) {
       if (item.string("type", "").equals("Container")) {
         inherit(item.ensureObject("default"), item.object("max"));

@@ -68,8 +68,6 @@ final class ServiceDefaults {
   }
 
   static void endpointSlice(JsonObject slice) {
-    FieldDefaulter.clearIfEmpty(slice, "endpoints");
-    FieldDefaulter.clearIfEmpty(slice, "ports");
     for (JsonObject port : slice.objects("ports")) {
       FieldDefaulter.setIfNull(port, "name", "");
       FieldDefaulter.setIfNull(port, "protocol", "TCP");

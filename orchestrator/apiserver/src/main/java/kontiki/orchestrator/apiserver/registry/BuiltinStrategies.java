@@ -50,6 +50,7 @@ public final class BuiltinStrategies {
   private static final List<String> RESOURCE_VERSION_REQUIRED =
       List.of(
           "apiservices.apiregistration.k8s.io",
+          "csinodes.storage.k8s.io",
           "csistoragecapacities.storage.k8s.io",
           "volumeattachments.storage.k8s.io");
 
@@ -68,15 +69,6 @@ public final class BuiltinStrategies {
     all.put("persistentvolumeclaims", new PvcStrategy());
     all.put("priorityclasses.scheduling.k8s.io", new PriorityClassStrategy());
     all.put("csidrivers.storage.k8s.io", new CsiDriverStrategy());
-    all.put(
-        "csinodes.storage.k8s.io",
-        new EmptyListStrategy(List.of("spec", "drivers", "topologyKeys"), true));
-    all.put(
-        "resourceclaims.resource.k8s.io",
-        new EmptyListStrategy(List.of("spec", "devices", "requests"), false));
-    all.put(
-        "resourceclaimtemplates.resource.k8s.io",
-        new EmptyListStrategy(List.of("spec", "spec", "devices", "requests"), false));
     all.put("replicationcontrollers", new WorkloadStrategy(true, List.of()));
     all.put("replicasets.apps", new WorkloadStrategy(false, List.of()));
     all.put("deployments.apps", new WorkloadStrategy(false, List.of("annotations")));

@@ -119,6 +119,7 @@ public final class ObjectWriter {
     admission.admit(new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, object, null));
     ManagedFieldsTracker.restoreIfMalformed(call, object, managedFields);
     JsonObject stored = ObjectConverter.convert(object, resource.type());
+    StoredEmptyLists.replaceByNull(resource.type(), stored);
     StatusRules.clearForCreate(call.type(), stored);
     strategy.prepareForCreate(stored, now);
     strategy.recordCreator(stored, call.user());
@@ -264,6 +265,7 @@ public final class ObjectWriter {
     next = admissionAdapter.admitUpdate(call, next, old);
     ManagedFieldsTracker.restoreIfMalformed(call, next, managedFields);
     JsonObject stored = ObjectConverter.convert(next, resource.type());
+    StoredEmptyLists.replaceByNull(resource.type(), stored);
     stored = prepareForUpdate(call, stored, old);
     stored = ObjectPruningAndDefaulting.normalize(resource.type(), stored);
     ManagedFieldsTracker.keepTimesIfUnchanged(stored, old);

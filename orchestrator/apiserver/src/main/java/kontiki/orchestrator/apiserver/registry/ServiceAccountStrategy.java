@@ -4,7 +4,10 @@ import java.time.Instant;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** The strategy for ServiceAccounts: keeps only the name in each reference to a Secret. */
+/**
+ * The strategy for ServiceAccounts: keeps only the name in each reference to a Secret. A reference
+ * without a name has no key that a manager could own, so Kubernetes then tracks no managers.
+ */
 final class ServiceAccountStrategy implements ResourceStrategy {
   @Override
   public void prepareForCreate(JsonObject account, Instant now) {
@@ -21,6 +24,9 @@ final class ServiceAccountStrategy implements ResourceStrategy {
       List.copyOf(reference.keys()).stream()
           .filter(key -> !key.equals("name"))
           .forEach(reference::remove);
+      if (reference.isEmpty()) {
+        ObjectMetadataAccessor.of(account).remove("managedFields");
+      }
     }
   }
 }
