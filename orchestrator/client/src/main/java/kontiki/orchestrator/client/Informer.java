@@ -4,9 +4,11 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +28,23 @@ import org.slf4j.LoggerFactory;
 public final class Informer<T extends HasMetadata> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Informer.class);
 
+  /** How many of an informer's list or watch requests succeeded and failed. */
+  public record RequestCounts(long successes, long errors) {
+    private RequestCounts plus(boolean success) {
+      return new RequestCounts(successes + (success ? 1 : 0), errors + (success ? 0 : 1));
+    }
+  }
+
   private final Resource<T> resource;
   private final Store<T> store;
   private final Reflector<T> core;
   private final InstantSource clock;
   private final CountDownLatch synced = new CountDownLatch(1);
   private final Thread thread;
+  private final AtomicReference<RequestCounts> lists =
+      new AtomicReference<>(new RequestCounts(0, 0));
+  private final AtomicReference<RequestCounts> watches =
+      new AtomicReference<>(new RequestCounts(0, 0));
   private volatile boolean closed;
   private volatile @Nullable Watch<T> watch;
 
@@ -143,6 +156,14 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     return store;
   }
 
+  public RequestCounts listCounts() {
+    return Objects.requireNonNull(lists.get());
+  }
+
+  public RequestCounts watchCounts() {
+    return Objects.requireNonNull(watches.get());
+  }
+
   /** Returns whether the initial list is in the store and has been delivered to the handlers. */
   public boolean hasSynced() {
     return core.synced();
@@ -222,9 +243,11 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     try {
       chunk = resource.listEach(options, this::admit);
     } catch (ApiException e) {
+      lists.updateAndGet(counts -> counts.plus(false));
       core.listFailed(e, clock.instant());
       return;
     }
+    lists.updateAndGet(counts -> counts.plus(true));
     core.listed(chunk);
     if (core.synced()) {
       synced.countDown();
@@ -234,8 +257,10 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
   private void open(ListOptions options) {
     try {
       watch = resource.watch(options);
+      watches.updateAndGet(counts -> counts.plus(true));
       core.watchOpened(clock.instant());
     } catch (ApiException e) {
+      watches.updateAndGet(counts -> counts.plus(false));
       core.watchEnded(e, clock.instant());
     }
   }

@@ -58,6 +58,7 @@ public final class ControllerSet implements ElectedProcess.Loops {
   private final List<Controller> controllers;
   private final Set<String> disabled = new HashSet<>();
   private final int workers;
+  private volatile boolean running;
 
   /** Creates all controllers. Informers that they add later for further kinds start immediately. */
   public ControllerSet(ControllerContext context, ControllerOptions options) {
@@ -158,6 +159,11 @@ public final class ControllerSet implements ElectedProcess.Loops {
         .forEach(controller -> controller.loops().forEach(WorkLoop::close));
   }
 
+  /** Returns whether the controllers run, which they do only in the leader. */
+  boolean running() {
+    return running;
+  }
+
   public List<Controller> controllers() {
     return controllers;
   }
@@ -169,6 +175,7 @@ public final class ControllerSet implements ElectedProcess.Loops {
 
   @Override
   public void start() {
+    running = true;
     for (Controller controller : controllers) {
       if (!disabled.contains(controller.name())) {
         controller.loops().forEach(loop -> loop.start(workers));
@@ -186,6 +193,7 @@ public final class ControllerSet implements ElectedProcess.Loops {
 
   @Override
   public void stop() {
+    running = false;
     for (Controller controller : controllers) {
       controller.loops().forEach(WorkLoop::close);
     }

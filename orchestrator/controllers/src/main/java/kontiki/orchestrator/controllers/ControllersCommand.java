@@ -27,6 +27,7 @@ import kontiki.orchestrator.controllers.certificates.CsrSigningFlags;
 import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
 import kontiki.orchestrator.controllers.nodeipam.NodeIpamFlags;
 import kontiki.orchestrator.controllers.nodelifecycle.NodeEvictionOptions;
+import kontiki.orchestrator.controllers.objectmetrics.ObjectMetricsHandler;
 import kontiki.orchestrator.controllers.serviceaccount.LegacyTokenSigner;
 import kontiki.orchestrator.controllers.serviceaccount.RootCaBundle;
 import kontiki.pki.ca.TextFiles;
@@ -132,6 +133,17 @@ public final class ControllersCommand implements Callable<Integer> {
           "How long a node may miss heartbeats before it is marked unhealthy (default: 50s).")
   private Duration nodeGracePeriod = Duration.ofSeconds(50);
 
+  @Option(
+      names = "--object-metrics",
+      arity = "0..1",
+      defaultValue = "true",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description =
+          "Serve the kube_* series of kube-state-metrics at /metrics/state while this process is"
+              + " the leader (default: true).")
+  private boolean objectMetrics = true;
+
   @Mixin private NodeEvictionOptions evictions = new NodeEvictionOptions();
   @Mixin private AutoscalerOptions autoscaling = new AutoscalerOptions();
   @Mixin private CsrSigningFlags signing = new CsrSigningFlags();
@@ -180,6 +192,9 @@ public final class ControllersCommand implements Callable<Integer> {
     ElectedProcess process = new ElectedProcess(client, election.settings(COMPONENT), controllers);
     Health checks = process.health();
     Map<String, HttpHandler> handlers = new HashMap<>(metrics.handlers(checks));
+    handlers.put(
+        ObjectMetricsHandler.PATH,
+        new ObjectMetricsHandler(context.cluster(), () -> objectMetrics && controllers.running()));
     serving.serve(health, checks, COMPONENT, KUBERNETES_PORT, handlers);
     process.run();
     return 0;
