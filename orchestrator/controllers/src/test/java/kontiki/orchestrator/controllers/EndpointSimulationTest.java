@@ -155,7 +155,7 @@ class EndpointSimulationTest {
             .withIp("192.0.2.1")
             .endAddress()
             .addNewAddress()
-            .withIp("2001:db8::1")
+            .withIp("2001:DB8:0::1")
             .endAddress()
             .addNewPort()
             .withPort(8080)

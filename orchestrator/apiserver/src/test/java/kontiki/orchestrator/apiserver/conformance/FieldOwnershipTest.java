@@ -65,6 +65,22 @@ class FieldOwnershipTest {
   }
 
   @Test
+  void omittedListKeyOfACustomResourceTakesItsDefault(ApiFixture api) throws Exception {
+    String schema =
+        "'type':'object','properties':{'ports':{'type':'array','x-kubernetes-list-type':'map',"
+            + "'x-kubernetes-list-map-keys':['port','protocol'],'items':{'type':'object',"
+            + "'required':['port'],'properties':{'port':{'type':'integer'},"
+            + "'protocol':{'type':'string','default':'UDP'}}}}}";
+    TestCrd kind = TestCrd.of(api, "Keyed").create(TestCrd.version("v1", true, schema));
+    String body = kind.object("v1", "o", ",'ports':[{'port':53}]");
+
+    JsonObject applied =
+        api.client().patch(kind.path("v1") + "/o?fieldManager=a", "apply-patch", body).ok();
+
+    assertThat(owned(applied)).contains("k:{\"port\":53,\"protocol\":\"UDP\"}");
+  }
+
+  @Test
   void appliedNodeKeepsItsStatusWithoutAnOwner(ApiFixture api) throws Exception {
     String path = ApiFixture.clusterPath("v1/nodes") + "/n?fieldManager=a&dryRun=All";
     String body =

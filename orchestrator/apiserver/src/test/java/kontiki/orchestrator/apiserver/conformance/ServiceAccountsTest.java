@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -63,6 +64,26 @@ class ServiceAccountsTest {
             ApiFixture.clusterPath("authentication.k8s.io/v1/tokenreviews"),
             "'spec':{'token':'a.b.c'}");
     assertThat(refused.objectAt("status").bool("authenticated")).isFalse();
+  }
+
+  /** Verifiers such as Vault read these claims, and expect Kubernetes' form. */
+  @Test
+  void tokenHasAListOfAudiencesAndThePodsNode(ApiFixture api) throws Exception {
+    String path = api.namespacedPath("v1/serviceaccounts");
+    api.create(path, "'metadata':{'name':'a'}");
+    api.create(
+        api.namespacedPath("v1/pods"),
+        "'metadata':{'name':'p'},'spec':{'serviceAccountName':'a','nodeName':'absent',"
+            + "'containers':[{'name':'c','image':'i'}]}");
+    JsonObject request =
+        api.create(
+            path + "/a/token",
+            "'spec':{'audiences':['vault'],"
+                + "'boundObjectRef':{'apiVersion':'v1','kind':'Pod','name':'p'}}");
+
+    String payload = request.stringAt("status", "token").split("\\.")[1];
+    assertThat(new String(Base64.getUrlDecoder().decode(payload), StandardCharsets.UTF_8))
+        .contains("\"aud\":[\"vault\"]", "\"node\":{\"name\":\"absent\"}");
   }
 
   /** Kubernetes no longer supports basic authentication either. */
