@@ -167,6 +167,11 @@ public final class CommandTable {
           new Entry(TOOLS, "pki", "Create and verify certificates.", "kontiki.pki.ca.PkiCommand"),
           new Entry(
               TOOLS,
+              "monitoring",
+              "Print the configuration for Prometheus.",
+              "kontiki.node.host.command.MonitoringCommand"),
+          new Entry(
+              TOOLS,
               "chaos",
               "Inject faults into a cluster and check its guarantees.",
               "kontiki.chaos.ChaosCommand"),

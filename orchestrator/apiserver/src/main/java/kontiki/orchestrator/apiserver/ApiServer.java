@@ -19,6 +19,7 @@ import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaultsEnsurer;
 import kontiki.orchestrator.apiserver.fairness.FlowControlLoop;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
+import kontiki.orchestrator.apiserver.monitoring.MetricsTargets;
 import kontiki.orchestrator.apiserver.reload.ConfigReloaderGroup;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.KubeApiserverDataException;
@@ -45,6 +46,7 @@ public final class ApiServer implements AutoCloseable {
   private final FlowControlLoop flowLoop;
   private final ApiServerEndpointReconciler endpoints;
   private final ConfigReloaderGroup configReloader;
+  private final MetricsTargets metricsTargets;
   private final TlsServer server;
   private final Thread bootstrapThread;
   private volatile @Nullable String bootstrapProblem = "the bootstrap objects are being created";
@@ -66,18 +68,20 @@ public final class ApiServer implements AutoCloseable {
             core.registry, () -> identities.extensionAuthData(settings.authentication()));
     ServiceCidrReconciler network =
         new ServiceCidrReconciler(core.registry, core.allocations, clock);
-    Runnable maintenance =
-        () -> {
-          network.maintain();
-          flowObjects.maintain();
-          extensions.maintain();
-        };
-    this.flowLoop = new FlowControlLoop(handlers.flowControl, maintenance, flowObjects::hasChanges);
     InetSocketAddress first = configuration.listen().getFirst();
     String advertised =
         configuration.advertised() == null
             ? IpAddresses.text(first.getAddress())
             : configuration.advertised();
+    this.metricsTargets = new MetricsTargets(configuration, core.registry, advertised);
+    Runnable maintenance =
+        () -> {
+          network.maintain();
+          flowObjects.maintain();
+          extensions.maintain();
+          metricsTargets.publish();
+        };
+    this.flowLoop = new FlowControlLoop(handlers.flowControl, maintenance, flowObjects::hasChanges);
     String address = IpAddresses.withPort(advertised, first.getPort());
     this.configReloader =
         core.configReloader(configuration, handlers.authenticators, address, clock);
@@ -88,7 +92,7 @@ public final class ApiServer implements AutoCloseable {
             .identity(identities.server())
             .clientAuth(TlsServer.ClientAuth.OPTIONAL)
             .limits(TransportLimits.DEFAULT.withReading(settings.requestTimeout()))
-            .http(handlers.handlerChain(health(), address))
+            .http(handlers.handlerChain(health(), address, metricsTargets))
             .start();
     int port = server.addresses().getFirst().getPort();
     SystemObjectsInitializer.Endpoint endpoint =
@@ -210,6 +214,7 @@ public final class ApiServer implements AutoCloseable {
     server.close();
     core.webhookClient.close();
     core.frontProxy.close();
+    metricsTargets.close();
     handlers.connections.close();
     handlers.authenticators.close();
     core.authorizer.close();

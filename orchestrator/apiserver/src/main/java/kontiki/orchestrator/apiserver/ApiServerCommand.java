@@ -19,6 +19,7 @@ import kontiki.orchestrator.apiserver.options.AuthenticationOptions;
 import kontiki.orchestrator.apiserver.options.AuthorizationOptions;
 import kontiki.orchestrator.apiserver.options.EncryptionOptions;
 import kontiki.orchestrator.apiserver.options.KubeletClientOptions;
+import kontiki.orchestrator.apiserver.options.MetricsTargetOptions;
 import kontiki.orchestrator.apiserver.options.RuntimeConfigOptions;
 import kontiki.orchestrator.apiserver.options.ServiceAccountOptions;
 import kontiki.orchestrator.apiserver.options.ServingOptions;
@@ -73,6 +74,7 @@ public final class ApiServerCommand implements Callable<Integer> {
   @Mixin private RuntimeConfigOptions runtimeConfig = new RuntimeConfigOptions();
   @Mixin private AuditOptions audit = new AuditOptions();
   @Mixin private AggregatorClientCertOptions frontProxy = new AggregatorClientCertOptions();
+  @Mixin private MetricsTargetOptions metricsTargets = new MetricsTargetOptions();
 
   @Option(
       names = "--service-cluster-ip-range",
@@ -205,7 +207,8 @@ public final class ApiServerCommand implements Callable<Integer> {
             settings,
             audit.audit()),
         admission.settings(),
-        runtimeConfig.served());
+        runtimeConfig.served(),
+        metricsTargets.settings());
   }
 
   private int concurrencyLimit() {

@@ -10,6 +10,7 @@ import kontiki.orchestrator.apiserver.admission.AdmissionSettings;
 import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer.TokenPolicy;
 import kontiki.orchestrator.apiserver.authorization.WebhookAuthorizer;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
+import kontiki.orchestrator.apiserver.monitoring.MetricsTargetSettings;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param accounts the service account token settings
  * @param authorization the authorizers, in evaluation order
  * @param served the built-in resources that clients can access
+ * @param metrics the components whose metrics are relayed
  */
 public record ApiServerConfiguration(
     Store store,
@@ -46,7 +48,8 @@ public record ApiServerConfiguration(
     ReloadableConfig<List<AuthorizerConfig>> authorization,
     AuthnAuditLimitSettings access,
     AdmissionSettings admission,
-    ResourceCatalog served) {
+    ResourceCatalog served,
+    MetricsTargetSettings metrics) {
   /** The serving certificate, and the TLS versions and cipher suites that clients may use. */
   public record ServingTls(Path certificate, Path privateKey, TlsParameters parameters) {}
 

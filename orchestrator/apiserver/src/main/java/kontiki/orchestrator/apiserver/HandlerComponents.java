@@ -28,6 +28,7 @@ import kontiki.orchestrator.apiserver.http.ResourceRoutes;
 import kontiki.orchestrator.apiserver.http.ResponseWriter;
 import kontiki.orchestrator.apiserver.http.SubresourceRoutes;
 import kontiki.orchestrator.apiserver.http.TableConverter;
+import kontiki.orchestrator.apiserver.monitoring.MetricsTargets;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
@@ -99,7 +100,8 @@ final class HandlerComponents {
   }
 
   /** Returns the handler of all requests to the server at the given host and port. */
-  HandlerChain handlerChain(ApiServerHealthChecks health, String address) {
+  HandlerChain handlerChain(
+      ApiServerHealthChecks health, String address, MetricsTargets metricsTargets) {
     ResourceRegistry registry = core.registry;
     String keysUri = configuration.accounts().jwksUri();
     NonResourceRoutes paths =
@@ -121,6 +123,7 @@ final class HandlerComponents {
         new FlowControlFilter(flowControl, registry),
         new RequestDispatcher(
             List.of(
+                metricsTargets.routes(new KubeletConnector(registry, kubeletClient), paths),
                 new AggregatedRoutes(core.aggregation, core.frontProxy),
                 new ComponentStatusRoutes(registry, core.feed::problem, responses, clock),
                 new ResourceMetricsRoutes(

@@ -137,7 +137,9 @@ class PermissionMatrixTest {
     }
 
     boolean isAllowed() {
-      return table.allows(subject, cell()) || table.allows("group system:authenticated", cell());
+      boolean isAuthenticated = !subject.equals("group system:unauthenticated");
+      return table.allows(subject, cell())
+          || (isAuthenticated && table.allows("group system:authenticated", cell()));
     }
 
     /** Nodes request existing objects, and all other subjects request missing ones. */

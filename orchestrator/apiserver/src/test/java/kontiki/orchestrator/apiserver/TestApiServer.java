@@ -21,6 +21,7 @@ import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.Prox
 import kontiki.orchestrator.apiserver.authentication.RequestHeaderAuthenticator;
 import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer.TokenPolicy;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
+import kontiki.orchestrator.apiserver.monitoring.MetricsTargetSettings;
 import kontiki.orchestrator.apiserver.options.EncryptionOptions;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
@@ -192,6 +193,9 @@ public final class TestApiServer implements AutoCloseable {
                 "--client-ca-file=" + pki.authority(CertificateSet.API_SERVER),
                 "--service-account-key-file=" + pki.serviceAccountKey(),
                 "--service-account-signing-key-file=" + pki.serviceAccountKey()));
+    if (String.join(" ", flags).contains("--advertise-address=")) {
+      all.remove("--advertise-address=" + ADVERTISED);
+    }
     all.addAll(List.of(flags));
     ApiServerCommand command =
         CommandLine.populateCommand(new ApiServerCommand(), all.toArray(String[]::new));
@@ -249,7 +253,8 @@ public final class TestApiServer implements AutoCloseable {
         authorization,
         access,
         AdmissionSettings.DEFAULT,
-        ResourceCatalog.builtin());
+        ResourceCatalog.builtin(),
+        MetricsTargetSettings.NONE);
   }
 
   static ApiServerConfiguration.Store store(PkiDirectory pki, List<URI> endpoints) {

@@ -18,6 +18,7 @@ import kontiki.orchestrator.apiserver.admission.AdmissionSettings;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer.TokenPolicy;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
+import kontiki.orchestrator.apiserver.monitoring.MetricsTargetSettings;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
@@ -94,7 +95,8 @@ final class EmbeddedApiServer implements AutoCloseable {
         ReloadableConfig.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
         new AuthnAuditLimitSettings(MAX_REQUESTS_IN_FLIGHT, REQUEST_TIMEOUT, authentication, null),
         AdmissionSettings.DEFAULT,
-        ResourceCatalog.builtin());
+        ResourceCatalog.builtin(),
+        MetricsTargetSettings.NONE);
   }
 
   void awaitReady(Duration timeout) throws InterruptedException {

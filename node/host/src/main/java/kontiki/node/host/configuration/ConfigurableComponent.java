@@ -39,6 +39,7 @@ public enum ConfigurableComponent {
               "service-account-(signing-|private-)?key-file|cluster-signing-.*-file",
               "kubelet-(client-.*|certificate-authority)|proxy-client-.*|encryption-provider-.*",
               "service-cluster-ip-range|cluster-(cidr|domain)|load-balancer-pool",
+              "metrics-(target|service|proxy-port|client-.*|certificate-authority)",
               "leader-elect-identity|node-(name|ip)|hostname-override|container-runtime-.*",
               "cgroup-root|pod-infra-container-image|proxy-mode|pod-network|cni-.*"));
 

@@ -4,7 +4,6 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,13 +17,11 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NodeJoinResourceWriter;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.join.DiscoveredCluster;
-import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.DurationFlag;
-import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Timestamps;
@@ -38,7 +35,6 @@ import kontiki.pki.ca.internal.inspect.CertificateTablePrinter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -94,23 +90,6 @@ public final class TokenCommand extends GroupCommand {
       text.append(CHARACTERS.charAt(random.nextInt(CHARACTERS.length())));
     }
     return text.toString();
-  }
-
-  /** Returns the user-specified kubeconfig, or else this control plane's admin kubeconfig. */
-  private static KubeConfig config(CommandSpec command, KubeconfigOptions options)
-      throws IOException {
-    String named = System.getenv("KUBECONFIG");
-    boolean isExplicit =
-        named != null && !named.isEmpty()
-            || command.commandLine().getParseResult().hasMatchedOption("--kubeconfig");
-    Optional<Path> local =
-        controlPlane().map(cluster -> cluster.layout().adminKubeconfig()).filter(Files::isReadable);
-    return isExplicit || local.isEmpty() ? options.load() : KubeConfig.load(local.get());
-  }
-
-  /** Returns the running cluster, if this host is one of its control planes. */
-  private static Optional<ClusterSpec> controlPlane() throws IOException {
-    return ClusterLocator.running().filter(ClusterSpec::hasControlPlane);
   }
 
   private static Resource<Secret> secrets(ApiClient api) {
@@ -182,7 +161,7 @@ public final class TokenCommand extends GroupCommand {
     public Integer call() throws IOException {
       check();
       BootstrapToken created = newToken(token, description, usages, groups, ttl);
-      try (ApiClient api = ApiClient.connect(config(spec, kubeconfig))) {
+      try (ApiClient api = ApiClient.connect(AdminKubeconfig.load(spec, kubeconfig))) {
         String line = printCommand ? command(target(api), created) : created.text();
         create(api, created);
         out().println(line);
@@ -226,7 +205,8 @@ public final class TokenCommand extends GroupCommand {
                           + " init'"));
       DiscoveredCluster target =
           DiscoveredCluster.of(info.getData().getOrDefault(ClusterInfo.KUBECONFIG, ""));
-      Optional<ClusterSpec> local = controlPlane().filter(one -> one.network().isHostNode());
+      Optional<ClusterSpec> local =
+          AdminKubeconfig.controlPlane().filter(one -> one.network().isHostNode());
       if (local.isPresent()
           && Files.readString(
                   PkiDirectory.open(local.get().layout().pki())
@@ -283,7 +263,7 @@ public final class TokenCommand extends GroupCommand {
     public Integer call() throws IOException {
       List<List<String>> lines = new ArrayList<>();
       lines.add(List.of("TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION", "EXTRA GROUPS"));
-      try (ApiClient api = ApiClient.connect(config(spec, kubeconfig))) {
+      try (ApiClient api = ApiClient.connect(AdminKubeconfig.load(spec, kubeconfig))) {
         secrets(api).listAll(ListOptions.fields("type=" + BootstrapToken.TYPE)).items().stream()
             .flatMap(secret -> BootstrapToken.of(secret).stream())
             .sorted(Comparator.comparing(BootstrapToken::id))
@@ -340,7 +320,7 @@ public final class TokenCommand extends GroupCommand {
 
     @Override
     public Integer call() throws IOException {
-      try (ApiClient api = ApiClient.connect(config(spec, kubeconfig))) {
+      try (ApiClient api = ApiClient.connect(AdminKubeconfig.load(spec, kubeconfig))) {
         for (String token : tokens) {
           String id = token.matches("[a-z0-9]{6}") ? token : BootstrapToken.parse(token).id();
           if (!secrets(api).deleteIfPresent(BootstrapToken.secretName(id), DeleteOptions.DEFAULT)) {

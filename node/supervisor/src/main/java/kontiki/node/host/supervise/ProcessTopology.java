@@ -176,6 +176,7 @@ public final class ProcessTopology {
             // The same CA signs other clients, which must not be able to act as a front proxy.
             .add("--requestheader-allowed-names", "front-proxy-client")
             .add("--enable-bootstrap-token-auth", network.isHostNode());
+    MetricsTargetFlags.addToApiServer(arguments, spec, pki);
     Path secrets = SecretEncryptionKeys.path(pki.root());
     if (Files.exists(secrets)) {
       arguments

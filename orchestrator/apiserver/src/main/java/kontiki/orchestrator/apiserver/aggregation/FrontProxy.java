@@ -54,9 +54,13 @@ public final class FrontProxy implements AutoCloseable {
   HttpRequest.Builder request(WebhookEndpoint target, String pathAndQuery, ApiUserInfo user)
       throws IOException {
     String host = services.host(target.namespace(), target.service(), target.port());
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(
-            URI.create("https://" + IpAddresses.withPort(host, target.port()) + pathAndQuery));
+    return request(
+        URI.create("https://" + IpAddresses.withPort(host, target.port()) + pathAndQuery), user);
+  }
+
+  /** Returns a request builder with the user's identity headers set. */
+  public static HttpRequest.Builder request(URI url, ApiUserInfo user) {
+    HttpRequest.Builder request = HttpRequest.newBuilder(url);
     request.header("X-Remote-User", user.name());
     if (!user.uid().isEmpty()) {
       request.header("X-Remote-Uid", user.uid());

@@ -110,7 +110,8 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
     write(SLICES, this::slice);
   }
 
-  private static String leaseName(String address) {
+  /** Returns the name of the Lease, in kube-system, of the API server with this address. */
+  public static String leaseName(String address) {
     return "apiserver-" + address.replaceAll("[.:]+", "-");
   }
 
@@ -198,7 +199,7 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
   }
 
   /** Returns the addresses in an Endpoints or EndpointSlice object. */
-  private static List<String> addresses(JsonObject object) {
+  public static List<String> addresses(JsonObject object) {
     List<String> all = new ArrayList<>();
     for (JsonObject subset : object.objects("subsets")) {
       subset.objects(ADDRESSES).forEach(entry -> all.add(entry.string("ip", "")));

@@ -100,8 +100,8 @@ public final class ApiRequest {
     initializedCallback = action;
   }
 
-  /** Signals that a long-running request has sent its initial data and only waits for events. */
-  void markInitialized() {
+  /** Releases the request's seats, because it only waits for events or for another server. */
+  public void markInitialized() {
     initializedCallback.run();
   }
 

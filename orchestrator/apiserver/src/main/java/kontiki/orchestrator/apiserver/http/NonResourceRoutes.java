@@ -38,7 +38,11 @@ public final class NonResourceRoutes implements RequestDispatcher.PathRoute {
 
   @Override
   public boolean serve(ApiRequest request) throws IOException, InterruptedException {
-    String path = request.info().path();
+    return serve(request, request.info().path());
+  }
+
+  /** Responds as if the request were for this path. Returns false if there is no such path. */
+  public boolean serve(ApiRequest request, String path) throws IOException, InterruptedException {
     String first = path.substring(1).split("/", 2)[0];
     return switch (first) {
       case "livez", "readyz", "healthz" -> serveHealth(request, path, first);

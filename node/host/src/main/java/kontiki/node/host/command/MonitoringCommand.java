@@ -1,0 +1,18 @@
+package kontiki.node.host.command;
+
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.pki.ca.internal.cli.GroupCommand;
+import picocli.CommandLine.Command;
+
+/** {@code kontiki monitoring}: prints what Prometheus needs to monitor a cluster. */
+@Command(
+    name = "monitoring",
+    mixinStandardHelpOptions = true,
+    description = "Print what Prometheus needs to monitor the cluster.",
+    subcommands = {MonitoringConfigCommand.class},
+    footer = {
+      "",
+      "Example:",
+      "  " + ProgramName.IN_HELP + " monitoring config --credentials-dir . > prometheus.yml"
+    })
+public final class MonitoringCommand extends GroupCommand {}

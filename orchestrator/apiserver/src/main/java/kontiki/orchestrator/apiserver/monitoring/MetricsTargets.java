@@ -1,0 +1,45 @@
+package kontiki.orchestrator.apiserver.monitoring;
+
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.apiserver.ApiServerConfiguration;
+import kontiki.orchestrator.apiserver.http.NonResourceRoutes;
+import kontiki.orchestrator.apiserver.http.RequestDispatcher;
+import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
+import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+
+/** Wires together the discovery, relaying and publishing of metrics targets. Thread-safe. */
+public final class MetricsTargets implements AutoCloseable {
+  private final MetricsTargetSettings settings;
+  private final MetricsTargetDirectory directory;
+  private final MetricsTargetPublisher publisher;
+  private final MetricsClients clients;
+
+  /**
+   * @param advertised the API server's advertised IP address
+   */
+  public MetricsTargets(
+      ApiServerConfiguration configuration, ResourceRegistry registry, String advertised) {
+    this.settings = configuration.metrics();
+    int port = configuration.listen().getFirst().getPort();
+    this.directory =
+        new MetricsTargetDirectory(
+            registry, ControlPlaneTargets.of(IpAddresses.canonical(advertised), port, settings));
+    this.publisher = new MetricsTargetPublisher(registry, directory);
+    this.clients = new MetricsClients(configuration);
+  }
+
+  /** Returns the handler of {@code /metrics/targets} and the paths below it. */
+  public RequestDispatcher.PathRoute routes(KubeletConnector kubelets, NonResourceRoutes ownPaths) {
+    return new MetricsTargetRoutes(directory, clients, kubelets, ownPaths, settings.proxyPort());
+  }
+
+  /** Updates the objects that describe the targets. The API server's Lease must exist. */
+  public void publish() {
+    publisher.maintain();
+  }
+
+  @Override
+  public void close() {
+    clients.close();
+  }
+}
