@@ -7,6 +7,7 @@ import kontiki.orchestrator.cli.create.ExposeCommand;
 import kontiki.orchestrator.cli.history.ObjectHistoryCommand;
 import kontiki.orchestrator.cli.history.RolloutCommand;
 import kontiki.orchestrator.cli.history.UndoObjectChangeCommand;
+import kontiki.orchestrator.cli.problems.ProblemsCommand;
 import kontiki.orchestrator.cli.stream.ExecCommand;
 import kontiki.orchestrator.cli.stream.LogsCommand;
 import kontiki.orchestrator.cli.stream.PortForwardCommand;
@@ -39,6 +40,7 @@ import picocli.CommandLine.Spec;
       "  kontiki ctl logs -f web-6d4cf56db6-7x2lp",
       "  kontiki ctl describe pod web-6d4cf56db6-7x2lp",
       "  kontiki ctl delete deployment web",
+      "  kontiki ctl problems -A",
       "  kontiki ctl tree deployment/web",
       "  kontiki ctl claims",
       "  kontiki ctl why pod/web-6d4cf56db6-7x2lp",
@@ -62,6 +64,7 @@ public final class CtlCommand implements Runnable {
           new Subcommand("exec", ExecCommand.class),
           new Subcommand("port-forward", PortForwardCommand.class),
           new Subcommand("top", TopCommand.class),
+          new Subcommand("problems", ProblemsCommand.class),
           new Subcommand("tree", TreeCommand.class),
           new Subcommand("claims", PvcListCommand.class),
           new Subcommand("history", ObjectHistoryCommand.class),

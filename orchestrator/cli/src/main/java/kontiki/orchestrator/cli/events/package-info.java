@@ -1,0 +1,5 @@
+/** Reads and prints events. */
+@NullMarked
+package kontiki.orchestrator.cli.events;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,19 @@
+package kontiki.orchestrator.cli.problems.checks;
+
+import java.time.Instant;
+import java.util.List;
+import kontiki.orchestrator.api.tree.JsonObject;
+
+/**
+ * The input of the checks. A kind that could not be read is left out, and is then not checked.
+ *
+ * @param objects API objects with their {@code kind}, including Warning events in core/v1 form; the
+ *     checks do not modify them
+ * @param volumeStats the volume entries of the kubelets' Summary API
+ */
+public record ClusterSnapshot(Instant now, List<JsonObject> objects, List<JsonObject> volumeStats) {
+  public ClusterSnapshot {
+    objects = List.copyOf(objects);
+    volumeStats = List.copyOf(volumeStats);
+  }
+}

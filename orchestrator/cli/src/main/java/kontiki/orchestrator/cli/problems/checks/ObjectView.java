@@ -1,0 +1,95 @@
+package kontiki.orchestrator.cli.problems.checks;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Timestamps;
+import org.jspecify.annotations.Nullable;
+
+/** Reads fields of an API object, or of a part of one. A missing or mistyped field is empty. */
+record ObjectView(JsonObject json) {
+  static final ObjectView EMPTY = new ObjectView(new JsonObject());
+
+  boolean exists() {
+    return !json.isEmpty();
+  }
+
+  String text(String... path) {
+    return Objects.requireNonNullElse(json.stringAt(path), "");
+  }
+
+  long number(String... path) {
+    return Objects.requireNonNullElse(json.integerAt(path), 0L);
+  }
+
+  boolean isTrue(String... path) {
+    return Boolean.TRUE.equals(json.at(path));
+  }
+
+  @Nullable Instant time(String... path) {
+    return Timestamps.parse(text(path));
+  }
+
+  ObjectView at(String... path) {
+    JsonObject found = json.objectAt(path);
+    return found == null ? EMPTY : new ObjectView(found);
+  }
+
+  List<ObjectView> list(String... path) {
+    JsonArray found = json.listAt(path);
+    return found == null ? List.of() : found.objects().stream().map(ObjectView::new).toList();
+  }
+
+  String kind() {
+    return text("kind");
+  }
+
+  String name() {
+    return text("metadata", "name");
+  }
+
+  String namespace() {
+    return text("metadata", "namespace");
+  }
+
+  ObjectName reference() {
+    return new ObjectName(kind(), namespace(), name());
+  }
+
+  Instant created() {
+    return Objects.requireNonNullElse(time("metadata", "creationTimestamp"), Instant.EPOCH);
+  }
+
+  boolean isTerminating() {
+    return time("metadata", "deletionTimestamp") != null;
+  }
+
+  /** Returns the condition of a type if it has that status. */
+  ObjectView condition(String type, String status) {
+    return list("status", "conditions").stream()
+        .filter(one -> one.text("type").equals(type) && one.text("status").equals(status))
+        .findFirst()
+        .orElse(EMPTY);
+  }
+
+  /** Returns when a condition got its status. */
+  @Nullable Instant transition() {
+    return time("lastTransitionTime");
+  }
+
+  /** Returns the message of a condition or container state, or else its reason. */
+  String explanation() {
+    return text("message").isBlank() ? text("reason") : text("message").strip();
+  }
+
+  /** Returns the ownerReference of the controller, or else the first one. */
+  ObjectView ownerReference() {
+    List<ObjectView> owners = list("metadata", "ownerReferences");
+    return owners.stream()
+        .filter(one -> one.isTrue("controller"))
+        .findFirst()
+        .orElse(owners.isEmpty() ? EMPTY : owners.getFirst());
+  }
+}

@@ -1,0 +1,63 @@
+package kontiki.orchestrator.cli.problems.checks;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that is wrong with one object. The texts may contain anything that a tenant wrote.
+ *
+ * @param name the name of the kubernetes-mixin alert for this state, if there is one
+ * @param reason a word that problems of one name share if they have the same cause; may be empty
+ * @param owner the top owner of the object, or the object itself
+ * @param since when the problem began, if the object records that
+ * @param lastWarning the object's latest Warning event
+ * @param log the log that may explain the problem
+ */
+public record Problem(
+    String name,
+    Severity severity,
+    ObjectName object,
+    ObjectName owner,
+    String reason,
+    String cause,
+    @Nullable Instant since,
+    @Nullable Warning lastWarning,
+    @Nullable LogSource log) {
+
+  /** Critical means that something is down or about to be. Most severe first. */
+  public enum Severity {
+    CRITICAL,
+    WARNING
+  }
+
+  /** A Warning event. */
+  public record Warning(Instant time, String reason, String message, long count) {}
+
+  /**
+   * A container's log.
+   *
+   * @param previous whether it is the log of the container's previous run
+   */
+  public record LogSource(String namespace, String pod, String container, boolean previous) {}
+
+  Problem withReason(String newReason) {
+    return new Problem(name, severity, object, owner, newReason, cause, since, lastWarning, log);
+  }
+
+  Problem withSince(@Nullable Instant time) {
+    return new Problem(name, severity, object, owner, reason, cause, time, lastWarning, log);
+  }
+
+  Problem withLog(@Nullable LogSource source) {
+    return new Problem(name, severity, object, owner, reason, cause, since, lastWarning, source);
+  }
+
+  Problem withWarning(@Nullable Warning warning) {
+    return new Problem(name, severity, object, owner, reason, cause, since, warning, log);
+  }
+
+  Problem critical() {
+    return new Problem(
+        name, Severity.CRITICAL, object, owner, reason, cause, since, lastWarning, log);
+  }
+}

@@ -1,0 +1,152 @@
+package kontiki.integration.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import kontiki.node.host.Main;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.EtcdProcess;
+import kontiki.orchestrator.apiserver.TestApiServer;
+import kontiki.orchestrator.apiserver.TestClient;
+import kontiki.orchestrator.apiserver.storage.MemoryStorage;
+import kontiki.pki.ca.CertificateSet;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@code kontiki ctl problems} against a real API server without controllers or kubelets. */
+class CtlProblemsTest {
+  private static final String MERGE = "merge-patch";
+
+  @TempDir static Path directory;
+  private static TestApiServer server;
+  private static TestClient admin;
+  private static Path kubeconfig;
+
+  private record Result(int code, String text) {}
+
+  @BeforeAll
+  static void start() throws Exception {
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
+    admin = new TestClient(server);
+    kubeconfig = server.kubeconfig(CertificateSet.API_SERVER, "admin");
+    for (String namespace : List.of("shop", "quiet")) {
+      post("/api/v1/namespaces", "{'metadata':{'name':'%s'}}".formatted(namespace));
+      post(
+          "/api/v1/namespaces/" + namespace + "/serviceaccounts",
+          "{'metadata':{'name':'default'}}");
+    }
+    for (String name : List.of("web-a", "web-b")) {
+      post(
+          "/api/v1/namespaces/shop/pods",
+          """
+          {'metadata':{'name':'%s','ownerReferences':[{'apiVersion':'x/v1','kind':'App','name':'web','uid':'1'}]},
+           'spec':{'containers':[{'name':'app','image':'web:2'}]}}\
+          """
+              .formatted(name));
+      String status =
+          """
+          {"status":{"containerStatuses":[{"name":"app","state":{"waiting":
+            {"reason":"ErrImagePull","message":"denied\\u001b[2J\\nNo problems found"}}}]}}\
+          """;
+      admin.patch("/api/v1/namespaces/shop/pods/" + name + "/status", MERGE, status).ok();
+    }
+  }
+
+  private static JsonObject post(String path, String body) throws Exception {
+    return admin.post(path, body.replace('\'', '"')).ok();
+  }
+
+  @AfterAll
+  static void stop() {
+    admin.close();
+    server.close();
+  }
+
+  private static Result problems(Path config, String flags) {
+    StringWriter text = new StringWriter();
+    PrintWriter out = new PrintWriter(text, true);
+    return new Result(
+        Main.run(out, out, ("ctl problems --kubeconfig=" + config + " " + flags).split(" ")),
+        text.toString());
+  }
+
+  @Test
+  void groupsReplicasAndEscapesMessages() {
+    assertThat(problems(kubeconfig, "-n shop"))
+        .isEqualTo(
+            new Result(
+                3,
+                """
+                app/web in namespace shop
+                  KubeContainerWaiting (critical)
+                    Object:   pod/web-a and 1 more
+                    Cause:    container app cannot pull image web:2: denied\\u001b[2J No problems found
+
+                1 problem (1 critical) in namespace shop.
+                """));
+    JsonObject document = Json.parseObject(problems(kubeconfig, "-A -o json").text());
+    assertThat(document.objects("problems"))
+        .extracting(one -> one.stringAt("object", "name"))
+        .containsExactly("web-a", "web-b");
+    assertThat(document.objects("notChecked")).isEmpty();
+  }
+
+  @Test
+  void exitCodesTellAHealthyNamespaceFromAFailure() {
+    assertThat(problems(kubeconfig, "-n quiet"))
+        .isEqualTo(new Result(0, "No problems found in namespace quiet.\n"));
+    assertThat(problems(kubeconfig, "-n typo").code()).isOne();
+    assertThat(problems(kubeconfig, "-o wide").code()).isEqualTo(2);
+  }
+
+  @Test
+  void namesTheChecksThatAUserMayNotRun() throws Exception {
+    String rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop/";
+    post(
+        rbac + "roles",
+        "{'metadata':{'name':'r'},'rules':[{'apiGroups':[''],'resources':['pods'],'verbs':['list']}]}");
+    post(
+        rbac + "rolebindings",
+        "{'metadata':{'name':'r'},'roleRef':{'kind':'Role','name':'r'},'subjects':[{'kind':'ServiceAccount','name':'default'}]}");
+    String token =
+        post("/api/v1/namespaces/shop/serviceaccounts/default/token", "{'spec':{}}")
+            .stringAt("status", "token");
+    Path tenant =
+        Files.writeString(
+            directory.resolve("tenant"),
+            Files.readString(kubeconfig)
+                .replaceFirst("client-certificate: .*\n *client-key: .*", "token: " + token));
+
+    Result result = problems(tenant, "-n shop");
+    assertThat(result.code()).isEqualTo(3);
+    assertThat(result.text())
+        .contains(
+            "KubeContainerWaiting", "Not checked, for lack of permission: events, deployments");
+    assertThat(problems(tenant, "-A").code()).isOne();
+  }
+
+  @Test
+  void readsAllPagesOfAList() throws Exception {
+    post("/api/v1/namespaces", "{'metadata':{'name':'large'}}");
+    String quotas = "/api/v1/namespaces/large/resourcequotas";
+    for (int i = 0; i <= 500; i++) {
+      post(quotas, "{'metadata':{'name':'q%03d'}}".formatted(i));
+    }
+    admin
+        .patch(
+            quotas + "/q500/status",
+            MERGE,
+            "{\"status\":{\"hard\":{\"pods\":\"1\"},\"used\":{\"pods\":\"2\"}}}")
+        .ok();
+    assertThat(problems(kubeconfig, "-n large").text())
+        .contains("resourcequota/q500", "pods uses 2 of 1");
+    admin.delete(quotas + "/q500").ok();
+  }
+}
