@@ -21,13 +21,13 @@ public final class HealthFlags {
       names = "--bind-address",
       defaultValue = "127.0.0.1",
       paramLabel = "ADDRESS",
-      description = "The IP address to serve health checks on (default: 127.0.0.1).")
+      description = "The IP address to serve health checks and metrics on (default: 127.0.0.1).")
   private String address = "127.0.0.1";
 
   @Option(
       names = "--secure-port",
       paramLabel = "PORT",
-      description = "The port for /healthz, /livez and /readyz (default: 0, disabled).")
+      description = "The port for /healthz, /livez, /readyz and /metrics (default: 0, disabled).")
   private @Nullable Integer port;
 
   @Option(

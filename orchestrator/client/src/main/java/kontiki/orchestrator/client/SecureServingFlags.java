@@ -8,10 +8,14 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import kontiki.orchestrator.client.internal.auth.DelegatedAccess;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.ca.TextFiles;
+import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.HttpHandler;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsParameters;
@@ -24,15 +28,12 @@ import picocli.CommandLine.Option;
 
 /**
  * A picocli mixin that adds the secure serving flags of kube-controller-manager and kube-scheduler
- * to {@link HealthFlags}. The server has only the health endpoints. Kubernetes serves those without
- * authentication, so no request is ever delegated to the API server.
+ * to {@link HealthFlags}. With a delegation flag, the health endpoints are open to any client, as
+ * in Kubernetes, and the API server decides who may read the other paths.
  */
 public final class SecureServingFlags {
   private static final Logger LOG = LoggerFactory.getLogger(SecureServingFlags.class);
   private static final List<String> HEALTH_PATHS = List.of("/healthz", "/livez", "/readyz");
-  private static final String DELEGATION_HELP =
-      "Serve the health endpoints to any client, by default on the port that Kubernetes uses. The"
-          + " file is not read, because there are no other endpoints.";
 
   @Option(
       names = "--cert-dir",
@@ -58,10 +59,18 @@ public final class SecureServingFlags {
   @Option(
       names = "--authentication-kubeconfig",
       paramLabel = "FILE",
-      description = "Same as --authorization-kubeconfig.")
+      description =
+          "The kubeconfig for reviewing the bearer tokens of clients. Default:"
+              + " --authorization-kubeconfig.")
   private @Nullable Path authenticationKubeconfig;
 
-  @Option(names = "--authorization-kubeconfig", paramLabel = "FILE", description = DELEGATION_HELP)
+  @Option(
+      names = "--authorization-kubeconfig",
+      paramLabel = "FILE",
+      description =
+          "The kubeconfig for asking the API server whether a client may read /metrics. Also serves"
+              + " the health endpoints to any client, by default on the port that Kubernetes uses."
+              + " Default: --authentication-kubeconfig.")
   private @Nullable Path authorizationKubeconfig;
 
   @Option(
@@ -69,7 +78,8 @@ public final class SecureServingFlags {
       split = ",",
       paramLabel = "PATH,...",
       description =
-          "Serve the health endpoints to any client. Must include /healthz, /livez and /readyz.")
+          "Serve these paths to any client. A path may end in *. Must include /healthz, /livez and"
+              + " /readyz.")
   private @Nullable List<String> openPaths;
 
   /** Called by picocli. */
@@ -105,7 +115,7 @@ public final class SecureServingFlags {
       throw new IllegalArgumentException(
           "--authorization-always-allow-paths must include "
               + String.join(",", HEALTH_PATHS)
-              + ", because delegated authorization is not implemented. To require a client"
+              + ", which are always open with this flag. To require a client"
               + " certificate, set --client-ca-file and no --authentication or --authorization"
               + " flag");
     }
@@ -115,23 +125,59 @@ public final class SecureServingFlags {
       return Optional.empty();
     }
     boolean isOpen = delegates || openPaths != null;
-    if (isOpen) {
-      LOG.info("serving only the health endpoints, to any client, at {}", address);
-    }
     Path clientCa =
         isOpen
-            ? null
+            ? flags.clientCa()
             : HealthFlags.requireFlag(
                 flags.clientCa(),
                 "--client-ca-file, or --authorization-always-allow-paths to serve any client");
+    TlsIdentity identity = identity(flags, component, clientCa).restrictedTo(parameters);
+    TlsServer.Builder server = TlsServer.builder().listen(address).identity(identity);
+    if (!isOpen) {
+      return Optional.of(
+          server.http(exchange -> HealthFlags.handle(exchange, health, extraHandlers)).start());
+    }
+    LOG.info("serving the health endpoints to any client at {}", address);
+    Predicate<HttpExchange> access = access(identity);
     return Optional.of(
-        TlsServer.builder()
-            .listen(address)
-            .identity(identity(flags, component, clientCa).restrictedTo(parameters))
-            .clientAuth(isOpen ? TlsServer.ClientAuth.NONE : TlsServer.ClientAuth.REQUIRED)
-            .http(
-                exchange -> HealthFlags.handle(exchange, health, isOpen ? Map.of() : extraHandlers))
+        server
+            .clientAuth(
+                clientCa == null ? TlsServer.ClientAuth.NONE : TlsServer.ClientAuth.OPTIONAL)
+            .http(exchange -> {
+              String path = exchange.path();
+              if (!extraHandlers.containsKey(path)
+                  || isAlwaysAllowed(path)
+                  || access.test(exchange)) {
+                HealthFlags.handle(exchange, health, extraHandlers);
+              }
+            })
             .start());
+  }
+
+  private boolean isAlwaysAllowed(String path) {
+    return openPaths != null
+        && openPaths.stream()
+            .anyMatch(open ->
+                open.endsWith("*")
+                    ? path.startsWith(open.substring(0, open.length() - 1))
+                    : path.equals(open));
+  }
+
+  /** Returns a check that sends the error response if it rejects a request. */
+  private Predicate<HttpExchange> access(TlsIdentity identity) {
+    Path authentication =
+        authenticationKubeconfig == null ? authorizationKubeconfig : authenticationKubeconfig;
+    if (authentication == null) {
+      return exchange -> {
+        boolean hasCertificate = !exchange.peerCertificates().isEmpty();
+        if (!hasCertificate) {
+          exchange.respond(403, "Forbidden: tokens require --authorization-kubeconfig\n");
+        }
+        return hasCertificate;
+      };
+    }
+    Path authorization = Objects.requireNonNullElse(authorizationKubeconfig, authentication);
+    return new DelegatedAccess(authentication, authorization, identity)::admit;
   }
 
   private TlsIdentity identity(HealthFlags flags, String component, @Nullable Path clientCa)

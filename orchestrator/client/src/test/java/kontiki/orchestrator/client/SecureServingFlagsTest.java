@@ -64,10 +64,21 @@ class SecureServingFlagsTest {
   void kubeadmProbesNeedNoCertificate() throws Exception {
     int port = freePort();
     try (TlsServer _ =
-        serve(port, "--authorization-kubeconfig=scheduler.conf", "--cert-dir=" + directory)
+        serve(port, "--authorization-kubeconfig=missing.conf", "--cert-dir=" + directory)
             .orElseThrow()) {
       assertThat(getWithoutCertificate(port, "/livez")).isEqualTo(200);
-      assertThat(getWithoutCertificate(port, "/metrics")).isEqualTo(404);
+      assertThat(getWithoutCertificate(port, "/metrics")).isEqualTo(500);
+    }
+  }
+
+  @Test
+  void onlyTheListedPathsAreOpen() throws Exception {
+    int port = freePort();
+    try (TlsServer _ =
+        serve(0, "--secure-port=" + port, OPEN + ",/metrics/*", "--cert-dir=" + directory)
+            .orElseThrow()) {
+      assertThat(getWithoutCertificate(port, "/metrics/slis")).isEqualTo(200);
+      assertThat(getWithoutCertificate(port, "/metrics")).isEqualTo(403);
     }
   }
 

@@ -54,7 +54,7 @@ public final class ComponentFlagValidator {
       throw new IllegalArgumentException("use NAME=VALUE on one line, or NAME- to remove a flag");
     }
     String name = ComponentArguments.name(flag);
-    if (component.isReserved(name)) {
+    if (!component.isSettable(flag)) {
       throw new IllegalArgumentException(
           "Kontiki sets --" + name + " itself, and other components depend on its value");
     }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import kontiki.kvstore.server.EtcdCommand;
+import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.kubelet.KubeletCommand;
 import kontiki.node.proxy.ProxyCommand;
 import kontiki.orchestrator.apiserver.ApiServerCommand;
@@ -42,6 +43,9 @@ public enum ConfigurableComponent {
               "metrics-(target|service|proxy-port|client-.*|certificate-authority)",
               "leader-elect-identity|node-(name|ip)|hostname-override|container-runtime-.*",
               "cgroup-root|pod-infra-container-image|proxy-mode|pod-network|cni-.*"));
+
+  private static final Pattern ALL_ADDRESSES =
+      Pattern.compile("(--)?bind-address(=0\\.0\\.0\\.0|=::|-)");
 
   private final String kubeadmPath;
   private final Supplier<Object> command;
@@ -94,8 +98,18 @@ public enum ConfigurableComponent {
         || name.equals("cluster-dns") && this != KUBELET;
   }
 
-  /** Returns whether the component has this flag and the user may set it. */
-  boolean accepts(String name) {
-    return !isReserved(name) && parser().getCommandSpec().optionsMap().containsKey("--" + name);
+  /**
+   * Returns whether the user may set a flag to this value, or remove it. The controller manager and
+   * the scheduler may listen on all addresses, which include the one that Kontiki uses.
+   */
+  boolean isSettable(String flag) {
+    return !isReserved(ComponentArguments.name(flag))
+        || (this == CONTROLLERS || this == SCHEDULER) && ALL_ADDRESSES.matcher(flag).matches();
+  }
+
+  /** Returns whether the component has this flag and the user may set it to this value. */
+  boolean accepts(String name, String value) {
+    return isSettable(name + "=" + value)
+        && parser().getCommandSpec().optionsMap().containsKey("--" + name);
   }
 }

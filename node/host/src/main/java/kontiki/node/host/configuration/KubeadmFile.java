@@ -212,7 +212,7 @@ public record KubeadmFile(
       String name = path.substring(dot + 1);
       Optional<ConfigurableComponent> component =
           ConfigurableComponent.atKubeadmPath(path.substring(0, Math.max(dot, 0)))
-              .filter(one -> one.accepts(name) && supports(one, name, value));
+              .filter(one -> one.accepts(name, value) && supports(one, name, value));
       component.ifPresent(one -> add(one.flag(), name + "=" + value));
       return component.isPresent();
     }

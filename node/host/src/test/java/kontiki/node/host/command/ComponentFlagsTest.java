@@ -78,6 +78,20 @@ class ComponentFlagsTest {
   }
 
   @Test
+  void schedulerOnAllAddressesAcceptsTokensAndGetsAService() {
+    ClusterSpec open = choose(cluster(), "--scheduler-arg=bind-address=0.0.0.0");
+
+    assertThat(command(open, "scheduler"))
+        .contains("--authorization-kubeconfig=" + open.layout().kubeconfig("scheduler"))
+        .doesNotContain("--bind-address=127.0.0.1");
+    assertThat(command(open, "controllers")).isEqualTo(command(cluster(), "controllers"));
+    assertThat(command(open, "apiserver"))
+        .filteredOn(word -> word.startsWith("--metrics-service"))
+        .containsExactly("--metrics-service=kube-scheduler");
+    assertThat(choose(open, "--scheduler-arg=bind-address-")).isEqualTo(cluster());
+  }
+
+  @Test
   void laterFlagsChangeOrRemoveEarlierOnes() {
     ClusterSpec first =
         choose(
@@ -104,6 +118,8 @@ class ComponentFlagsTest {
       textBlock =
           """
           --apiserver-arg=no-such=1                       | there is no flag --no-such
+          --scheduler-arg=bind-address=192.0.2.1          | Kontiki sets --bind-address itself
+          --proxy-arg=bind-address=0.0.0.0                | Kontiki sets --bind-address itself
           --apiserver-arg=secure-port=1                   | Kontiki sets --secure-port itself
           --apiserver-arg=oidc-issuer-url=https://a.test  | --oidc-client-id must be specified together
           --apiserver-arg=token-auth-file=/no/such        | there is no file /no/such

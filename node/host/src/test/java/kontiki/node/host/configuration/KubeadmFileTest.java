@@ -135,13 +135,13 @@ class KubeadmFileTest {
             "--apiserver-arg=oidc-required-claim=b=2",
             "--etcd-arg=quota-backend-bytes=4000000000",
             "--kubelet-arg=pod-max-pids=100",
+            "--scheduler-arg=bind-address=0.0.0.0",
             "--scheduler-arg=scheduler-name=second");
     assertThat(translation.ignored())
         .containsExactly(
             "ClusterConfiguration.apiServer.extraArgs.profiling",
             "ClusterConfiguration.apiServer.extraArgs.service-account-max-token-expiration",
-            "ClusterConfiguration.apiServer.extraArgs.runtime-config",
-            "ClusterConfiguration.scheduler.extraArgs.bind-address");
+            "ClusterConfiguration.apiServer.extraArgs.runtime-config");
   }
 
   @Test

@@ -12,6 +12,7 @@ import kontiki.node.kubelet.stats.StatsHandler;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
 import kontiki.node.kubelet.volume.NodeVolumeRecycler;
 import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.internal.auth.RequestUser;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
@@ -69,7 +70,7 @@ public final class KubeletServer implements AutoCloseable {
     String[] path = exchange.path().substring(1).split("/", -1);
     try {
       KubeletAuthorizer access = routes.access();
-      KubeletRequestUser caller =
+      RequestUser caller =
           access.authenticate(
               exchange.peerCertificates(), exchange.header("authorization").orElse(""));
       boolean health = List.of("/healthz", "/livez", "/readyz").contains(exchange.path());

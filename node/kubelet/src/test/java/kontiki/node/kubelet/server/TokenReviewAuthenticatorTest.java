@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.Random;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.internal.auth.RequestRejectedException;
+import kontiki.orchestrator.client.internal.auth.TokenReviewAuthenticator;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
@@ -34,7 +36,8 @@ class TokenReviewAuthenticatorTest {
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(() -> reviews.authenticate("stolen"))
           .isInstanceOfSatisfying(
-              KubeletHttpException.class, refusal -> assertThat(refusal.status()).isEqualTo(401));
+              RequestRejectedException.class,
+              refusal -> assertThat(refusal.status()).isEqualTo(401));
     }
     assertThat(api.reviews).hasValue(2);
   }

@@ -6,7 +6,7 @@ import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
-/** The flags that tell an API server where the components of its host serve their metrics. */
+/** The flags that let the API server and Prometheus reach the metrics of this host's components. */
 final class MetricsTargetFlags {
   private static final String LOOPBACK = "127.0.0.1";
 
@@ -22,6 +22,12 @@ final class MetricsTargetFlags {
         .add("--metrics-proxy-port", ClusterNetworkDefaults.PROXY_PORT);
     target(arguments, "kube-controller-manager", LOOPBACK, ClusterNetworkDefaults.CONTROLLERS_PORT);
     target(arguments, "kube-scheduler", LOOPBACK, ClusterNetworkDefaults.SCHEDULER_PORT);
+    if (listensOnAllAddresses(spec, "controllers")) {
+      arguments.add("--metrics-service", "kube-controller-manager");
+    }
+    if (listensOnAllAddresses(spec, "scheduler")) {
+      arguments.add("--metrics-service", "kube-scheduler");
+    }
     spec.memberNumbers()
         .forEach(member ->
             target(arguments, "etcd", LOOPBACK, ClusterNetworkDefaults.clientPort(member)));
@@ -29,6 +35,19 @@ final class MetricsTargetFlags {
       String address = spec.localNodes().getFirst().address();
       target(arguments, "kontiki-gateway", address, ClusterNetworkDefaults.GATEWAY_PORT);
     }
+  }
+
+  /** Lets the controller manager or the scheduler accept tokens, if other hosts can reach it. */
+  static void addDelegation(ComponentArgsBuilder arguments, ClusterSpec spec, String component) {
+    if (listensOnAllAddresses(spec, component)) {
+      arguments.add("--authorization-kubeconfig", spec.layout().kubeconfig(component));
+    }
+  }
+
+  /** The user can set {@code --bind-address} only to the wildcard address. */
+  private static boolean listensOnAllAddresses(ClusterSpec spec, String component) {
+    return spec.arguments().of(component).stream()
+        .anyMatch(flag -> flag.startsWith("bind-address="));
   }
 
   private static void target(ComponentArgsBuilder arguments, String job, String address, int port) {

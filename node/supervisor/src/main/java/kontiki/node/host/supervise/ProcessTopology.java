@@ -211,6 +211,7 @@ public final class ProcessTopology {
     if (!spec.ingress().loadBalancerPool().isEmpty()) {
       arguments.add("--load-balancer-pool", spec.ingress().loadBalancerPool());
     }
+    MetricsTargetFlags.addDelegation(arguments, spec, "controllers");
     HealthProbe probe = healthProbe(LOOPBACK, ClusterNetworkDefaults.CONTROLLERS_PORT);
     return new ComponentConfig("controllers", JvmOptions.CONTROLLERS, arguments, probe);
   }
@@ -222,6 +223,7 @@ public final class ProcessTopology {
             .leaderElection(spec)
             .healthEndpoint(
                 LOOPBACK, ClusterNetworkDefaults.SCHEDULER_PORT, PkiDirectory.HEALTH, pki);
+    MetricsTargetFlags.addDelegation(arguments, spec, "scheduler");
     HealthProbe probe = healthProbe(LOOPBACK, ClusterNetworkDefaults.SCHEDULER_PORT);
     return new ComponentConfig("scheduler", JvmOptions.SCHEDULER, arguments, probe);
   }

@@ -1,4 +1,4 @@
-package kontiki.node.kubelet.server;
+package kontiki.orchestrator.client.internal.auth;
 
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import kontiki.pki.ca.internal.x509.CertificateSubject;
  * @param uid empty if the user has none
  * @param extra additional attributes from the authenticator
  */
-record KubeletRequestUser(
+public record RequestUser(
     String user, String uid, List<String> groups, Map<String, List<String>> extra) {
   /**
    * Returns the user of a verified certificate: the common name is the user name, and the
@@ -20,10 +20,10 @@ record KubeletRequestUser(
    *
    * @throws PkiException if the subject is ambiguous
    */
-  static KubeletRequestUser of(X509Certificate certificate) {
+  static RequestUser of(X509Certificate certificate) {
     CertificateSubject subject = CertificateSubject.of(certificate);
     List<String> groups = new ArrayList<>(subject.organizations());
     groups.add("system:authenticated");
-    return new KubeletRequestUser(subject.user(), "", groups, Map.of());
+    return new RequestUser(subject.user(), "", groups, Map.of());
   }
 }

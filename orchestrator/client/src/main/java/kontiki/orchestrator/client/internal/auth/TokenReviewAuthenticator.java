@@ -1,5 +1,6 @@
-package kontiki.node.kubelet.server;
+package kontiki.orchestrator.client.internal.auth;
 
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -14,6 +15,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Json;
+import kontiki.pki.ca.PkiException;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -21,13 +23,16 @@ import tools.jackson.databind.JsonNode;
  * Successful results are cached as long as in Kubernetes, keyed by the token's hash; the token is
  * not stored. Thread-safe; blocks during a review.
  */
-final class TokenReviewAuthenticator {
+public final class TokenReviewAuthenticator {
   private static final Duration CACHE_TTL = Duration.ofMinutes(2);
 
   /** The cache is cleared when it reaches this size. */
   private static final int MAX_CACHE_SIZE = 1_000;
 
-  /** Anyone can send tokens, and reviews must not starve the API client that pods depend on. */
+  /**
+   * Anyone can send tokens, and reviews must not starve the API client that the component depends
+   * on.
+   */
   private static final int MAX_CONCURRENT_REVIEWS = 4;
 
   private static final String REVIEWS = "/apis/authentication.k8s.io/v1/tokenreviews";
@@ -37,24 +42,47 @@ final class TokenReviewAuthenticator {
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT_REVIEWS);
   private final Map<String, CacheEntry> cache = new ConcurrentHashMap<>();
 
-  private record CacheEntry(KubeletRequestUser caller, Instant expiresAt) {}
+  private record CacheEntry(RequestUser caller, Instant expiresAt) {}
 
-  TokenReviewAuthenticator(ApiClient client, InstantSource clock) {
+  public TokenReviewAuthenticator(ApiClient client, InstantSource clock) {
     this.client = client;
     this.clock = clock;
   }
 
+  /**
+   * Authenticates a client by its certificate, or else by its bearer token. Throws a 401 error if
+   * it has neither.
+   *
+   * @param certificates the verified chain
+   * @param authorization the value of the Authorization header
+   */
+  public RequestUser authenticate(List<X509Certificate> certificates, String authorization) {
+    if (!certificates.isEmpty()) {
+      try {
+        return RequestUser.of(certificates.getFirst());
+      } catch (PkiException ambiguous) {
+        throw new RequestRejectedException(
+            401, "Unauthorized: client certificate: " + ambiguous.getMessage());
+      }
+    }
+    String[] parts = authorization.strip().split(" +", 2);
+    if (parts.length < 2 || !parts[0].equalsIgnoreCase("Bearer")) {
+      throw new RequestRejectedException(401, "Unauthorized");
+    }
+    return authenticate(parts[1]);
+  }
+
   /** Returns the token's user. Throws a 401 error if the token is invalid. */
-  KubeletRequestUser authenticate(String token) {
+  public RequestUser authenticate(String token) {
     String key = Sha256.hex(token);
     CacheEntry cached = cache.get(key);
     if (cached != null && clock.instant().isBefore(cached.expiresAt())) {
       return cached.caller();
     }
     if (!permits.tryAcquire()) {
-      throw new KubeletHttpException(503, "too many concurrent token reviews: try again");
+      throw new RequestRejectedException(503, "too many concurrent token reviews: try again");
     }
-    KubeletRequestUser caller;
+    RequestUser caller;
     try {
       caller = reviewToken(token);
     } finally {
@@ -67,7 +95,7 @@ final class TokenReviewAuthenticator {
     return caller;
   }
 
-  private KubeletRequestUser reviewToken(String token) {
+  private RequestUser reviewToken(String token) {
     Map<String, Object> review =
         Map.of(
             "apiVersion",
@@ -82,16 +110,16 @@ final class TokenReviewAuthenticator {
           client.send(ApiRequest.of("POST", REVIEWS, "application/json", Json.write(review)));
       status = Json.tree(response).path("status");
     } catch (ApiException failure) {
-      throw new KubeletHttpException(
+      throw new RequestRejectedException(
           500, "Authentication error: the TokenReview failed: " + failure.getMessage());
     }
     if (!status.path("authenticated").asBoolean(false)) {
-      throw new KubeletHttpException(401, "Unauthorized");
+      throw new RequestRejectedException(401, "Unauthorized");
     }
     JsonNode user = status.path("user");
     Map<String, List<String>> extra = new LinkedHashMap<>();
     user.path("extra").forEachEntry((name, values) -> extra.put(name, strings(values)));
-    return new KubeletRequestUser(
+    return new RequestUser(
         user.path("username").asString(""),
         user.path("uid").asString(""),
         strings(user.path("groups")),

@@ -1,0 +1,89 @@
+package kontiki.orchestrator.client.internal.auth;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.Json;
+
+/**
+ * Authorizes requests with a SubjectAccessReview. Decisions are cached as long as in the kubelet of
+ * Kubernetes. Thread-safe; blocks during a review, and throws {@link ApiException} if it fails.
+ */
+public final class AccessReviewAuthorizer {
+  private static final Duration AUTHORIZED_TTL = Duration.ofMinutes(5);
+  private static final Duration UNAUTHORIZED_TTL = Duration.ofSeconds(30);
+
+  /** The cache is cleared when it reaches this size. */
+  private static final int MAX_CACHE_SIZE = 1_000;
+
+  private static final String REVIEWS = "/apis/authorization.k8s.io/v1/subjectaccessreviews";
+
+  private final ApiClient client;
+  private final InstantSource clock;
+  private final Map<AccessRequest, CachedDecision> cache = new ConcurrentHashMap<>();
+
+  private record AccessRequest(RequestUser caller, String field, Map<String, String> attributes) {}
+
+  private record CachedDecision(boolean allowed, Instant expiresAt) {}
+
+  public AccessReviewAuthorizer(ApiClient client, InstantSource clock) {
+    this.client = client;
+    this.clock = clock;
+  }
+
+  /**
+   * @param attributes the {@code resourceAttributes} of the review
+   */
+  public boolean allowsResource(RequestUser caller, Map<String, String> attributes) {
+    return allows(new AccessRequest(caller, "resourceAttributes", attributes));
+  }
+
+  /** Returns whether the caller may get a non-resource URL. */
+  boolean allowsGet(RequestUser caller, String path) {
+    return allows(
+        new AccessRequest(caller, "nonResourceAttributes", Map.of("verb", "get", "path", path)));
+  }
+
+  private boolean allows(AccessRequest request) {
+    CachedDecision cached = cache.get(request);
+    Instant now = clock.instant();
+    if (cached != null && now.isBefore(cached.expiresAt())) {
+      return cached.allowed();
+    }
+    boolean allowed = reviewAccess(request);
+    if (cache.size() >= MAX_CACHE_SIZE) {
+      cache.clear();
+    }
+    cache.put(
+        request,
+        new CachedDecision(allowed, now.plus(allowed ? AUTHORIZED_TTL : UNAUTHORIZED_TTL)));
+    return allowed;
+  }
+
+  private boolean reviewAccess(AccessRequest request) {
+    RequestUser caller = request.caller();
+    Map<String, Object> spec =
+        Map.of(
+            "user",
+            caller.user(),
+            "uid",
+            caller.uid(),
+            "groups",
+            caller.groups(),
+            "extra",
+            caller.extra(),
+            request.field(),
+            request.attributes());
+    Map<String, Object> review =
+        Map.of(
+            "apiVersion", "authorization.k8s.io/v1", "kind", "SubjectAccessReview", "spec", spec);
+    byte[] response =
+        client.send(ApiRequest.of("POST", REVIEWS, "application/json", Json.write(review)));
+    return Json.tree(response).path("status").path("allowed").asBoolean(false);
+  }
+}

@@ -1,0 +1,16 @@
+package kontiki.orchestrator.client.internal.auth;
+
+/** Rejects a request with an HTTP status. The message becomes the response body. */
+public final class RequestRejectedException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+  private final int status;
+
+  RequestRejectedException(int status, String message) {
+    super(message);
+    this.status = status;
+  }
+
+  public int status() {
+    return status;
+  }
+}
