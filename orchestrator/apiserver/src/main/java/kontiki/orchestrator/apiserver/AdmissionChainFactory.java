@@ -36,6 +36,7 @@ import kontiki.orchestrator.apiserver.admission.policy.MutatingPolicyAdmission;
 import kontiki.orchestrator.apiserver.admission.policy.PolicyParamResolver;
 import kontiki.orchestrator.apiserver.admission.policy.ValidatingPolicyAdmission;
 import kontiki.orchestrator.apiserver.admission.quota.ResourceQuotaAdmission;
+import kontiki.orchestrator.apiserver.admission.webhook.AdmissionWebhookMetrics;
 import kontiki.orchestrator.apiserver.admission.webhook.MutatingWebhookAdmission;
 import kontiki.orchestrator.apiserver.admission.webhook.ValidatingWebhookAdmission;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
@@ -49,9 +50,14 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 final class AdmissionChainFactory {
   private final AccessControlFactory resources;
   private final AdmissionSettings settings;
+  private final AdmissionWebhookMetrics webhookMetrics;
   private final List<AdmissionPlugin> plugins = new ArrayList<>();
 
-  AdmissionChainFactory(AccessControlFactory resources, AdmissionSettings settings) {
+  AdmissionChainFactory(
+      AccessControlFactory resources,
+      AdmissionSettings settings,
+      AdmissionWebhookMetrics webhookMetrics) {
+    this.webhookMetrics = webhookMetrics;
     this.resources = resources;
     this.settings = settings;
   }
@@ -145,7 +151,7 @@ final class AdmissionChainFactory {
     add(
         "MutatingAdmissionWebhook",
         new MutatingWebhookAdmission(
-            cache("mutatingwebhookconfigurations"), matcher, webhookClient));
+            cache("mutatingwebhookconfigurations"), matcher, webhookClient, webhookMetrics));
     add(
         "ValidatingAdmissionPolicy",
         new ValidatingPolicyAdmission(
@@ -156,7 +162,7 @@ final class AdmissionChainFactory {
     add(
         "ValidatingAdmissionWebhook",
         new ValidatingWebhookAdmission(
-            cache("validatingwebhookconfigurations"), matcher, webhookClient));
+            cache("validatingwebhookconfigurations"), matcher, webhookClient, webhookMetrics));
   }
 
   private void add(String name, AdmissionPlugin plugin) {

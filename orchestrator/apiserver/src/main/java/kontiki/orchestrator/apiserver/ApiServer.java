@@ -85,7 +85,7 @@ public final class ApiServer implements AutoCloseable {
     String address = IpAddresses.withPort(advertised, first.getPort());
     this.configReloader =
         core.configReloader(configuration, handlers.authenticators, address, clock);
-    handlers.metrics.with(configReloader::writeMetrics);
+    handlers.metrics.add(configReloader::writeMetrics);
     this.server =
         TlsServer.builder()
             .listen(configuration.listen().toArray(InetSocketAddress[]::new))

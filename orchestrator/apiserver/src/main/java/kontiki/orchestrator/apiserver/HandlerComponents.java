@@ -13,6 +13,7 @@ import kontiki.orchestrator.apiserver.fairness.FlowControl;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
 import kontiki.orchestrator.apiserver.health.CertificateMetrics;
+import kontiki.orchestrator.apiserver.health.ServerVersion;
 import kontiki.orchestrator.apiserver.http.ApiServerAccessLog;
 import kontiki.orchestrator.apiserver.http.CacheSyncGate;
 import kontiki.orchestrator.apiserver.http.ComponentStatusRoutes;
@@ -34,6 +35,9 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
+import kontiki.pki.transport.internal.metrics.BuildInfoMetrics;
+import kontiki.pki.transport.internal.metrics.JvmProcessMetrics;
+import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +50,8 @@ final class HandlerComponents {
   final @Nullable HttpsClient kubeletClient;
   final ConnectRoutes connections;
   final FlowControl flowControl;
-  final RequestMetrics metrics;
+  final MetricsRegistry metrics;
+  private final RequestMetrics requests;
 
   private final ApiServerConfiguration configuration;
   private final RegistryComponents core;
@@ -91,11 +96,17 @@ final class HandlerComponents {
             registry.cache("flowschemas.flowcontrol.apiserver.k8s.io"),
             registry.cache("prioritylevelconfigurations.flowcontrol.apiserver.k8s.io"),
             flows);
+    this.requests = new RequestMetrics(core.aggregation::catalog, clock);
     this.metrics =
-        new RequestMetrics()
-            .with(flowControl::writeMetrics)
-            .with(audit::writeMetrics)
-            .with(new CertificateMetrics(registry.cache("nodes"))::write);
+        new MetricsRegistry()
+            .add(JvmProcessMetrics::write)
+            .add(JvmProcessMetrics::writeAllocatedBytes)
+            .add(out -> BuildInfoMetrics.write(out, ServerVersion.GIT_VERSION))
+            .add(requests::write)
+            .add(core::writeMetrics)
+            .add(flowControl::writeMetrics)
+            .add(audit::writeMetrics)
+            .add(new CertificateMetrics(registry.cache("nodes"))::write);
     this.routes = new ResourceRoutes(registry, special.subresources(), responses, tables, random);
   }
 
@@ -119,7 +130,7 @@ final class HandlerComponents {
         authenticators.authentication,
         audit,
         core.authorizer,
-        new ApiServerAccessLog(metrics),
+        new ApiServerAccessLog(requests),
         new FlowControlFilter(flowControl, registry),
         new RequestDispatcher(
             List.of(

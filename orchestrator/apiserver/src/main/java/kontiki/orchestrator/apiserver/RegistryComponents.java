@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.policy.PolicyTypeCheckController;
+import kontiki.orchestrator.apiserver.admission.webhook.AdmissionWebhookMetrics;
 import kontiki.orchestrator.apiserver.aggregation.AggregationController;
 import kontiki.orchestrator.apiserver.aggregation.ApiServiceRegistrar;
 import kontiki.orchestrator.apiserver.aggregation.FrontProxy;
@@ -23,6 +24,7 @@ import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
 import kontiki.orchestrator.apiserver.registry.BuiltinStrategies;
 import kontiki.orchestrator.apiserver.registry.HeapGuard;
+import kontiki.orchestrator.apiserver.registry.ObjectCountMetrics;
 import kontiki.orchestrator.apiserver.registry.ObjectDeleter;
 import kontiki.orchestrator.apiserver.registry.ObjectReader;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
@@ -32,8 +34,10 @@ import kontiki.orchestrator.apiserver.registry.ServiceCidrSource;
 import kontiki.orchestrator.apiserver.registry.ServiceStrategy;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.reload.ConfigReloaderGroup;
+import kontiki.orchestrator.apiserver.storage.MeasuredStorage;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /**
  * Creates the parts of an API server behind its HTTP handlers: storage, watch caches,
@@ -56,6 +60,8 @@ final class RegistryComponents {
   final CrdController crdController;
   final AggregationController aggregation;
   private final AccessControlFactory access;
+  private final MeasuredStorage measuredStorage;
+  private final AdmissionWebhookMetrics webhookMetrics = new AdmissionWebhookMetrics();
 
   /** Creates the components. API aggregation waits until {@code ready} is counted down. */
   RegistryComponents(
@@ -66,7 +72,8 @@ final class RegistryComponents {
       InstantSource clock)
       throws IOException {
     RandomGenerator random = new SecureRandom();
-    this.storage = new EncryptedStorage(store, configuration.encryption().initial());
+    this.measuredStorage = new MeasuredStorage(store);
+    this.storage = new EncryptedStorage(measuredStorage, configuration.encryption().initial());
     ServiceCidrSource ranges =
         new ServiceCidrSource(configuration.services(), resource -> registry().cache(resource));
     this.allocations =
@@ -89,7 +96,7 @@ final class RegistryComponents {
         new ReloadableAuthorizer(
             access.authorizerChain(configuration.authorization().initial(), policy, rbac));
     this.admission =
-        new AdmissionChainFactory(access, configuration.admission())
+        new AdmissionChainFactory(access, configuration.admission(), webhookMetrics)
             .create(authorizer, rbac, this::registry, webhookClient, clock);
     this.compactor = new StorageCompactor(storage, feed, configuration.store().historyRetention());
     this.registry =
@@ -108,6 +115,16 @@ final class RegistryComponents {
             frontProxy,
             new ApiServiceRegistrar(registry, clock),
             ResourceMetricsRoutes.TYPES);
+  }
+
+  void writeMetrics(MetricsWriter out) {
+    measuredStorage.writeMetrics(out);
+    new ObjectCountMetrics(registry).write(out);
+    webhookMetrics.write(out);
+    webhookClient.writeMetrics(out);
+    typeCheckController.writeMetrics(out);
+    crdController.writeMetrics(out);
+    aggregation.writeMetrics(out);
   }
 
   private ResourceRegistry registry() {

@@ -7,6 +7,7 @@ import java.util.List;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionSettings;
+import kontiki.orchestrator.apiserver.admission.webhook.AdmissionWebhookMetrics;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
@@ -59,7 +60,7 @@ class AdmissionOrderTest {
     try (WebhookClient callouts =
         new WebhookClient(new ServiceResolver(rules.resourceNamed("services")))) {
       AdmissionChain admission =
-          new AdmissionChainFactory(rules, AdmissionSettings.DEFAULT)
+          new AdmissionChainFactory(rules, AdmissionSettings.DEFAULT, new AdmissionWebhookMetrics())
               .create(
                   Authorizer.alwaysAllow(),
                   rules.rbac(),

@@ -16,11 +16,13 @@ import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.cache.ResyncMetrics;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.StorageException;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,8 @@ public final class AggregationController implements AutoCloseable {
   private final ApiServiceRegistrar apiServices;
   private final List<ResourceType> fallbackTypes;
   private final ApiServiceAvailabilityProbe probe;
+  private final ResyncMetrics resyncs;
+  private final ApiServiceMetrics availability = new ApiServiceMetrics();
   private final Thread thread;
   private volatile View view;
   private volatile boolean initialCheckDone;
@@ -68,6 +72,7 @@ public final class AggregationController implements AutoCloseable {
     this.registry = registry;
     this.ready = ready;
     this.resource = registry.resource(ApiServiceRegistrar.RESOURCE);
+    this.resyncs = resource.cache().measureResyncs("RemoteAvailabilityController");
     this.apiServices = apiServices;
     this.probe = new ApiServiceAvailabilityProbe(proxy, registry.resource("services"));
     this.fallbackTypes = List.copyOf(fallbackTypes);
@@ -84,6 +89,11 @@ public final class AggregationController implements AutoCloseable {
     }
     backends.values().forEach(backend -> types.addAll(backend.types()));
     return new View(local, Map.copyOf(backends), local.with(types));
+  }
+
+  public void writeMetrics(MetricsWriter out) {
+    resyncs.write(out);
+    availability.write(out, resource.cache().all().stream().map(CachedObject::name).toList());
   }
 
   public void start() {
@@ -138,7 +148,9 @@ public final class AggregationController implements AutoCloseable {
       long nextCheck = System.nanoTime();
       long changes = -1;
       while (true) {
+        resyncs.syncStarted();
         WatchCache.Snapshot state = resource.cache().snapshot("");
+        boolean failed = false;
         try {
           ResourceCatalog local = registry.catalog();
           boolean due = System.nanoTime() - nextCheck >= 0 || changes != resource.cache().changes();
@@ -150,9 +162,11 @@ public final class AggregationController implements AutoCloseable {
           }
           apiServices.syncLocal(local, state.objects());
         } catch (StorageException | StatusException e) {
+          failed = true;
           LOG.warn(
               "APIService sync failed retry_ms={} cause={}", SYNC_INTERVAL_MILLIS, e.getMessage());
         }
+        resyncs.syncFinished(failed);
         WatchCache.Cursor cursor = resource.cache().cursorAfter(state.revision());
         if (cursor != null) {
           cursor.poll(SYNC_INTERVAL_MILLIS);
@@ -191,12 +205,10 @@ public final class AggregationController implements AutoCloseable {
     }
     view = view(local, found);
     initialCheckDone = true;
-    names.forEach((version, name) -> {
-      AggregatedBackend backend = found.get(version);
-      if (backend != null) {
-        apiServices.updateStatus(name, backend.condition());
-      }
-    });
+    Map<String, AggregatedBackend.Condition> conditions = new TreeMap<>();
+    found.forEach((version, backend) -> conditions.put(names.get(version), backend.condition()));
+    availability.record(conditions);
+    conditions.forEach(apiServices::updateStatus);
     return found.values().stream().allMatch(backend -> backend.condition().available());
   }
 

@@ -34,6 +34,7 @@ public final class WatchCache {
   private boolean closed;
   private final List<Storage.Event> earlyEvents = new ArrayList<>();
   private final AtomicLong changes = new AtomicLong();
+  private volatile @Nullable ResyncMetrics resyncs;
 
   /**
    * @param prefix the resource's key prefix in the datastore, ending in '/'
@@ -65,7 +66,7 @@ public final class WatchCache {
       history = new EventRingBuffer(atRevision);
       revision = atRevision;
       epoch++;
-      changes.incrementAndGet();
+      countChanges(1);
       synced = true;
       changed.signalAll();
     } finally {
@@ -147,7 +148,7 @@ public final class WatchCache {
           history.add(new WatchCacheEvent(type, current, last));
         }
       }
-      changes.addAndGet(events.size());
+      countChanges(events.size());
       revision = Math.max(revision, upToRevision);
       changed.signalAll();
     } finally {
@@ -163,6 +164,21 @@ public final class WatchCache {
     } finally {
       lock.unlock();
     }
+  }
+
+  private void countChanges(int count) {
+    changes.addAndGet(count);
+    ResyncMetrics metrics = resyncs;
+    if (metrics != null && count > 0) {
+      metrics.recordChange();
+    }
+  }
+
+  /** Starts to measure the one controller that syncs all objects of this cache after a change. */
+  public ResyncMetrics measureResyncs(String queueName) {
+    ResyncMetrics metrics = new ResyncMetrics(queueName);
+    resyncs = metrics;
+    return metrics;
   }
 
   /** Returns a counter for invalidating derived data. It grows if an object may have changed. */

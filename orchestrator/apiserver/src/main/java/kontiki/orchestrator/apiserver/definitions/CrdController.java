@@ -18,6 +18,7 @@ import kontiki.orchestrator.api.custom.VersionConverter;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.cache.ResyncMetrics;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
@@ -27,6 +28,7 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.StorageException;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,7 @@ public final class CrdController implements AutoCloseable {
   private final InstantSource clock;
   private final StoredResource definitions;
   private final CrdFinalizer cleanup;
+  private final ResyncMetrics resyncs;
   private final Thread thread;
   private Map<String, ServedResource> resources = Map.of();
 
@@ -79,8 +82,13 @@ public final class CrdController implements AutoCloseable {
     this.feed = feed;
     this.clock = clock;
     this.definitions = registry.resource("customresourcedefinitions.apiextensions.k8s.io");
+    this.resyncs = definitions.cache().measureResyncs("crdEstablishing");
     this.cleanup = new CrdFinalizer(registry, definitions);
     this.thread = Thread.ofVirtual().name("definitions").unstarted(this::run);
+  }
+
+  public void writeMetrics(MetricsWriter out) {
+    resyncs.write(out);
   }
 
   public void start() {
@@ -102,6 +110,7 @@ public final class CrdController implements AutoCloseable {
         LOG.debug("waiting for caches to sync");
       }
       while (true) {
+        resyncs.syncStarted();
         WatchCache.Snapshot state = definitions.cache().snapshot("");
         boolean converged;
         try {
@@ -110,6 +119,7 @@ public final class CrdController implements AutoCloseable {
           LOG.warn("CRD sync failed, retry_ms={} cause={}", RETRY_MILLIS, e.getMessage());
           converged = false;
         }
+        resyncs.syncFinished(!converged);
         WatchCache.Cursor cursor = definitions.cache().cursorAfter(state.revision());
         if (cursor != null) {
           cursor.poll(converged ? IDLE_MILLIS : RETRY_MILLIS);

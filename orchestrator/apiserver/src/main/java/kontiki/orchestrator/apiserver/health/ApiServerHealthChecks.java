@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import kontiki.pki.transport.internal.metrics.HealthCheckMetrics;
+import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.jspecify.annotations.Nullable;
 
 /** The API server's liveness and readiness checks. Thread-safe once all checks have been added. */
@@ -14,6 +16,7 @@ public final class ApiServerHealthChecks {
   private record Check(Set<String> endpoints, Supplier<@Nullable String> problem) {}
 
   private final Map<String, Check> checks = new LinkedHashMap<>();
+  private final HealthCheckMetrics results = new HealthCheckMetrics();
 
   public ApiServerHealthChecks addReadinessCheck(String name, Supplier<@Nullable String> problem) {
     checks.put(name, new Check(Set.of("readyz"), problem));
@@ -33,6 +36,11 @@ public final class ApiServerHealthChecks {
   public ApiServerHealthChecks addLivenessCheck(String name, Supplier<@Nullable String> problem) {
     checks.put(name, new Check(Set.of("readyz", "healthz", "livez"), problem));
     return this;
+  }
+
+  /** Returns the page {@code /metrics/slis}: the results of the checks that have been run. */
+  public MetricsRegistry metrics() {
+    return results.page();
   }
 
   /** The result of running checks. */
@@ -64,6 +72,7 @@ public final class ApiServerHealthChecks {
       }
       String problem = each.getValue().problem().get();
       ok &= problem == null;
+      results.record(name, endpoint, problem == null);
       lines.add(problem == null ? "[+]" + name + " ok" : "[-]" + name + " failed: " + problem);
     }
     if (!found) {

@@ -39,6 +39,7 @@ public final class ApiRequest {
   private final List<String> warnings = new ArrayList<>();
   private ApiUserInfo user = ApiUserInfo.anonymous();
   private int status;
+  private boolean dispatched;
   private String flowSchemaUid = "";
   private String priorityLevelUid = "";
   private Runnable initializedCallback = () -> {};
@@ -94,6 +95,15 @@ public final class ApiRequest {
   void setFlowControlUids(String flowSchema, String priorityLevel) {
     flowSchemaUid = flowSchema;
     priorityLevelUid = priorityLevel;
+  }
+
+  /** Notes that the request has passed flow control and authorization. */
+  void markDispatched() {
+    dispatched = true;
+  }
+
+  boolean isDispatched() {
+    return dispatched;
   }
 
   void onInitialized(Runnable action) {

@@ -21,6 +21,7 @@ public final class ApiServerAccessLog {
   }
 
   void received(ApiRequest request) {
+    metrics.recordAuthentication(request);
     if (LOG.isTraceEnabled()) {
       LOG.trace("request={} received path={}", request.id(), quoteIfNeeded(request.info().path()));
     }

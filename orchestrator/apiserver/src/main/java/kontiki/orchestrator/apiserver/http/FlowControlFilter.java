@@ -8,6 +8,7 @@ import kontiki.orchestrator.apiserver.fairness.FlowControl.Permit;
 import kontiki.orchestrator.apiserver.fairness.WatchTracker;
 import kontiki.orchestrator.apiserver.fairness.WatchTracker.Scope;
 import kontiki.orchestrator.apiserver.fairness.WatchTracker.WorkEstimate;
+import kontiki.orchestrator.apiserver.health.ExcludedLatency;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,7 @@ public final class FlowControlFilter {
     if (info.isLongRunning() && !info.verb().equals("watch")) {
       return new Reservation(Permit.UNLIMITED, () -> {});
     }
-    Permit permit = flow.acquire(estimateWork(request));
+    Permit permit = awaitSeats(flow, estimateWork(request));
     request.onInitialized(permit::close);
     yieldIfBusy(request);
     if (!info.verb().equals("watch")) {
@@ -61,6 +62,15 @@ public final class FlowControlFilter {
     Scope watched = watchScope(request);
     watchTracker.register(watched);
     return new Reservation(permit, () -> watchTracker.unregister(watched));
+  }
+
+  private static Permit awaitSeats(Flow flow, WorkEstimate work) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    try {
+      return flow.acquire(work);
+    } finally {
+      ExcludedLatency.addSince(startNanos);
+    }
   }
 
   private WorkEstimate estimateWork(ApiRequest request) {

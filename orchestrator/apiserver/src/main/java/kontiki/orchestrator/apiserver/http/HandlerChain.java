@@ -13,6 +13,7 @@ import kontiki.orchestrator.apiserver.authentication.RequestAuthenticator;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationDecision;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
+import kontiki.orchestrator.apiserver.health.ExcludedLatency;
 import kontiki.orchestrator.apiserver.http.FlowControlFilter.Reservation;
 import kontiki.orchestrator.apiserver.http.RequestMetrics.InFlightRequest;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
@@ -69,6 +70,7 @@ public final class HandlerChain implements HttpHandler {
     AuditContext trail = audit.newContext();
     ScopedValue.where(CurrentRequestId.REQUEST_ID, id)
         .where(AuditContext.CURRENT, trail)
+        .where(ExcludedLatency.CURRENT, new ExcludedLatency())
         .call(() -> serve(newRequest(exchange, id, trail)));
   }
 

@@ -9,13 +9,15 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
 import kontiki.orchestrator.apiserver.health.ServerVersion;
 import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.internal.metrics.HealthCheckMetrics;
+import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 
 /** Serves non-resource paths: health, version, metrics and discovery. Thread-safe. */
 public final class NonResourceRoutes implements RequestDispatcher.PathRoute {
   private static final String PLAIN_TEXT = "text/plain; charset=utf-8";
 
   private final ApiServerHealthChecks health;
-  private final RequestMetrics metrics;
+  private final MetricsRegistry metrics;
   private final RequestDispatcher.PathRoute discovery;
   private final RequestDispatcher.PathRoute openApi;
   private final RequestDispatcher.PathRoute tokens;
@@ -25,7 +27,7 @@ public final class NonResourceRoutes implements RequestDispatcher.PathRoute {
    */
   public NonResourceRoutes(
       ApiServerHealthChecks health,
-      RequestMetrics metrics,
+      MetricsRegistry metrics,
       RequestDispatcher.PathRoute discovery,
       RequestDispatcher.PathRoute openApi,
       RequestDispatcher.PathRoute tokens) {
@@ -50,19 +52,20 @@ public final class NonResourceRoutes implements RequestDispatcher.PathRoute {
         request.respond(200, "application/json", Json.writeIndented(ServerVersion.document()));
         yield true;
       }
-      case "metrics" -> {
-        request.respond(
-            200,
-            "text/plain; version=0.0.4; charset=utf-8",
-            metrics.text().getBytes(StandardCharsets.UTF_8));
-        yield true;
-      }
+      case "metrics" -> serveMetrics(request, path);
       case "openapi" -> openApi.serve(request);
       case ".well-known", "openid" -> tokens.serve(request);
       case "api", "apis" -> discovery.serve(request);
       case "" -> serveRoot(request);
       default -> false;
     };
+  }
+
+  private boolean serveMetrics(ApiRequest request, String path) {
+    MetricsRegistry page = path.equals(HealthCheckMetrics.PATH) ? health.metrics() : metrics;
+    request.respond(
+        200, MetricsRegistry.CONTENT_TYPE, page.text().getBytes(StandardCharsets.UTF_8));
+    return true;
   }
 
   private static boolean serveRoot(ApiRequest request) {
@@ -73,6 +76,7 @@ public final class NonResourceRoutes implements RequestDispatcher.PathRoute {
             "/healthz",
             "/livez",
             "/metrics",
+            HealthCheckMetrics.PATH,
             "/openapi/v2",
             "/openapi/v3",
             "/readyz",

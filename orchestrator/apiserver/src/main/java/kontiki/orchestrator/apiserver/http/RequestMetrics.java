@@ -1,30 +1,54 @@
 package kontiki.orchestrator.apiserver.http;
 
-import com.sun.management.ThreadMXBean;
-import java.lang.management.ManagementFactory;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
+import kontiki.orchestrator.api.catalog.ResourceCatalog;
+import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.apiserver.health.ExcludedLatency;
 import kontiki.orchestrator.apiserver.registry.ObjectPatcher;
+import kontiki.orchestrator.apiserver.storage.MeasuredStorage;
 import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.MetricNumbers;
 import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
-import kontiki.pki.transport.internal.metrics.ProcessMetrics;
 
 /**
  * Records request counts and latencies by verb, resource and code, under the metric names that
  * Kubernetes uses. Thread-safe.
  */
 public final class RequestMetrics {
-  /** The maximum number of label sets. Further requests are counted by verb only. */
+  /** The maximum number of label sets. Further requests are counted by verb and scope. */
   static final int SERIES_MAX = 4_096;
 
-  private static final double[] BUCKETS = {
-    0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 2, 5, 10, 30, 60
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final int GATEWAY_TIMEOUT = 504;
+  private static final double[] BUCKETS = MeasuredStorage.requestBuckets();
+
+  /** The same bounds, from 0.05 s. */
+  private static final double[] SLI_BUCKETS = Arrays.copyOfRange(BUCKETS, 2, BUCKETS.length);
+
+  /** From 30 minutes to 360 days, in seconds. */
+  private static final double[] CERTIFICATE_BUCKETS = {
+    0,
+    1_800,
+    3_600,
+    7_200,
+    21_600,
+    43_200,
+    86_400,
+    172_800,
+    345_600,
+    604_800,
+    2_592_000,
+    7_776_000,
+    15_552_000,
+    31_104_000
   };
 
   /** The labels of a request series. */
@@ -45,19 +69,22 @@ public final class RequestMetrics {
     }
 
     /** Drops the labels whose values clients control. */
-    Labels verbOnly() {
-      return new Labels("", "", "", "", verb, "");
+    Labels withoutResource() {
+      return new Labels("", "", scope, "", verb, "");
     }
 
     private static String scope(RequestInfo info) {
-      if (!info.name().isEmpty()) {
+      if (!info.name().isEmpty() || info.verb().equals("create")) {
         return "resource";
       }
       return info.namespace().isEmpty() ? "cluster" : "namespace";
     }
 
-    /** Returns the HTTP method, or LIST, WATCH or APPLY for those operations. */
+    /** Returns the HTTP method, or LIST, WATCH, APPLY or CONNECT for those operations. */
     private static String verb(ApiRequest request) {
+      if (request.info().isLongRunning() && !request.info().verb().equals("watch")) {
+        return "CONNECT";
+      }
       return switch (request.info().verb()) {
         case "watch" -> "WATCH";
         case "list" -> "LIST";
@@ -87,14 +114,66 @@ public final class RequestMetrics {
 
   private static final class Series {
     final Histogram durations = Histogram.seconds(BUCKETS);
+    final Histogram sliDurations = Histogram.seconds(SLI_BUCKETS);
     final Map<Integer, LongAdder> byCode = new ConcurrentHashMap<>();
+    final Map<Integer, LongAdder> terminationsByCode = new ConcurrentHashMap<>();
+
+    void write(MetricsWriter out, String[] pairs) {
+      write(
+          out.counter("apiserver_request_total", "Completed requests by status code."),
+          byCode,
+          pairs);
+      write(
+          out.counter(
+              "apiserver_request_terminations_total",
+              "Requests that were rejected because of overload, or that timed out."),
+          terminationsByCode,
+          pairs);
+      if (durations.count() > 0) {
+        out.histogram("apiserver_request_duration_seconds", "Request latency.", durations, pairs);
+        out.histogram(
+            "apiserver_request_sli_duration_seconds",
+            "Request latency without admission webhooks and flow control queues.",
+            sliDurations,
+            pairs);
+      }
+    }
+
+    private static void write(Family family, Map<Integer, LongAdder> counts, String[] pairs) {
+      counts.forEach((code, count) ->
+          family.sample(count.sum(), MetricsWriter.concat(pairs, "code", code.toString())));
+    }
   }
 
   private final Map<Labels, Series> series = new ConcurrentHashMap<>();
   private final Map<Labels, Long> longRunning = new ConcurrentHashMap<>();
   private final LongAdder readOnlyInFlight = new LongAdder();
   private final LongAdder mutatingInFlight = new LongAdder();
-  private final List<Consumer<MetricsWriter>> extraSources = new CopyOnWriteArrayList<>();
+  private final Histogram certificateLifetimes = Histogram.numbers(CERTIFICATE_BUCKETS);
+  private final Supplier<ResourceCatalog> catalog;
+  private final InstantSource clock;
+
+  /**
+   * @param catalog returns the served resources
+   */
+  public RequestMetrics(Supplier<ResourceCatalog> catalog, InstantSource clock) {
+    this.catalog = catalog;
+    this.clock = clock;
+    // Lets queries tell a server without terminations from one without the metric.
+    Series reads = new Series();
+    reads.terminationsByCode.put(TOO_MANY_REQUESTS, new LongAdder());
+    series.put(new Labels("", "", "", "", "GET", ""), reads);
+  }
+
+  /** Records the remaining lifetime of the client certificate, if the request has one. */
+  void recordAuthentication(ApiRequest request) {
+    List<X509Certificate> chain = request.exchange().peerCertificates();
+    if (!chain.isEmpty()) {
+      certificateLifetimes.record(
+          TimeUnit.MILLISECONDS.toSeconds(
+              chain.getFirst().getNotAfter().toInstant().toEpochMilli() - clock.millis()));
+    }
+  }
 
   /** Counts a request as in flight until closed. */
   interface InFlightRequest extends AutoCloseable {
@@ -104,6 +183,7 @@ public final class RequestMetrics {
 
   /** Marks a request as in flight. Long-running requests are counted per label set. */
   InFlightRequest begin(ApiRequest request) {
+    request.markDispatched();
     RequestInfo info = request.info();
     if (info.isLongRunning()) {
       Labels labels = limitCardinality(longRunning, Labels.of(request));
@@ -122,52 +202,55 @@ public final class RequestMetrics {
     return request.status() > 0 && request.status() < 400;
   }
 
+  /** Returns whether an authorized request was for a resource that exists. */
+  private boolean isForServedResource(ApiRequest request) {
+    RequestInfo info = request.info();
+    ResourceType type =
+        request.isDispatched()
+            ? catalog.get().byPlural(info.group(), info.version(), info.resource())
+            : null;
+    return type != null
+        && (info.subresource().isEmpty() || type.hasSubresource(info.subresource()));
+  }
+
+  /** A handler's own 429, such as that of a blocked eviction, is no sign of overload. */
+  private static boolean wasTerminated(ApiRequest request) {
+    return request.status() == GATEWAY_TIMEOUT
+        || (request.status() == TOO_MANY_REQUESTS && !request.isDispatched());
+  }
+
+  /** Records a finished request. Must be called in the scope of its {@link ExcludedLatency}. */
   void recordCompletion(ApiRequest request, long nanos) {
     Labels labels = Labels.of(request);
-    boolean known = succeeded(request) || series.containsKey(labels);
+    boolean known =
+        succeeded(request) || series.containsKey(labels) || isForServedResource(request);
     Series entry =
         series.computeIfAbsent(
-            known ? limitCardinality(series, labels) : labels.verbOnly(), _ -> new Series());
+            known ? limitCardinality(series, labels) : labels.withoutResource(), _ -> new Series());
     entry.byCode.computeIfAbsent(request.status(), key -> new LongAdder()).increment();
+    if (wasTerminated(request)) {
+      entry.terminationsByCode.computeIfAbsent(request.status(), _ -> new LongAdder()).increment();
+    }
     if (!request.info().isLongRunning()) {
       entry.durations.record(nanos);
+      entry.sliDurations.record(nanos - ExcludedLatency.CURRENT.get().nanos());
     }
   }
 
   private static Labels limitCardinality(Map<Labels, ?> all, Labels labels) {
-    return all.size() < SERIES_MAX || all.containsKey(labels) ? labels : labels.verbOnly();
+    return all.size() < SERIES_MAX || all.containsKey(labels) ? labels : labels.withoutResource();
   }
 
-  /** Adds another source of metrics. */
-  public RequestMetrics with(Consumer<MetricsWriter> source) {
-    extraSources.add(source);
-    return this;
-  }
-
-  /** Returns the metrics in Prometheus text format. */
-  public String text() {
-    MetricsWriter out = new MetricsWriter();
+  public void write(MetricsWriter out) {
     Family inFlight = out.gauge("apiserver_current_inflight_requests", "Requests in progress.");
     inFlight.sample(mutatingInFlight.sum(), "request_kind", "mutating");
     inFlight.sample(readOnlyInFlight.sum(), "request_kind", "readOnly");
     Family open = out.gauge("apiserver_longrunning_requests", "Open long-running requests.");
     longRunning.forEach((labels, count) -> open.sample(count, labels.pairs()));
-    Family completed = out.counter("apiserver_request_total", "Completed requests by status code.");
-    series.forEach((labels, entry) -> {
-      String[] pairs = labels.pairs();
-      entry.byCode.forEach((code, count) ->
-          completed.sample(count.sum(), MetricsWriter.concat(pairs, "code", code.toString())));
-      out.histogram(
-          "apiserver_request_duration_seconds", "Request latency.", entry.durations, pairs);
-    });
-    ProcessMetrics.write(out);
-    if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads) {
-      out.counter(
-          "jvm_memory_allocated_bytes_total",
-          "Bytes allocated on the heap.",
-          threads.getTotalThreadAllocatedBytes());
-    }
-    extraSources.forEach(source -> source.accept(out));
-    return MetricNumbers.withPlainValues(out.text());
+    series.forEach((labels, entry) -> entry.write(out, labels.pairs()));
+    out.histogram(
+        "apiserver_client_certificate_expiration_seconds",
+        "Remaining lifetime of the client certificates of requests.",
+        certificateLifetimes);
   }
 }

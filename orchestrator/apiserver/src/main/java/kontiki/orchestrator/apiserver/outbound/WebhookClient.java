@@ -22,6 +22,8 @@ import kontiki.pki.ca.PkiException;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.ServerProof;
 import kontiki.pki.transport.TlsIdentity;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.RestClientMetrics;
 
 /**
  * Calls webhooks: posts a JSON document and reads the JSON response. Connections are reused. As in
@@ -36,6 +38,7 @@ public final class WebhookClient implements AutoCloseable {
   private static final int KEYS_MAX = 1_000_000;
 
   private final ServiceResolver services;
+  private final RestClientMetrics metrics = new RestClientMetrics();
   private final Map<ServerProof, HttpsClient> clients =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -49,6 +52,11 @@ public final class WebhookClient implements AutoCloseable {
 
   public WebhookClient(ServiceResolver services) {
     this.services = services;
+    metrics.initialize("POST");
+  }
+
+  public void writeMetrics(MetricsWriter out) {
+    metrics.write(out);
   }
 
   /**
@@ -76,8 +84,7 @@ public final class WebhookClient implements AutoCloseable {
               .header("accept", "application/json")
               .POST(HttpRequest.BodyPublishers.ofByteArray(Json.write(document)))
               .build();
-      HttpResponse<byte[]> response = send(client(target), request, limits);
-      return read(response, limits);
+      return read(sendAndRecord(target, request, limits), limits);
     } catch (IOException | IllegalArgumentException | PkiException e) {
       String displayUrl = target.displayUrl();
       String query = (displayUrl.contains("?") ? "&" : "?") + timeout;
@@ -107,6 +114,26 @@ public final class WebhookClient implements AutoCloseable {
           server ->
               HttpsClient.createTowards(
                   TlsIdentity.ofPem(null, null, server.authorities()), server));
+    }
+  }
+
+  private HttpResponse<byte[]> sendAndRecord(
+      WebhookEndpoint target, HttpRequest request, Limits limits)
+      throws IOException, InterruptedException {
+    long startNanos = System.nanoTime();
+    int status = RestClientMetrics.NO_RESPONSE;
+    try {
+      HttpResponse<byte[]> response = send(client(target), request, limits);
+      status = response.statusCode();
+      return response;
+    } finally {
+      URI address = request.uri();
+      String host = target.isService() ? target.serverName() : address.getHost();
+      metrics.record(
+          address.getPort() < 0 ? host : host + ":" + address.getPort(),
+          request.method(),
+          status,
+          System.nanoTime() - startNanos);
     }
   }
 

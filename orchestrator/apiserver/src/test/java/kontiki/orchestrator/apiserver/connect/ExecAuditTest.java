@@ -66,7 +66,7 @@ class ExecAuditTest {
       TestPods.inDefault(client).create("p", "10.1.1.1", 7, "],'nodeName':'kn1'");
       try (WebSocketClient exec = new WebSocketClient(server, CAT, "v5.channel.k8s.io")) {
         assertThat(exec.receive()).isNotEmpty();
-        assertThat(open(client)).contains("verb=\"GET\"").endsWith(" 1");
+        assertThat(open(client)).contains("verb=\"CONNECT\"").endsWith(" 1");
         assertThat(events(log))
             .extracting(event -> event.string("stage"))
             .containsExactly("RequestReceived", "ResponseStarted");

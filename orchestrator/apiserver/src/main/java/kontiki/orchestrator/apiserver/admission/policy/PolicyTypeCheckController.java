@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.admission.policy;
 import kontiki.orchestrator.api.cel.TypeChecking;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.cache.ResyncMetrics;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
@@ -11,6 +12,7 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.StorageException;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,12 +29,18 @@ public final class PolicyTypeCheckController implements AutoCloseable {
   private final ResourceRegistry registry;
   private final WatchCacheUpdater feed;
   private final StoredResource policies;
+  private final ResyncMetrics resyncs;
   private final Thread thread = Thread.ofVirtual().name("policy-types").unstarted(this::run);
 
   public PolicyTypeCheckController(ResourceRegistry registry, WatchCacheUpdater feed) {
     this.registry = registry;
     this.feed = feed;
     this.policies = registry.resource("validatingadmissionpolicies.admissionregistration.k8s.io");
+    this.resyncs = policies.cache().measureResyncs("validatingadmissionpolicy-status");
+  }
+
+  public void writeMetrics(MetricsWriter out) {
+    resyncs.write(out);
   }
 
   public void start() {
@@ -45,11 +53,13 @@ public final class PolicyTypeCheckController implements AutoCloseable {
         LOG.debug("waiting for caches to sync");
       }
       while (true) {
+        resyncs.syncStarted();
         WatchCache.Snapshot state = policies.cache().snapshot("");
         boolean upToDate = true;
         for (CachedObject each : state.objects()) {
           upToDate &= syncStatus(each);
         }
+        resyncs.syncFinished(!upToDate);
         WatchCache.Cursor cursor = policies.cache().cursorAfter(state.revision());
         if (cursor != null) {
           cursor.poll(upToDate ? IDLE_MILLIS : RETRY_MILLIS);

@@ -28,10 +28,13 @@ public final class MutatingWebhookAdmission implements AdmissionPlugin {
   private final WebhookInvoker invoker;
 
   public MutatingWebhookAdmission(
-      WatchCache configurations, AdmissionMatcher matcher, WebhookClient client) {
+      WatchCache configurations,
+      AdmissionMatcher matcher,
+      WebhookClient client,
+      AdmissionWebhookMetrics metrics) {
     this.webhooks = new WebhookSource(configurations);
     this.matcher = matcher;
-    this.invoker = new WebhookInvoker(client);
+    this.invoker = new WebhookInvoker(client, metrics, "admit");
   }
 
   @Override

@@ -13,6 +13,7 @@ import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
 import kontiki.orchestrator.apiserver.admission.matching.VersionedAttributes;
 import kontiki.orchestrator.apiserver.admission.webhook.AdmissionReviewCodec.AdmissionResponse;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
+import kontiki.orchestrator.apiserver.health.ExcludedLatency;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +28,13 @@ public final class ValidatingWebhookAdmission implements AdmissionPlugin {
   private final WebhookInvoker invoker;
 
   public ValidatingWebhookAdmission(
-      WatchCache configurations, AdmissionMatcher matcher, WebhookClient client) {
+      WatchCache configurations,
+      AdmissionMatcher matcher,
+      WebhookClient client,
+      AdmissionWebhookMetrics metrics) {
     this.webhooks = new WebhookSource(configurations);
     this.matcher = matcher;
-    this.invoker = new WebhookInvoker(client);
+    this.invoker = new WebhookInvoker(client, metrics, "validating");
   }
 
   private record Invocation(AdmissionWebhook webhook, ResourceType versionedType) {}
@@ -65,11 +69,14 @@ public final class ValidatingWebhookAdmission implements AdmissionPlugin {
       return responses;
     }
     List<CompletableFuture<@Nullable AdmissionResponse>> futures = new ArrayList<>();
+    long startNanos = System.nanoTime();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Invocation each : invocations) {
         futures.add(CompletableFuture.supplyAsync(() -> invoke(each, request), threads));
       }
     }
+    // The calls ran on other threads, where the invoker does not see this request.
+    ExcludedLatency.addSince(startNanos);
     for (CompletableFuture<@Nullable AdmissionResponse> each : futures) {
       try {
         responses.add(each.join());

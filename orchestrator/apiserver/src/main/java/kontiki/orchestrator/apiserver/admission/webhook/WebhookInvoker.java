@@ -9,6 +9,7 @@ import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.admission.matching.VersionedAttributes;
 import kontiki.orchestrator.apiserver.admission.webhook.AdmissionReviewCodec.AdmissionResponse;
 import kontiki.orchestrator.apiserver.admission.webhook.AdmissionReviewCodec.InvalidResponseException;
+import kontiki.orchestrator.apiserver.health.ExcludedLatency;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
@@ -24,11 +25,21 @@ final class WebhookInvoker {
   /** Large enough for an object and its base64-encoded patch, with headroom. */
   static final long MAX_RESPONSE_BYTES = 8 << 20;
 
+  /** The code in the metrics for a call without a valid response. */
+  private static final int CALL_FAILED = 500;
+
   private static final Logger LOG = LoggerFactory.getLogger(WebhookInvoker.class);
 
   private final WebhookClient client;
+  private final AdmissionWebhookMetrics metrics;
+  private final String type;
 
-  WebhookInvoker(WebhookClient client) {
+  /**
+   * @param type the label that tells mutating from validating webhooks in the metrics
+   */
+  WebhookInvoker(WebhookClient client, AdmissionWebhookMetrics metrics, String type) {
+    this.metrics = metrics;
+    this.type = type;
     this.client = client;
   }
 
@@ -43,6 +54,27 @@ final class WebhookInvoker {
       throw ApiErrors.badRequest(
           "admission webhook \"" + webhook.name() + "\" does not support dry run");
     }
+    long startNanos = System.nanoTime();
+    int code = CALL_FAILED;
+    boolean rejected = !webhook.failsOpen();
+    try {
+      AdmissionResponse response = call(webhook, attributes);
+      if (response != null) {
+        rejected = !response.allowed();
+        code = rejected ? toStatusException(webhook, response.result()).code() : 200;
+      }
+      return response;
+    } finally {
+      String operation = attributes.request().operation().name();
+      metrics.record(
+          new AdmissionWebhookMetrics.Call(webhook.name(), type, operation, code, rejected),
+          System.nanoTime() - startNanos);
+      ExcludedLatency.addSince(startNanos);
+    }
+  }
+
+  private @Nullable AdmissionResponse call(
+      AdmissionWebhook webhook, VersionedAttributes attributes) {
     String uid = UUID.randomUUID().toString();
     JsonObject review =
         AdmissionReviewCodec.encodeRequest(webhook.reviewVersion(), uid, attributes);

@@ -1,5 +1,6 @@
 package kontiki.pki.transport.internal.metrics;
 
+import com.sun.management.ThreadMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
@@ -24,6 +25,16 @@ public final class JvmProcessMetrics {
         ManagementFactory.getThreadMXBean().getThreadCount());
     out.gauge(
         "jvm_runtime_info", "JVM version information.", 1, "version", Runtime.version().toString());
+  }
+
+  /** Writes the total heap allocation, which benchmarks divide by the number of requests. */
+  public static void writeAllocatedBytes(MetricsWriter out) {
+    if (ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads) {
+      out.counter(
+          "jvm_memory_allocated_bytes_total",
+          "Bytes allocated on the heap.",
+          threads.getTotalThreadAllocatedBytes());
+    }
   }
 
   static void writeStartTime(MetricsWriter out) {
