@@ -50,6 +50,8 @@ import kontiki.node.kubelet.settings.PidLogImageLimits;
 import kontiki.node.kubelet.shutdown.HostShutdownDetector;
 import kontiki.node.kubelet.shutdown.NodeShutdownManager;
 import kontiki.node.kubelet.stats.EvictionStatsProvider;
+import kontiki.node.kubelet.stats.KubeletCertificateMetrics;
+import kontiki.node.kubelet.stats.RuntimeOperationMetrics;
 import kontiki.node.kubelet.stats.StatsHandler;
 import kontiki.node.kubelet.volume.Mounter;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
@@ -59,6 +61,7 @@ import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.ObjectBudget;
+import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.pki.transport.TlsIdentity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +101,9 @@ public final class Kubelet implements AutoCloseable {
   private final NodePredicateAdmitHandler nodeAdmitter;
   private final NodeLeaseController lease;
   private final StreamingHandler streams;
+  private final ComponentMetrics metrics = new ComponentMetrics();
+  private final KubeletCertificateMetrics certificates;
+  private final StatsHandler stats;
   private final KubeletServer server;
   private final List<PeriodicTask> tasks = new ArrayList<>();
   private final Thread sources = Thread.ofVirtual().name("sources").unstarted(this::watchPods);
@@ -105,18 +111,36 @@ public final class Kubelet implements AutoCloseable {
   /**
    * The kubelet's dependencies. The caller owns and closes them.
    *
+   * @param clientIdentity the TLS identity of the client, for the metrics of its certificate
    * @param streams the TLS identity that trusts the container runtime's streaming server
    */
   public record Dependencies(
       CriRuntime runtime,
       ApiClient client,
+      TlsIdentity clientIdentity,
       TlsIdentity identity,
       TlsIdentity streams,
       Mounter mounts,
       CgroupManager cgroups,
-      InstantSource clock) {}
+      InstantSource clock) {
+    /** Returns the same dependencies, with their calls recorded in the metrics. */
+    private Dependencies instrumented(ComponentMetrics metrics) {
+      RuntimeOperationMetrics operations = new RuntimeOperationMetrics();
+      metrics.registry().add(operations::write).add(cgroups::writeMetrics);
+      return new Dependencies(
+          operations.instrument(runtime),
+          metrics.instrument(client),
+          clientIdentity,
+          identity,
+          streams,
+          mounts,
+          cgroups,
+          clock);
+    }
+  }
 
-  private Kubelet(KubeletConfig config, Dependencies deps) throws IOException {
+  private Kubelet(KubeletConfig config, Dependencies given) throws IOException {
+    Dependencies deps = given.instrumented(metrics);
     InstantSource clock = deps.clock();
     ApiClient client = deps.client();
     PodPaths paths = new PodPaths(config.rootDir(), config.logDir());
@@ -187,6 +211,19 @@ public final class Kubelet implements AutoCloseable {
             config, machineInfo, deps.runtime(), client, events, this::pressureState, clock);
     lease = new NodeLeaseController(config.nodeName(), client, node::node, clock);
     streams = new StreamingHandler(pods, deps.runtime(), deps.streams());
+    certificates = new KubeletCertificateMetrics(deps.clientIdentity(), deps.identity(), clock);
+    metrics.registry().add(pods::writeMetrics).add(evictor::writeMetrics).add(certificates::write);
+    stats =
+        new StatsHandler(
+            config,
+            new StatsHandler.Sources(
+                deps.runtime(),
+                pods::pods,
+                pods.probeCounts(),
+                drivers.stats(),
+                machineInfo.memoryBytes(),
+                metrics.registry()),
+            clock);
     server =
         new KubeletServer(
             List.of(new InetSocketAddress(config.nodeIp(), config.port())),
@@ -196,15 +233,7 @@ public final class Kubelet implements AutoCloseable {
                 new KubeletAuthorizer(client, config.nodeName(), clock),
                 new ContainerLogsHandler(pods, paths, clock),
                 streams,
-                new StatsHandler(
-                    config,
-                    new StatsHandler.Sources(
-                        deps.runtime(),
-                        pods::pods,
-                        pods.probeCounts(),
-                        drivers.stats(),
-                        machineInfo.memoryBytes()),
-                    clock),
+                stats,
                 disks,
                 new NodeVolumeRecycler(config.rootDir(), deps.mounts())));
   }
@@ -245,6 +274,8 @@ public final class Kubelet implements AutoCloseable {
     repeat("mirror-pods", mirrors::sync);
     repeat("log-rotation", logs::sync);
     repeat("image-collection", images::sync);
+    repeat("usage-history", stats::sampleUsage);
+    repeat("certificates", certificates::check);
     sources.start();
     LOG.info("node={} event=started port={}", config.nodeName(), config.port());
     return this;

@@ -188,12 +188,14 @@ public final class KubeletCommand implements Callable<Integer> {
             pauseImage,
             resolver.text("--cgroup-root", cgroupRoot, "cgroupRoot"),
             settings.read(file));
+    KubeConfig credentials = KubeConfig.load(kubeconfig);
     try (CriClient runtime = CriClient.open(runtimeEndpoint);
-        ApiClient client = ApiClient.connect(KubeConfig.load(kubeconfig), "kubelet")) {
+        ApiClient client = ApiClient.connect(credentials, "kubelet")) {
       Kubelet.Dependencies deps =
           new Kubelet.Dependencies(
               runtime,
               client,
+              credentials.connection().identity(),
               identity,
               streams,
               new LinuxMounter(),

@@ -115,6 +115,7 @@ public final class KubeletUnderTest implements AutoCloseable {
         new Kubelet.Dependencies(
             runtime,
             client,
+            identity(pki, NODE + "-client"),
             TlsIdentity.load(pki.certificate(set, NODE), pki.key(set, NODE), pki.authority(set)),
             TlsIdentity.trusting(pki.authority(set)),
             new LinuxMounter(),

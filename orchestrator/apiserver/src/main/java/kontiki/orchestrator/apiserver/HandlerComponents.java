@@ -33,6 +33,7 @@ import kontiki.orchestrator.apiserver.monitoring.MetricsTargets;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
+import kontiki.orchestrator.apiserver.usage.UsageHistoryRoutes;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.internal.metrics.BuildInfoMetrics;
@@ -135,6 +136,7 @@ final class HandlerComponents {
         new RequestDispatcher(
             List.of(
                 metricsTargets.routes(new KubeletConnector(registry, kubeletClient), paths),
+                new UsageHistoryRoutes(registry, new KubeletConnector(registry, kubeletClient)),
                 new AggregatedRoutes(core.aggregation, core.frontProxy),
                 new ComponentStatusRoutes(registry, core.feed::problem, responses, clock),
                 new ResourceMetricsRoutes(

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
@@ -44,6 +46,7 @@ class ResourceMetricsTest {
   private static TestApiServer server;
   private static TestClient client;
   private static TlsServer kubelet;
+  private static final Map<String, String> UIDS = new ConcurrentHashMap<>();
   private static final AtomicInteger SCRAPES = new AtomicInteger();
 
   @BeforeAll
@@ -98,13 +101,15 @@ class ResourceMetricsTest {
   }
 
   private static void pod(String name, String node, String phase) throws Exception {
-    client
-        .post(
-            PODS,
-            ("{'metadata':{'name':'%1$s','labels':{'app':'%1$s'}},"
-                    + "'spec':{'nodeName':'%2$s','containers':[{'name':'c','image':'i'}]}}")
-                .formatted(name, node))
-        .ok();
+    JsonObject created =
+        client
+            .post(
+                PODS,
+                ("{'metadata':{'name':'%1$s','labels':{'app':'%1$s'}},"
+                        + "'spec':{'nodeName':'%2$s','containers':[{'name':'c','image':'i'}]}}")
+                    .formatted(name, node))
+            .ok();
+    UIDS.put(name, created.ensureObject("metadata").string("uid", ""));
     client
         .patch(
             PODS + "/" + name + "/status",
@@ -114,6 +119,10 @@ class ResourceMetricsTest {
   }
 
   private static void summary(HttpExchange exchange) {
+    if (exchange.path().equals("/stats/history")) {
+      history(exchange);
+      return;
+    }
     assertThat(exchange.path()).isEqualTo("/stats/summary");
     int passed = 10 * SCRAPES.incrementAndGet();
     String pods =
@@ -128,6 +137,22 @@ class ResourceMetricsTest {
         exchange,
         "{'node':{%s},'pods':[%s]}"
             .formatted(stats(passed, 250_000_000L * passed, 1L << 30), pods));
+  }
+
+  /** Also returns an earlier pod named db, and a pod of another namespace. */
+  private static void history(HttpExchange exchange) {
+    String samples =
+        "'start':'%s','intervalSeconds':30,'cpuMicrocores':[null,5,'x'],'memoryBytes':[1,2,3]"
+            .formatted(START);
+    String pod = "{'podRef':{'namespace':'%s','name':'%s','uid':'%s'}," + samples + "}";
+    json(
+        exchange,
+        "{'node':{%s},'pods':[%s,%s,%s]}"
+            .formatted(
+                samples,
+                pod.formatted("default", "web", UIDS.get("web")),
+                pod.formatted("default", "db", "earlier"),
+                pod.formatted("other", "db", UIDS.get("db"))));
   }
 
   private static String stats(int passed, long cpuNanos, long bytes) {
@@ -217,6 +242,20 @@ class ResourceMetricsTest {
   }
 
   @Test
+  void servesUsageHistoryOfCurrentPodsAndNamesFailedNodes() throws Exception {
+    JsonObject pods = client.get(GROUP + "/namespaces/default/pods?history=true").ok();
+    assertThat(names(pods)).containsExactly("web");
+    assertThat(pods.strings("failedNodes")).containsExactly("lost");
+    assertThat(pods.objects("items").getFirst().toString())
+        .contains("\"cpuMicrocores\":[null,5,null]", "\"memoryBytes\":[1,2,3]", START.toString());
+    assertThat(names(client.get(GROUP + "/pods?history=true&labelSelector=app%3Ddb").ok()))
+        .isEmpty();
+    assertThat(names(client.get(GROUP + "/nodes/kn1?history=true").ok())).containsExactly("kn1");
+    client.get(GROUP + "/namespaces/default/pods/absent?history=true").rejected(404);
+    client.delete(GROUP + "/nodes/kn1?history=true").rejected(405);
+  }
+
+  @Test
   void appearsInDiscovery() throws Exception {
     assertThat(client.get("/apis").ok().toString()).contains("metrics.k8s.io/v1beta1");
     assertThat(client.get(GROUP).ok().objects("resources"))
@@ -240,6 +279,11 @@ class ResourceMetricsTest {
     client.as("viewer").get(pods).ok();
     client.as("viewer").get(GROUP + "/nodes").rejected(403);
     client.as("stranger").get(pods).rejected(403);
+    assertThat(names(client.as("viewer").get(pods + "/web?history=true").ok()))
+        .containsExactly("web");
+    client.as("viewer").get(GROUP + "/pods?history=true").rejected(403);
+    client.as("viewer").get(GROUP + "/nodes?history=true").rejected(403);
+    client.as("stranger").get(pods + "?history=true").rejected(403);
   }
 
   @Test
@@ -258,6 +302,8 @@ class ResourceMetricsTest {
       user.post(SERVICES, service(other.addresses().getFirst().getPort())).ok();
       user.await(SERVICES, event -> event.toString().contains("\"Passed\""));
       assertThat(names(user.get(GROUP + "/nodes").ok())).containsExactly("theirs");
+      assertThat(user.get(GROUP + "/nodes?history=true").ok().string("kind"))
+          .isEqualTo("UsageHistory");
       assertThat(user.get(GROUP).ok().objects("resources")).hasSize(1);
 
       user.delete(SERVICES + "/v1beta1.metrics.k8s.io").ok();

@@ -18,6 +18,7 @@ import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code kontiki ctl top}: CPU and memory usage from the Metrics API. */
@@ -26,12 +27,22 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     preprocessor = SubcommandPreprocessor.class,
     description = "Show the CPU and memory usage of nodes or pods.",
-    footer = {"", "Examples:", "  kontiki ctl top nodes", "  kontiki ctl top pods -A"},
+    footer = {
+      "",
+      "Examples:",
+      "  kontiki ctl top nodes",
+      "  kontiki ctl top pods -A",
+      "  kontiki ctl top pods --history"
+    },
     subcommands = {TopCommand.Nodes.class, TopCommand.Pods.class})
 final class TopCommand {
   private static final String METRICS = "/apis/metrics.k8s.io/v1beta1";
   private static final String CPU = "CPU(cores)";
   private static final String MEMORY = "MEMORY(bytes)";
+
+  private static final List<String> HISTORY_HEADERS =
+      List.of(
+          "NAMESPACE", "NAME", "WINDOW", CPU, "MIN", "MEAN", "MAX", MEMORY, "MIN", "MEAN", "MAX");
 
   private TopCommand() {}
 
@@ -84,6 +95,11 @@ final class TopCommand {
     @Option(names = "--no-headers", description = "Do not print headers.")
     private boolean noHeaders;
 
+    @Option(
+        names = "--history",
+        description = "Show up to an hour of usage, with its minimum, mean and maximum.")
+    boolean history;
+
     /** Returns the items of a collection that match NAME or the selector. */
     List<JsonObject> read(CtlApiConnection session, String collection) {
       if (name != null) {
@@ -100,6 +116,47 @@ final class TopCommand {
         }
         throw e;
       }
+    }
+
+    /** Prints the usage history of the items that match NAME or the selector. */
+    int printHistory(CtlApiConnection session, String collection, boolean withNamespace) {
+      String path = name == null ? collection : collection + "/" + CtlApiConnection.urlEncode(name);
+      String labels =
+          selector == null ? "" : "&labelSelector=" + CtlApiConnection.urlEncode(selector);
+      JsonObject response = session.get(path + "?history=true" + labels);
+      if (!response.string("kind", "").equals("UsageHistory")) {
+        throw new IllegalStateException(
+            "this API server has no usage history: upgrade the cluster, or omit --history");
+      }
+      List<Row> rows =
+          response.objects("items").stream().map(item -> historyRow(item, withNamespace)).toList();
+      List<String> failedNodes = response.strings("failedNodes");
+      if (!rows.isEmpty()) {
+        print(HISTORY_HEADERS.subList(withNamespace ? 0 : 1, HISTORY_HEADERS.size()), rows);
+      } else if (failedNodes.isEmpty()) {
+        err().println("No usage history found. A running pod has one after 30 seconds.");
+      }
+      if (!failedNodes.isEmpty()) {
+        throw new IllegalStateException(
+            "no usage history from these nodes: "
+                + String.join(", ", failedNodes)
+                + "; check that their kubelets are running and up to date");
+      }
+      return 0;
+    }
+
+    private static Row historyRow(JsonObject item, boolean withNamespace) {
+      UsageSeries cpu = UsageSeries.of(item.ensureList("cpuMicrocores"));
+      UsageSeries memory = UsageSeries.of(item.ensureList("memoryBytes"));
+      List<String> cells = new ArrayList<>(List.of(ManifestReader.name(item)));
+      if (withNamespace) {
+        cells.addFirst(item.ensureObject("metadata").string("namespace", ""));
+      }
+      cells.add(
+          Math.ceilDiv(memory.samples().size() * item.integer("intervalSeconds", 0), 60) + "m");
+      cells.addAll(cpu.cells(microcores -> Math.ceilDiv(microcores, 1000) + "m"));
+      cells.addAll(memory.cells(bytes -> new Usage(0, bytes).memory()));
+      return new Row(cells, new Usage(Math.ceilDiv(cpu.mean(), 1000), memory.mean()));
     }
 
     void print(List<String> headers, List<Row> rows) {
@@ -128,6 +185,9 @@ final class TopCommand {
     @Override
     public Integer call() throws IOException {
       try (CtlApiConnection session = cluster.open()) {
+        if (history) {
+          return printHistory(session, METRICS + "/nodes", false);
+        }
         List<JsonObject> nodes = read(session, ResourceDiscovery.NODES.path(""));
         Map<String, Usage> usage = new HashMap<>();
         for (JsonObject metrics : read(session, METRICS + "/nodes")) {
@@ -176,9 +236,17 @@ final class TopCommand {
 
     @Override
     public Integer call() throws IOException {
+      if (history && containers) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "--history cannot be used with --containers: the history is kept for whole pods");
+      }
       try (CtlApiConnection session = cluster.open()) {
         String scope =
             allNamespaces ? "" : "/namespaces/" + CtlApiConnection.urlEncode(session.namespace());
+        if (history) {
+          return printHistory(session, METRICS + scope + "/pods", allNamespaces);
+        }
         List<Row> rows = new ArrayList<>();
         read(session, METRICS + scope + "/pods").forEach(pod -> addRows(pod, rows));
         if (!rows.isEmpty()) {

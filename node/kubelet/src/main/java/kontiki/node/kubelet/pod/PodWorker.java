@@ -46,6 +46,7 @@ final class PodWorker implements AutoCloseable {
 
   // Confined to the worker thread.
   private final PodSyncBackoff backoff = new PodSyncBackoff();
+  private final PodWorkerMetrics.PodRecorder metrics;
   private boolean deadlineReported;
   private int ephemeralContainerCount = -1;
 
@@ -59,6 +60,7 @@ final class PodWorker implements AutoCloseable {
     this.uid = pod.getMetadata().getUid();
     this.services = services;
     this.onCleanedUp = onCleanedUp;
+    this.metrics = services.metrics().newPod();
     this.probes =
         new PodProbeManager(
             services.handlers(),
@@ -125,6 +127,8 @@ final class PodWorker implements AutoCloseable {
     Instant next = Instant.MIN;
     try {
       while (mailbox.awaitUntil(next)) {
+        PodWorkerMailbox.DesiredState desired = mailbox.desired();
+        long startNanos = System.nanoTime();
         try {
           next = sync();
           if (next == null) {
@@ -136,6 +140,8 @@ final class PodWorker implements AutoCloseable {
             return;
           }
           next = retryAfter(failure);
+        } finally {
+          metrics.recordSync(desired, startNanos);
         }
       }
     } finally {
@@ -196,6 +202,7 @@ final class PodWorker implements AutoCloseable {
       ephemeralContainerCount = pod.getSpec().getEphemeralContainers().size();
     }
     Instant next = run(resizer.allocated(pod, runs), runs);
+    metrics.recordStart(runs, reporter.latestStatus(pod));
     return earliest(deadline(pod), next);
   }
 

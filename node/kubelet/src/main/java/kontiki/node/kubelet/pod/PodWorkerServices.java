@@ -36,6 +36,7 @@ record PodWorkerServices(
     PodAdmissionManager admissions,
     ProbeAndHookRunner handlers,
     ProbeMetrics probeCounts,
+    PodWorkerMetrics metrics,
     ImagePullManager pulls,
     VolumeManager volumes,
     TerminationMessageReader terminationMessages,
@@ -79,6 +80,7 @@ record PodWorkerServices(
             features, deps.admitHandler(), deps.events(), deps.nodeAllocatable()),
         handlers,
         new ProbeMetrics(),
+        new PodWorkerMetrics(),
         new ImagePullManager(deps.runtime(), deps.events(), deps.credentials(), deps.clock()),
         new VolumeManager(
             paths,

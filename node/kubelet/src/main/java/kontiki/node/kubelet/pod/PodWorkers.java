@@ -23,6 +23,7 @@ import kontiki.node.kubelet.runtime.QosCgroupManager;
 import kontiki.node.kubelet.runtime.RuntimeStateReader.PodIdentity;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.orchestrator.client.Pods;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -142,6 +143,12 @@ public final class PodWorkers implements AutoCloseable {
     return services.probeCounts();
   }
 
+  /** Writes the metrics of pod syncs, relists and volumes. */
+  public void writeMetrics(MetricsWriter out) {
+    services.metrics().write(out);
+    services.volumes().writeMetrics(out);
+  }
+
   /** Reads a pod's state from the container runtime. */
   public PodRuntimeState runtimeState(String uid) {
     return services.reader().read(uid);
@@ -182,6 +189,7 @@ public final class PodWorkers implements AutoCloseable {
     try {
       while (!Thread.currentThread().isInterrupted()) {
         Thread.sleep(KubeletConfig.RELIST_PERIOD);
+        long startNanos = System.nanoTime();
         try {
           relistOnce();
           qos.update(pods());
@@ -191,6 +199,7 @@ public final class PodWorkers implements AutoCloseable {
           // Keep the thread alive, or container state changes would no longer be detected.
           LOG.error("event=relist-failed", unexpected);
         }
+        services.metrics().recordRelist(startNanos);
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();

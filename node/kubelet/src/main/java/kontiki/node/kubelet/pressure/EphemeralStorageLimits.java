@@ -18,6 +18,15 @@ import kontiki.orchestrator.api.value.Quantity;
 final class EphemeralStorageLimits {
   private static final String RESOURCE = "ephemeral-storage";
 
+  private static final String EMPTY_DIR_SIGNAL = "emptydirfs.limit";
+  private static final String POD_SIGNAL = "ephemeralpodfs.limit";
+  private static final String CONTAINER_SIGNAL = "ephemeralcontainerfs.limit";
+
+  /** The names of the limits in metrics. */
+  static final List<String> SIGNALS = List.of(EMPTY_DIR_SIGNAL, POD_SIGNAL, CONTAINER_SIGNAL);
+
+  record Violation(String signal, String message) {}
+
   private EphemeralStorageLimits() {}
 
   /** Returns whether any of the pod's containers or emptyDir volumes has a storage limit. */
@@ -26,31 +35,37 @@ final class EphemeralStorageLimits {
         || PodSpecContainers.all(pod.getSpec()).stream().anyMatch(one -> limit(one).isPresent());
   }
 
-  /** Returns the eviction message, or empty if the pod is within its limits. */
-  static Optional<String> violation(PodUsage usage) {
+  /** Returns the exceeded limit, or empty if the pod is within its limits. */
+  static Optional<Violation> violation(PodUsage usage) {
     PodSpec spec = usage.pod().getSpec();
     for (Volume volume : volumes(spec)) {
       Optional<Quantity> limit = limit(volume);
       long used = usage.volumes().getOrDefault(volume.getName(), 0L);
       if (limit.isPresent() && exceeds(used, limit.get())) {
         return Optional.of(
-            "Usage of EmptyDir volume \"%s\" exceeds the limit \"%s\". "
-                .formatted(volume.getName(), limit.get()));
+            new Violation(
+                EMPTY_DIR_SIGNAL,
+                "Usage of EmptyDir volume \"%s\" exceeds the limit \"%s\". "
+                    .formatted(volume.getName(), limit.get())));
       }
     }
     Optional<Quantity> podLimit = limit(spec);
     if (podLimit.isPresent() && exceeds(usage.diskBytes(), podLimit.get())) {
       return Optional.of(
-          "Pod ephemeral local storage usage exceeds the total limit of containers %s. "
-              .formatted(podLimit.get()));
+          new Violation(
+              POD_SIGNAL,
+              "Pod ephemeral local storage usage exceeds the total limit of containers %s. "
+                  .formatted(podLimit.get())));
     }
     for (PodUsage.ContainerUsage each : usage.containers()) {
       Container container = PodSpecContainers.named(spec, each.name());
       Optional<Quantity> limit = container == null ? Optional.empty() : limit(container);
       if (limit.filter(max -> !max.isZero() && exceeds(each.diskBytes(), max)).isPresent()) {
         return Optional.of(
-            "Container %s exceeded its local ephemeral storage limit \"%s\". "
-                .formatted(each.name(), limit.get()));
+            new Violation(
+                CONTAINER_SIGNAL,
+                "Container %s exceeded its local ephemeral storage limit \"%s\". "
+                    .formatted(each.name(), limit.get())));
       }
     }
     return Optional.empty();

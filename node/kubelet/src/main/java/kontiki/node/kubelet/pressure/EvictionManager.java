@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import kontiki.node.cri.CriException;
@@ -24,6 +26,7 @@ import kontiki.node.kubelet.pod.PodKillRequest;
 import kontiki.node.kubelet.pressure.PressureState.ThresholdBreach;
 import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator;
 import kontiki.orchestrator.client.Tolerations;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,6 +72,7 @@ public final class EvictionManager implements PodAdmitHandler {
   /** UIDs of pods that were evicted for exceeding a storage limit and have not terminated yet. */
   private final Set<String> evictedOverLimit = new LinkedHashSet<>();
 
+  private final Map<String, Long> evictionsBySignal = new ConcurrentHashMap<>();
   private Instant lastEvictionAt = Instant.MIN;
   private @Nullable Instant countingSince;
   private volatile PressureState plan = PressureState.NONE;
@@ -102,6 +106,14 @@ public final class EvictionManager implements PodAdmitHandler {
     this.stats = stats;
     this.reclaimer = reclaimer;
     this.clock = clock;
+    Arrays.stream(EvictionSignal.values())
+        .forEach(signal -> evictionsBySignal.put(signal.apiName(), 0L));
+    EphemeralStorageLimits.SIGNALS.forEach(signal -> evictionsBySignal.put(signal, 0L));
+  }
+
+  public void writeMetrics(MetricsWriter out) {
+    evictionsBySignal.forEach((signal, count) ->
+        out.untyped("kubelet_evictions", "Evicted pods.", count, "eviction_signal", signal));
   }
 
   /** Returns the node's current pressure conditions. */
@@ -185,7 +197,11 @@ public final class EvictionManager implements PodAdmitHandler {
     }
     String message = EvictionRanking.message(breach, victim.get());
     long grace = breach.threshold().isHard() ? HARD_GRACE_SECONDS : settings.softGraceSeconds();
-    evict(victim.get().pod(), new PodStatusInputs.StatusReason(REASON, message), grace);
+    evict(
+        breach.signal().apiName(),
+        victim.get().pod(),
+        new PodStatusInputs.StatusReason(REASON, message),
+        grace);
     evicted.add(uid(victim.get()));
     lastEvictionAt = clock.instant();
     return true;
@@ -206,19 +222,22 @@ public final class EvictionManager implements PodAdmitHandler {
     evictedOverLimit.retainAll(limited.stream().map(EvictionManager::uid).toList());
     boolean any = false;
     for (PodUsage usage : limited) {
-      Optional<String> breach = EphemeralStorageLimits.violation(usage);
+      Optional<EphemeralStorageLimits.Violation> breach = EphemeralStorageLimits.violation(usage);
       if (breach.isPresent() && evictedOverLimit.add(uid(usage))) {
         any = true;
         evict(
+            breach.get().signal(),
             usage.pod(),
-            new PodStatusInputs.StatusReason(REASON, breach.get(), true),
+            new PodStatusInputs.StatusReason(REASON, breach.get().message(), true),
             HARD_GRACE_SECONDS);
       }
     }
     return any;
   }
 
-  private void evict(Pod pod, PodStatusInputs.StatusReason reason, long graceSeconds) {
+  private void evict(
+      String signal, Pod pod, PodStatusInputs.StatusReason reason, long graceSeconds) {
+    evictionsBySignal.merge(signal, 1L, Long::sum);
     LOG.warn(
         "pod={}/{} event=evicted reason={}",
         pod.getMetadata().getNamespace(),

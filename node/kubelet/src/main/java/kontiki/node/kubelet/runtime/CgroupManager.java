@@ -9,7 +9,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
+import kontiki.pki.transport.internal.metrics.Histogram;
+import kontiki.pki.transport.internal.metrics.LabeledMetric;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +25,22 @@ public final class CgroupManager {
 
   private final Path mountPoint;
   private final boolean unified;
+  private final LabeledMetric<Histogram> durations =
+      LabeledMetric.histogram(
+          "kubelet_cgroup_manager_duration_seconds",
+          "Duration of successful changes to cgroups.",
+          Histogram::defaultSeconds,
+          "operation_type");
 
   /** Uses the cgroup file system at the given mount point, normally {@code /sys/fs/cgroup}. */
   public CgroupManager(Path mountPoint) {
     this.mountPoint = mountPoint;
     this.unified = Files.exists(mountPoint.resolve("cgroup.controllers"));
+    List.of("create", "update", "destroy").forEach(durations::labels);
+  }
+
+  public void writeMetrics(MetricsWriter out) {
+    durations.write(out);
   }
 
   /** Returns whether the host uses cgroup v2. */
@@ -35,10 +50,18 @@ public final class CgroupManager {
 
   /** Creates a pod's cgroup and sets its limits. */
   public void create(String path, PodLimits limits) throws IOException {
+    long startNanos = System.nanoTime();
+    boolean exists =
+        Files.exists((unified ? mountPoint : mountPoint.resolve("cpu")).resolve(path.substring(1)));
     if (unified) {
       createUnified(path, limits);
-      return;
+    } else {
+      createVersion1(path, limits);
     }
+    durations.labels(exists ? "update" : "create").record(System.nanoTime() - startNanos);
+  }
+
+  private void createVersion1(String path, PodLimits limits) throws IOException {
     Path cpu = directory(mountPoint.resolve("cpu"), path);
     if (cpu != null) {
       write(cpu.resolve("cpu.shares"), limits.cpuShares());
@@ -113,14 +136,15 @@ public final class CgroupManager {
 
   /** Removes a pod's cgroup from every hierarchy, except cgroups with processes. Idempotent. */
   public void remove(String path) throws IOException {
-    if (unified) {
-      removeTree(mountPoint.resolve(path.substring(1)));
-      return;
+    long startNanos = System.nanoTime();
+    boolean existed = false;
+    for (Path tree : unified ? List.of(mountPoint) : DirectoryListing.of(mountPoint)) {
+      Path group = tree.resolve(path.substring(1));
+      existed |= Files.isDirectory(group);
+      removeTree(group);
     }
-    try (DirectoryStream<Path> trees = Files.newDirectoryStream(mountPoint)) {
-      for (Path tree : trees) {
-        removeTree(tree.resolve(path.substring(1)));
-      }
+    if (existed) {
+      durations.labels("destroy").record(System.nanoTime() - startNanos);
     }
   }
 

@@ -78,13 +78,14 @@ public final class KubeletServer implements AutoCloseable {
         access.authorize(caller, exchange.method(), path[0]);
       }
       if (health) {
+        routes.stats().recordHealthCheck(path[0]);
         exchange.respond(200, "ok");
         return;
       }
       switch (path[0]) {
         case "pods", "runningpods" -> pods(exchange);
         case "metrics" -> metrics(exchange);
-        case "stats" -> summary(exchange);
+        case "stats" -> stats(exchange);
         case "disks" -> disk(exchange, path);
         case "containerLogs", "exec", "attach", "portForward" -> stream(exchange, path);
         case "run" -> routes.streams().run(exchange, path);
@@ -167,16 +168,21 @@ public final class KubeletServer implements AutoCloseable {
     }
   }
 
-  private void summary(HttpExchange exchange) {
-    if (!exchange.path().equals("/stats/summary")) {
-      throw notFound(exchange);
-    }
-    boolean onlyCpuAndMemory =
-        exchange.query("only_cpu_and_memory").map("true"::equals).orElse(false);
-    exchange.respond(
-        200,
-        Headers.of("content-type", "application/json"),
-        routes.stats().summary(onlyCpuAndMemory));
+  private void stats(HttpExchange exchange) {
+    byte[] json =
+        switch (exchange.path()) {
+          case "/stats/summary" -> routes.stats().summary(isTrue(exchange, "only_cpu_and_memory"));
+          case "/stats/history" ->
+              routes
+                  .stats()
+                  .history(exchange.query("namespace").orElse(""), isTrue(exchange, "only_node"));
+          default -> throw notFound(exchange);
+        };
+    exchange.respond(200, Headers.of("content-type", "application/json"), json);
+  }
+
+  private static boolean isTrue(HttpExchange exchange, String parameter) {
+    return exchange.query(parameter).map("true"::equals).orElse(false);
   }
 
   private void metrics(HttpExchange exchange) {

@@ -25,7 +25,7 @@ final class CgroupStatsReader {
   private static final long UNLIMITED = 1L << 62;
 
   private static final Pattern SPACE = Pattern.compile("\\s+");
-  private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+  static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
 
   private final Path mountPoint;
   private final Path proc;
@@ -173,6 +173,21 @@ final class CgroupStatsReader {
     return read(
             directory, () -> InterfaceStats.parse(Files.readAllLines(directory.resolve("net/dev"))))
         .orElse(List.of());
+  }
+
+  boolean unified() {
+    return unified;
+  }
+
+  /** Returns the lines of a cgroup's file, or none if it does not exist. */
+  List<String> lines(String controller, String cgroup, String file) {
+    Path directory = directory(controller, cgroup);
+    return read(directory, () -> Files.readAllLines(directory.resolve(file))).orElse(List.of());
+  }
+
+  /** Returns the lines of {@code /proc/diskstats}. */
+  List<String> diskStats() {
+    return read(proc, () -> Files.readAllLines(proc.resolve("diskstats"))).orElse(List.of());
   }
 
   private Path directory(String controller, String cgroup) {

@@ -11,7 +11,6 @@ import kontiki.node.cri.pb.PodSandbox;
 import kontiki.node.cri.pb.PodSandboxState;
 import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
-import kontiki.pki.transport.internal.metrics.ProcessMetrics;
 
 /** Renders the {@code /metrics} endpoints, with the upstream kubelet's metric names. Pure. */
 final class KubeletMetricsRenderer {
@@ -19,26 +18,15 @@ final class KubeletMetricsRenderer {
 
   private KubeletMetricsRenderer() {}
 
-  /**
-   * Renders {@code /metrics}: the kubelet's own metrics and those of CSI volumes.
-   *
-   * @param volumes volume stats in the format of the Summary API
-   */
-  static String kubelet(
-      String node,
-      List<PodSandbox> sandboxes,
-      List<Container> containers,
-      List<Map<String, Object>> volumes) {
-    MetricsWriter out = new MetricsWriter();
-    out.gauge("kubelet_node_name", "The node's name. The count is always 1.")
-        .sample(1, "node", node);
+  /** Writes the numbers of pods and containers. */
+  static void running(MetricsWriter out, List<PodSandbox> sandboxes, List<Container> containers) {
     out.gauge("kubelet_running_pods", "Number of pods that have a running pod sandbox")
         .sample(
             sandboxes.stream()
                 .filter(sandbox -> sandbox.getState() == PodSandboxState.SANDBOX_READY)
                 .count());
     Family byState = out.gauge("kubelet_running_containers", "Number of containers by their state");
-    Map<String, Integer> states = new LinkedHashMap<>();
+    Map<String, Integer> states = new LinkedHashMap<>(Map.of("running", 0));
     for (Container container : containers) {
       String state =
           switch (container.getState()) {
@@ -50,9 +38,6 @@ final class KubeletMetricsRenderer {
       states.merge(state, 1, Integer::sum);
     }
     states.forEach((state, count) -> byState.sample(count, "container_state", state));
-    ProcessMetrics.write(out);
-    PvcMetrics.write(out, volumes);
-    return out.text();
   }
 
   /** Renders {@code /metrics/resource}, which metrics-server scrapes. */
@@ -95,29 +80,33 @@ final class KubeletMetricsRenderer {
         .sample(usage.at(), container.startedAt().toEpochMilli() / 1e3, labels);
   }
 
-  /** Renders {@code /metrics/cadvisor}: machine, cgroup and network metrics. */
+  /** Renders {@code /metrics/cadvisor}: machine, cgroup, disk and network metrics. */
   static String groups(
       NodeStatsSnapshot snapshot,
       long machineMemoryBytes,
-      Function<String, Map<CgroupMetric, Double>> limitsOf) {
+      Function<String, Map<CgroupMetric, Double>> limitsOf,
+      DiskIoReader disks) {
     MetricsWriter out = new MetricsWriter();
     out.gauge("machine_cpu_cores", "Number of logical CPU cores.")
         .sample(Runtime.getRuntime().availableProcessors());
     out.gauge("machine_memory_bytes", "Amount of memory installed on the machine.")
         .sample(machineMemoryBytes);
     snapshot.node().ifPresent(usage -> cgroupUsage(out, usage, labels("/")));
+    diskIo(out, disks.node(), labels("/"));
     Family started = out.gauge("container_start_time_seconds", "Start time since the unix epoch");
     Family written =
         out.gauge("container_fs_usage_bytes", "Bytes used by the container's writable layer");
     for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
       pod.usage().ifPresent(usage -> cgroupUsage(out, usage, labels(pod)));
       limits(out, limitsOf.apply(pod.cgroup()), labels(pod));
+      diskIo(out, disks.of(pod.cgroup()), labels(pod));
       for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
         String[] labels = labels(pod, container);
         cgroupUsage(out, container.usage(), labels);
         started.sample(container.startedAt().getEpochSecond(), labels);
         written.sample(container.writableLayer().bytes(), labels);
         limits(out, limitsOf.apply(pod.cgroup() + "/" + container.id()), labels);
+        diskIo(out, disks.of(pod.cgroup() + "/" + container.id()), labels);
       }
       for (InterfaceStats each : pod.interfaces()) {
         network(out, each, concat(labels(pod), "interface", each.name()));
@@ -140,6 +129,17 @@ final class KubeletMetricsRenderer {
 
   private static void limits(MetricsWriter out, Map<CgroupMetric, Double> values, String[] labels) {
     values.forEach((metric, value) -> metric.family(out).sample(value, labels));
+  }
+
+  private static void diskIo(
+      MetricsWriter out, List<DiskIoReader.DiskIo> devices, String[] cgroup) {
+    for (DiskIoReader.DiskIo io : devices) {
+      String[] labels = concat(cgroup, "device", io.device());
+      out.counter("container_fs_reads_total", "Completed reads", io.reads(), labels);
+      out.counter("container_fs_writes_total", "Completed writes", io.writes(), labels);
+      out.counter("container_fs_reads_bytes_total", "Bytes read", io.readBytes(), labels);
+      out.counter("container_fs_writes_bytes_total", "Bytes written", io.writtenBytes(), labels);
+    }
   }
 
   private static void network(MetricsWriter out, InterfaceStats stats, String[] labels) {

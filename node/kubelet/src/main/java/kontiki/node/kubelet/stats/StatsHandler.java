@@ -1,10 +1,12 @@
 package kontiki.node.kubelet.stats;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.PodSandboxFilter;
@@ -12,16 +14,27 @@ import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.csi.CsiVolumeStatsProvider;
 import kontiki.node.kubelet.probe.ProbeMetrics;
 import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.Pods;
+import kontiki.pki.transport.internal.metrics.HealthCheckMetrics;
+import kontiki.pki.transport.internal.metrics.MetricsRegistry;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code /stats/summary}, {@code /metrics} and its subpaths. Stats are collected on each
- * request. Thread-safe; blocks on calls to the container runtime.
+ * Serves {@code /stats}, {@code /metrics} and their subpaths. Except for the usage history, stats
+ * are collected on each request. Thread-safe; blocks on calls to the container runtime.
  */
 public final class StatsHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(StatsHandler.class);
+
+  private final HealthCheckMetrics healthChecks = new HealthCheckMetrics();
   private final KubeletConfig config;
   private final Sources sources;
   private final StatsProvider stats;
   private final StatsSummaryBuilder summary;
+  private final UsageHistory history = new UsageHistory();
+  private final InstantSource clock;
 
   /** The sources of the stats. */
   public record Sources(
@@ -29,35 +42,83 @@ public final class StatsHandler {
       Supplier<List<Pod>> pods,
       ProbeMetrics probes,
       CsiVolumeStatsProvider drivers,
-      long nodeMemoryBytes) {}
+      long nodeMemoryBytes,
+      MetricsRegistry registry) {}
 
   public StatsHandler(KubeletConfig config, Sources sources, InstantSource clock) {
     this.config = config;
     this.sources = sources;
+    this.clock = clock;
     this.stats = new StatsProvider(sources.runtime, sources.pods, config, clock);
     this.summary = new StatsSummaryBuilder(config, sources.nodeMemoryBytes, sources.drivers);
+    sources.registry.add(this::writeMetrics);
+  }
+
+  private void writeMetrics(MetricsWriter out) {
+    out.gauge(
+        "kubelet_node_name",
+        "The node's name. The count is always 1.",
+        1,
+        "node",
+        config.nodeName());
+    PvcMetrics.write(
+        out, sources.pods.get().stream().flatMap(pod -> sources.drivers.of(pod).stream()).toList());
+    try {
+      KubeletMetricsRenderer.running(
+          out,
+          sources.runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance()),
+          sources.runtime.listContainers(ContainerFilter.getDefaultInstance()));
+    } catch (CriException unreachable) {
+      // The other metrics, which count this error, are still served.
+      LOG.warn("event=running-pods-not-counted error={}", unreachable.getMessage());
+    }
+  }
+
+  /** Records a request to a health endpoint, such as {@code healthz}, for /metrics/slis. */
+  public void recordHealthCheck(String type) {
+    healthChecks.record("ping", type, true);
   }
 
   /** Returns a path's metrics in the Prometheus text format, or empty if the path is unknown. */
   public Optional<String> metrics(String path) {
     return switch (path) {
-      case "/metrics" ->
-          Optional.of(
-              KubeletMetricsRenderer.kubelet(
-                  config.nodeName(),
-                  sources.runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance()),
-                  sources.runtime.listContainers(ContainerFilter.getDefaultInstance()),
-                  sources.pods.get().stream()
-                      .flatMap(pod -> sources.drivers.of(pod).stream())
-                      .toList()));
+      case "/metrics" -> Optional.of(sources.registry.text());
+      case HealthCheckMetrics.PATH -> Optional.of(healthChecks.page().text());
       case "/metrics/cadvisor" ->
           Optional.of(
-              KubeletMetricsRenderer.groups(stats.read(), sources.nodeMemoryBytes, stats::limits));
+              KubeletMetricsRenderer.groups(
+                  stats.read(), sources.nodeMemoryBytes, stats::limits, stats.diskIo()));
       case "/metrics/resource" ->
           Optional.of(KubeletMetricsRenderer.resource(stats.readCpuAndMemory()));
       case "/metrics/probes" -> Optional.of(sources.probes.text());
       default -> Optional.empty();
     };
+  }
+
+  /** Adds a sample to the usage history, and returns the delay until the next interval starts. */
+  public Duration sampleUsage() {
+    List<Pod> pods = sources.pods.get();
+    history.retainPods(pods);
+    stats.nodeUsage().ifPresent(history::addNode);
+    for (Pod pod : pods) {
+      if (!Pods.isFinished(pod)) {
+        stats.podUsage(pod).ifPresent(usage -> history.addPod(pod, usage));
+      }
+    }
+    long intervalMillis = UsageRingBuffer.INTERVAL_SECONDS * 1000L;
+    return Duration.ofMillis(intervalMillis - clock.millis() % intervalMillis);
+  }
+
+  /**
+   * Returns the usage history as JSON.
+   *
+   * @param namespace the namespace of the pods to include, or empty for all
+   * @param onlyNode whether to omit all pods
+   */
+  public byte[] history(String namespace, boolean onlyNode) {
+    return Json.write(
+        history.toJson(
+            each -> !onlyNode && (namespace.isEmpty() || namespace.equals(each)), clock.instant()));
   }
 
   /** Returns the summary as JSON. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -48,6 +49,20 @@ final class StatsProvider {
   /** Returns a cgroup's limits and related metrics, such as throttling and OOM kills. */
   Map<CgroupMetric, Double> limits(String cgroup) {
     return cgroups.limits(cgroup);
+  }
+
+  DiskIoReader diskIo() {
+    return new DiskIoReader(cgroups, Path.of("/sys"));
+  }
+
+  /** Returns the usage of the node, without calling the runtime. */
+  Optional<CpuMemoryUsage> nodeUsage() {
+    return cgroups.usage("/", clock.instant());
+  }
+
+  /** Returns the usage of a pod, without calling the runtime. */
+  Optional<CpuMemoryUsage> podUsage(Pod pod) {
+    return cgroups.usage(SandboxConfigBuilder.cgroupParent(config, pod), clock.instant());
   }
 
   NodeStatsSnapshot read() {

@@ -35,6 +35,7 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeMatch;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Sets up, refreshes and tears down the volumes of pods. Called by each pod's own thread. */
@@ -56,6 +57,7 @@ public final class VolumeManager {
   private final ImageVolumes images;
   private final HostPathVolumes hostPaths;
   private final LocalVolumes localVolumes;
+  private final VolumeMetrics metrics = new VolumeMetrics();
 
   public VolumeManager(
       PodPaths paths,
@@ -93,13 +95,16 @@ public final class VolumeManager {
     ObjectVolumeWriter files = new ObjectVolumeWriter(paths, mounts, objects, pod, fields);
     VolumeException firstFailure = null;
     for (Volume volume : volumes.subList(0, Math.min(volumes.size(), MAX_VOLUMES))) {
+      if (volume.getImage() != null) {
+        // Mounted later, when a container needs it and the image has been pulled.
+        continue;
+      }
+      VolumeMetrics.Mount mount = metrics.startMount(pod, volume);
       try {
-        // An image volume is mounted later, when a container needs it and the image has been
-        // pulled.
-        if (volume.getImage() == null) {
-          prepared.hostPathsByName.put(volume.getName(), prepare(pod, volume, files, fields));
-        }
+        prepared.hostPathsByName.put(volume.getName(), prepare(pod, volume, files, fields, mount));
+        mount.finish(true);
       } catch (IOException | ApiException | ContainerConfigException | VolumeException cause) {
+        mount.finish(false);
         VolumeException failure = VolumeException.of(volume.getName(), cause);
         Optional<Path> lastContent = files.lastContent(volume);
         if (lastContent.isPresent()) {
@@ -120,6 +125,10 @@ public final class VolumeManager {
     return prepared;
   }
 
+  public void writeMetrics(MetricsWriter out) {
+    metrics.write(out);
+  }
+
   public ImageVolumes images() {
     return images;
   }
@@ -129,10 +138,17 @@ public final class VolumeManager {
     Path directory = paths.pod(uid);
     if (Files.exists(directory)) {
       release(uid);
-      images.release(uid);
-      mounts.unmountBelow(directory);
-      TreeDeleter.delete(directory);
     }
+    metrics.unmount(
+        uid,
+        _ -> true,
+        () -> {
+          if (Files.exists(directory)) {
+            images.release(uid);
+            mounts.unmountBelow(directory);
+            TreeDeleter.delete(directory);
+          }
+        });
   }
 
   /** Deletes the emptyDir volumes of a terminated pod, which can no longer be read. Idempotent. */
@@ -153,11 +169,17 @@ public final class VolumeManager {
     if (drivers.hasVolumes(uid)) {
       // subPath bind mounts would keep the volumes busy.
       mounts.unmountBelow(paths.subPaths(uid));
-      drivers.release(uid);
+      metrics.unmount(
+          uid, plugin -> plugin.startsWith(VolumeMetrics.CSI), () -> drivers.release(uid));
     }
   }
 
-  private Path prepare(Pod pod, Volume volume, ObjectVolumeWriter files, DownwardApiResolver fields)
+  private Path prepare(
+      Pod pod,
+      Volume volume,
+      ObjectVolumeWriter files,
+      DownwardApiResolver fields,
+      VolumeMetrics.Mount mount)
       throws IOException {
     String uid = pod.getMetadata().getUid();
     if (volume.getHostPath() != null) {
@@ -166,7 +188,7 @@ public final class VolumeManager {
     Long group = fsGroup(pod);
     Optional<String> claim = Claims.name(pod, volume);
     if (claim.isPresent()) {
-      return preparePvc(pod, volume, claim.get(), group);
+      return preparePvc(pod, volume, claim.get(), group, mount);
     }
     if (volume.getCsi() != null) {
       return mountCsi(pod, CsiVolumeSpec.inline(pod, volume, volume.getCsi()), group);
@@ -183,7 +205,8 @@ public final class VolumeManager {
   }
 
   /** Prepares the PV that a PVC is bound to, and returns its host path. */
-  private Path preparePvc(Pod pod, Volume podVolume, String claim, @Nullable Long group)
+  private Path preparePvc(
+      Pod pod, Volume podVolume, String claim, @Nullable Long group, VolumeMetrics.Mount mount)
       throws IOException {
     String name = podVolume.getName();
     PersistentVolume volume =
@@ -191,6 +214,7 @@ public final class VolumeManager {
             .volumeOf(pod.getMetadata().getNamespace(), claim)
             .orElseThrow(() ->
                 new VolumeException(name, "persistentvolumeclaim \"" + claim + "\" is not bound"));
+    mount.boundTo(volume.getSpec());
     requireOnThisNode(pod, name, volume);
     PersistentVolumeSpec spec = volume.getSpec();
     if (spec.getHostPath() != null) {

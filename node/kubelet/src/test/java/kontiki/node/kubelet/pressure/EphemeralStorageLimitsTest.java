@@ -80,7 +80,10 @@ class EphemeralStorageLimitsTest {
   void messageNamesExceededLimit(String limits, String used, String message) {
     PodUsage use = use(limits, used);
     assertThat(EphemeralStorageLimits.hasLimits(use.pod())).isEqualTo(!limits.equals("- - -"));
-    assertThat(EphemeralStorageLimits.violation(use).map(String::strip).orElse(null))
+    assertThat(
+            EphemeralStorageLimits.violation(use)
+                .map(found -> found.message().strip())
+                .orElse(null))
         .isEqualTo(message);
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import kontiki.node.kubelet.pod.PodKillRequest;
+import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.junit.jupiter.api.Test;
 
 /** Tests eviction while a pod's volume usage is still being measured. */
@@ -94,8 +95,12 @@ class EvictionManagerTest {
 
   @Test
   void memoryEvictionDoesNotWait() {
-    evictorUnderPressure(EvictionSignal.MEMORY);
+    EvictionManager evictor = evictorUnderPressure(EvictionSignal.MEMORY);
     assertThat(evicted).hasSize(1);
+    assertThat(new MetricsRegistry().add(evictor::writeMetrics).text())
+        .contains(
+            "kubelet_evictions{eviction_signal=\"memory.available\"} 1",
+            "kubelet_evictions{eviction_signal=\"nodefs.available\"} 0");
   }
 
   @Test

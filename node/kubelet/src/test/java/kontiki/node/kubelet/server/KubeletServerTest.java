@@ -73,6 +73,7 @@ class KubeletServerTest {
             new Kubelet.Dependencies(
                 new FakeRuntime(clock),
                 api,
+                TlsIdentity.trusting(pki.authority(set)),
                 identity(pki, KubeletUnderTest.NODE),
                 TlsIdentity.trusting(pki.authority(set)),
                 new LinuxMounter(),
@@ -116,7 +117,7 @@ class KubeletServerTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "/metrics|Bearer token-of-" + PROMETHEUS + "|200 # HELP kubelet_node_name The node's name.",
+        "/metrics|Bearer token-of-" + PROMETHEUS + "|200 # HELP ",
         "/healthz|bearer  token-of-" + PROMETHEUS + "|200 ok",
         "/metrics|Bearer token-of-somebody|403 Forbidden (user=somebody, verb=get, resource=nodes,"
             + " subresource(s)=[metrics])",

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,6 +119,41 @@ class CgroupStatsReaderTest {
     assertThat(two.limits("/g"))
         .containsEntry(CgroupMetric.MEMORY_LIMIT_BYTES, 4096.0)
         .doesNotContainKeys(CgroupMetric.QUOTA_MICROS, CgroupMetric.PERIODS);
+  }
+
+  @Test
+  void cgroupV1AndV2ReportSameDiskIo() throws Exception {
+    write(
+        proc,
+        "diskstats",
+        "   7  0 loop0 0 0 0 0 0 0 0 0\n"
+            + " 254  0 vda 9 1 16 1 5 1 4 1\n"
+            + " 254  1 vda1 8 1 8 1 5 1 4 1\n");
+    write(groups, "sys/dev/block/254:1/partition", "1\n");
+    write(
+        groups,
+        "1/blkio/g/blkio.throttle.io_serviced_recursive",
+        "254:0 Read 3\n254:0 Write 2\n254:0 Total 5\n9:9 Read 1\nTotal 6\n");
+    write(
+        groups,
+        "1/blkio/g/blkio.throttle.io_service_bytes_recursive",
+        "254:0 Read 4096\n254:0 Write 512\nTotal 4608\n");
+    write(groups, "2/cgroup.controllers", "io\n");
+    write(
+        groups,
+        "2/g/io.stat",
+        "254:0 rbytes=4096 wbytes=512 rios=3 wios=2 dios=0 cost.vrate=1.50\n7:0 \n");
+
+    for (String version : List.of("1", "2")) {
+      DiskIoReader disks =
+          new DiskIoReader(
+              new CgroupStatsReader(groups.resolve(version), proc), groups.resolve("sys"));
+      assertThat(disks.of("/g"))
+          .containsExactly(new DiskIoReader.DiskIo("/dev/vda", 3, 2, 4096, 512));
+      assertThat(disks.of("/gone")).isEmpty();
+      assertThat(disks.node())
+          .containsExactly(new DiskIoReader.DiskIo("/dev/vda", 9, 5, 8192, 2048));
+    }
   }
 
   private static CpuMemoryUsage used(Instant at, long cpuNanos) {

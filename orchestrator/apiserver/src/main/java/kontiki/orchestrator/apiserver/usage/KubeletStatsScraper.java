@@ -1,8 +1,6 @@
 package kontiki.orchestrator.apiserver.usage;
 
 import java.io.IOException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,12 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonLimits;
-import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.status.StatusException;
@@ -39,14 +31,9 @@ final class KubeletStatsScraper {
   /** The delay between the first two scrapes of a node. */
   static final Duration FIRST_WINDOW = Duration.ofSeconds(1);
 
-  private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(2);
-  private static final int MAX_CONCURRENT_SCRAPES = 64;
-  private static final int MAX_RESPONSE_BYTES = 8 << 20;
-  private static final JsonLimits LIMITS = new JsonLimits(32, MAX_RESPONSE_BYTES, 1_000_000);
   private static final Logger LOG = LoggerFactory.getLogger(KubeletStatsScraper.class);
 
-  private final KubeletConnector kubelets;
-  private final Semaphore permits = new Semaphore(MAX_CONCURRENT_SCRAPES);
+  private final KubeletStatsClient kubelets;
   private final Map<String, Scrape> nodes = new ConcurrentHashMap<>();
 
   /** Two consecutive summaries of a node. */
@@ -64,7 +51,7 @@ final class KubeletStatsScraper {
   }
 
   KubeletStatsScraper(KubeletConnector kubelets) {
-    this.kubelets = kubelets;
+    this.kubelets = new KubeletStatsClient(kubelets);
   }
 
   /** Returns the summaries of the given nodes, omitting those that do not respond in time. */
@@ -129,40 +116,6 @@ final class KubeletStatsScraper {
   }
 
   private ScrapedKubeletStats get(String node) throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(kubelets.address(node, "/stats/summary?only_cpu_and_memory=true"))
-            .header("accept", "application/json")
-            .build();
-    permits.acquire();
-    try {
-      HttpResponse<byte[]> response = send(request);
-      if (response.statusCode() != 200) {
-        throw new IOException("the kubelet returned status " + response.statusCode());
-      }
-      JsonObject summary = Json.parseObject(response.body(), LIMITS);
-      return ScrapedKubeletStats.of(summary);
-    } finally {
-      permits.release();
-    }
-  }
-
-  private HttpResponse<byte[]> send(HttpRequest request) throws IOException, InterruptedException {
-    CompletableFuture<HttpResponse<byte[]>> response =
-        kubelets
-            .client()
-            .sendAsync(
-                request,
-                HttpResponse.BodyHandlers.limiting(
-                    HttpResponse.BodyHandlers.ofByteArray(), MAX_RESPONSE_BYTES));
-    try {
-      return response.get(SCRAPE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      throw new IOException("no response within " + SCRAPE_TIMEOUT.toSeconds() + " s", e);
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof IOException failed ? failed : new IOException(e.getCause());
-    } finally {
-      // Aborts the request. Has no effect if the response has arrived.
-      response.cancel(true);
-    }
+    return ScrapedKubeletStats.of(kubelets.get(node, "/stats/summary?only_cpu_and_memory=true"));
   }
 }

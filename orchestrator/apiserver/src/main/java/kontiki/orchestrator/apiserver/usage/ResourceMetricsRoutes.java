@@ -22,6 +22,7 @@ import kontiki.orchestrator.apiserver.http.ResponseWriter;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the resource metrics API, {@code metrics.k8s.io/v1beta1}, by scraping the usage of nodes
@@ -71,7 +72,7 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
   @Override
   public boolean serve(ApiRequest request) throws IOException, InterruptedException {
     RequestInfo info = request.info();
-    ResourceType type = TYPES.stream().filter(each -> matches(info, each)).findFirst().orElse(null);
+    ResourceType type = typeOf(info);
     if (type == null) {
       return false;
     }
@@ -86,6 +87,11 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
       list(request, type);
     }
     return true;
+  }
+
+  /** Returns the type that a request is for, or null if it is not for this API. */
+  static @Nullable ResourceType typeOf(RequestInfo info) {
+    return TYPES.stream().filter(each -> matches(info, each)).findFirst().orElse(null);
   }
 
   private static boolean matches(RequestInfo info, ResourceType type) {
@@ -114,6 +120,13 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
 
   private void list(ApiRequest request, ResourceType type)
       throws IOException, InterruptedException {
+    List<CachedObject> selected = select(registry, request, type);
+    responses.sendGeneratedList(request, type, JsonArray.copyOf(metricsOf(type, selected)));
+  }
+
+  /** Returns the nodes or pods that a list request selects. */
+  static List<CachedObject> select(
+      ResourceRegistry registry, ApiRequest request, ResourceType type) {
     String namespace = request.info().namespace();
     LabelSelector labels = request.query().labelSelector();
     FieldSelector fields = request.query().fieldSelector();
@@ -122,16 +135,14 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
         throw ApiErrors.badRequest("field label not supported: " + term.field());
       }
     }
-    List<CachedObject> selected =
-        registry
-            .cache(type.plural())
-            .snapshot(namespace.isEmpty() ? "" : namespace + "/")
-            .objects()
-            .stream()
-            .filter(object -> labels.isEverything() || labels.matches(object.labels()))
-            .filter(object -> fields.matches(field -> field(object, field)))
-            .toList();
-    responses.sendGeneratedList(request, type, JsonArray.copyOf(metricsOf(type, selected)));
+    return registry
+        .cache(type.plural())
+        .snapshot(namespace.isEmpty() ? "" : namespace + "/")
+        .objects()
+        .stream()
+        .filter(object -> labels.isEverything() || labels.matches(object.labels()))
+        .filter(object -> fields.matches(field -> field(object, field)))
+        .toList();
   }
 
   private static String field(CachedObject object, String field) {
@@ -160,7 +171,7 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
   }
 
   /** Returns the node to scrape for a node or pod, or an empty string if the pod is not running. */
-  private static String node(ResourceType type, CachedObject object) {
+  static String node(ResourceType type, CachedObject object) {
     if (type == NODES) {
       return object.name();
     }

@@ -16,6 +16,8 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.Quantiles;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.UnknownSnapshot;
+import io.prometheus.metrics.model.snapshots.UnknownSnapshot.UnknownDataPointSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,6 +77,12 @@ public final class MetricsWriter {
 
   public void gauge(String name, String help, double value, String... labels) {
     gauge(name, help).sample(value, labels);
+  }
+
+  /** Adds an untyped sample, for a counter whose established name does not end in _total. */
+  public void untyped(String name, String help, double value, String... labels) {
+    var point = new UnknownDataPointSnapshot(value, Labels.of(labels), null);
+    add(new UnknownSnapshot(new MetricMetadata(name, help), List.of(point)));
   }
 
   public void histogram(String name, String help, Histogram histogram, String... labels) {
