@@ -18,6 +18,9 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.credential.CredentialProviderPlugins;
 import kontiki.node.kubelet.csi.CsiManager;
+import kontiki.node.kubelet.logs.ContainerLogManager;
+import kontiki.node.kubelet.logs.ContainerLogStore;
+import kontiki.node.kubelet.logs.NamespaceUidResolver;
 import kontiki.node.kubelet.manifest.MirrorPodManager;
 import kontiki.node.kubelet.manifest.StaticPodSource;
 import kontiki.node.kubelet.node.KubeletResolvConfReader;
@@ -27,7 +30,6 @@ import kontiki.node.kubelet.node.NodePredicateAdmitHandler;
 import kontiki.node.kubelet.node.NodePressureState;
 import kontiki.node.kubelet.node.NodeStatusReporter;
 import kontiki.node.kubelet.plan.PodStatusInputs;
-import kontiki.node.kubelet.pod.ContainerLogRotator;
 import kontiki.node.kubelet.pod.ImageGarbageCollector;
 import kontiki.node.kubelet.pod.ImagePullManager;
 import kontiki.node.kubelet.pod.KubeletApiObjectCache;
@@ -93,7 +95,8 @@ public final class Kubelet implements AutoCloseable {
   private final Informer<Pod> podInformer;
   private final Informer<Service> serviceInformer;
   private final CsiManager drivers;
-  private final ContainerLogRotator logs;
+  private final ContainerLogManager logs;
+  private final NamespaceUidResolver namespaceUids;
   private final ImageGarbageCollector images;
   private final EvictionManager evictor;
   private final NodeShutdownManager shutdown;
@@ -145,7 +148,6 @@ public final class Kubelet implements AutoCloseable {
     ApiClient client = deps.client();
     PodPaths paths = new PodPaths(config.rootDir(), config.logDir());
     Files.createDirectories(paths.pods());
-    Files.createDirectories(paths.logRoot());
     VersionResponse version = awaitRuntime(deps.runtime(), clock);
     MachineInfo machineInfo = MachineInfo.read(config, version);
     limitPods(deps.cgroups(), SandboxConfigBuilder.kubepodsCgroup(config), machineInfo);
@@ -165,6 +167,10 @@ public final class Kubelet implements AutoCloseable {
             new CsiManager.Dependencies(
                 client, objects, deps.mounts(), disks, this::registeredNode, clock));
     nodeAdmitter = new NodePredicateAdmitHandler(config.nodeName(), client, this::admissionFailure);
+    PidLogImageLimits limits = config.settings().limits();
+    ContainerLogStore logStore = ContainerLogStore.open(paths, limits.logArchive(), clock);
+    logs = new ContainerLogManager(logStore, deps.runtime(), limits);
+    namespaceUids = new NamespaceUidResolver(logStore, client, clock);
     pods =
         new PodWorkers(
             config,
@@ -172,6 +178,7 @@ public final class Kubelet implements AutoCloseable {
                 deps.runtime(),
                 objects,
                 credentials(config, new PullSecretCredentials(objects, podEvents), clock),
+                logs,
                 deps.cgroups(),
                 deps.mounts(),
                 drivers.volumes(),
@@ -194,8 +201,6 @@ public final class Kubelet implements AutoCloseable {
                 ListOptions.fields("spec.nodeName=" + config.nodeName()))
             .within(ObjectBudget.OF_PROCESS)
             .handler(podSource);
-    PidLogImageLimits limits = config.settings().limits();
-    logs = new ContainerLogRotator(deps.runtime(), limits, clock);
     images =
         new ImageGarbageCollector(deps.runtime(), config.pauseImage(), limits, pods::pods, clock);
     evictor =
@@ -272,7 +277,8 @@ public final class Kubelet implements AutoCloseable {
       repeat("static-pods", staticPods.get()::sync);
     }
     repeat("mirror-pods", mirrors::sync);
-    repeat("log-rotation", logs::sync);
+    repeat("log-rotation", () -> logs.sync(activePods()));
+    repeat("namespace-uids", namespaceUids::sync);
     repeat("image-collection", images::sync);
     repeat("usage-history", stats::sampleUsage);
     repeat("certificates", certificates::check);
@@ -407,6 +413,11 @@ public final class Kubelet implements AutoCloseable {
 
   /** Reclaims node resources for the eviction manager. */
   private final class ResourceReclaimer implements EvictionManager.ResourceReclaimer {
+    @Override
+    public boolean shrinkLogArchive() {
+      return logs.store().shrinkArchive();
+    }
+
     @Override
     public void removeUnused() {
       pods.removeTerminatedContainers();

@@ -101,6 +101,9 @@ class NodePermissionsTest {
     }
     admin.await(PODS, event -> "on-other".equals(event.stringAt("object", "metadata", "name")));
     node.get(PODS + "/on-kn1").ok();
+    node.get("/api/v1/namespaces/n").ok();
+    node.get("/api/v1/namespaces/default").rejected(403);
+    node.get("/api/v1/namespaces").rejected(403);
     node.get("/api/v1/namespaces/n/secrets/s2").ok();
     assertThat(node.get(PODS + "/on-other").rejected(403)).contains("no relationship found");
     node.get(PODS + "/gone").rejected(404);

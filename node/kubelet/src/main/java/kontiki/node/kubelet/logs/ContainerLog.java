@@ -5,6 +5,10 @@ public record ContainerLog(PodLogMetadata pod, String container, int restartCoun
 
   /** Returns {@code POD_UID/CONTAINER/RESTART_COUNT}, which never changes. */
   public String id() {
-    return pod.uid() + "/" + container + "/" + restartCount;
+    return id(pod.uid(), container, restartCount);
+  }
+
+  static String id(String podUid, String container, int restartCount) {
+    return podUid + "/" + container + "/" + restartCount;
   }
 }

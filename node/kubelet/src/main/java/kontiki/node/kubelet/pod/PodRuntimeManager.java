@@ -13,6 +13,7 @@ import java.util.Optional;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Image;
+import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
 import kontiki.node.kubelet.plan.PodActions;
@@ -45,6 +46,7 @@ record PodRuntimeManager(
     ContainerConfigBuilder containers,
     CgroupManager cgroups,
     PodPaths paths,
+    ContainerLogManager logs,
     KubeletApiObjectLookup objects,
     PodEventSink events) {
   private static final Logger LOG = LoggerFactory.getLogger(PodRuntimeManager.class);
@@ -64,7 +66,7 @@ record PodRuntimeManager(
     }
   }
 
-  /** Creates the pod's cgroup, log directory and sandbox. */
+  /** Creates the pod's cgroup, directory and sandbox. */
   void createSandbox(Pod pod, int attempt, PidLogImageLimits limits) {
     try {
       cgroups.create(sandboxes.cgroupParent(pod), PodCgroupResourceCalculator.ofPod(pod.getSpec()));
@@ -74,7 +76,6 @@ record PodRuntimeManager(
       if (limits.podPidsLimit() > 0) {
         cgroups.limitProcesses(sandboxes.cgroupParent(pod), limits.podPidsLimit());
       }
-      Files.createDirectories(paths.logs(pod.getMetadata()));
       Files.createDirectories(paths.pod(pod.getMetadata().getUid()));
     } catch (IOException unusable) {
       String message = "cannot prepare the pod's cgroup and directories: " + unusable.getMessage();
@@ -136,7 +137,7 @@ record PodRuntimeManager(
     }
     String id;
     try {
-      Files.createDirectories(paths.logs(pod.getMetadata()).resolve(name));
+      logs.store().prepare(pod.getMetadata(), name, request.start().attempt());
       id =
           containers.build(
               pod,
@@ -164,6 +165,7 @@ record PodRuntimeManager(
     } catch (CriException failure) {
       throw startFailure(pod, name, "RunContainerError", failure.getMessage());
     }
+    logs.containerStarted(pod, name, request.start().attempt(), id);
     events.normal(pod, name, "Started", "Started container " + name);
     LOG.info("pod={} container={} event=started id={}", name(pod), name, id);
     return id;

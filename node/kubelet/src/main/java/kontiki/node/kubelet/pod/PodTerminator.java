@@ -84,7 +84,7 @@ final class PodTerminator {
       services.statuses().finished(pod);
       return now.plus(KubeletConfig.RESYNC_PERIOD);
     }
-    services.removeLogs(pod.getMetadata());
+    services.archiveLogs(uid);
     services.statuses().forget(uid);
     services.admissions().forget(uid);
     return null;

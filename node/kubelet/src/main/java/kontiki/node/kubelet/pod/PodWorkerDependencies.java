@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.kubelet.csi.CsiVolumeManager;
+import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
@@ -15,6 +16,7 @@ public record PodWorkerDependencies(
     CriRuntime runtime,
     KubeletApiObjectLookup objects,
     ImagePullManager.Credentials credentials,
+    ContainerLogManager logs,
     CgroupManager cgroups,
     Mounter mounts,
     CsiVolumeManager drivers,

@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.pod;
 
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.probe.ProbeAndHookRunner;
 import kontiki.node.kubelet.probe.ProbeMetrics;
 import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
@@ -23,8 +21,6 @@ import kontiki.node.kubelet.volume.ImageVolumes;
 import kontiki.node.kubelet.volume.SubPathMounter;
 import kontiki.node.kubelet.volume.VolumeManager;
 import kontiki.orchestrator.api.value.IpFamily;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The services that all pod workers share. All are thread-safe. */
 record PodWorkerServices(
@@ -46,7 +42,6 @@ record PodWorkerServices(
     String runtimeName,
     Map<String, Quantity> nodeAllocatable,
     InstantSource clock) {
-  private static final Logger LOG = LoggerFactory.getLogger(PodWorkerServices.class);
   private static final Path NODE_HOSTS = Path.of("/etc/hosts");
 
   static PodWorkerServices of(KubeletConfig config, PodWorkerDependencies deps) {
@@ -68,6 +63,7 @@ record PodWorkerServices(
                     deps.cgroups().unified())),
             deps.cgroups(),
             paths,
+            deps.logs(),
             deps.objects(),
             deps.events());
     return new PodWorkerServices(
@@ -102,16 +98,8 @@ record PodWorkerServices(
     return HostsFile.of(pod, podIps, node, config.clusterDomain());
   }
 
-  /** Deletes a pod's log directory. Failures are only logged. */
-  void removeLogs(ObjectMeta pod) {
-    removeTree(paths.logs(pod));
-  }
-
-  static void removeTree(Path root) {
-    try {
-      TreeDeleter.delete(root);
-    } catch (IOException failure) {
-      LOG.warn("path={} event=not-deleted error={}", root, failure.toString());
-    }
+  /** Moves a pod's logs to the archive. Failures are only logged. */
+  void archiveLogs(String uid) {
+    executor.logs().podRemoved(uid);
   }
 }

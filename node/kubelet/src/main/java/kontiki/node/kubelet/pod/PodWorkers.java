@@ -265,7 +265,7 @@ public final class PodWorkers implements AutoCloseable {
             services.lifecycle().stopPod(pod, runs, grace, "");
             services.executor().removeFromRuntime(pod, services.reader().read(orphan.uid()));
             services.volumes().remove(orphan.uid());
-            services.removeLogs(pod.getMetadata());
+            services.archiveLogs(orphan.uid());
           } catch (RuntimeException | IOException failure) {
             LOG.atWarn()
                 .setCause(KubeletErrorClassifier.filter(failure))
@@ -290,13 +290,9 @@ public final class PodWorkers implements AutoCloseable {
         removeVolumes(uid);
       }
     }
-    for (Path directory : DirectoryListing.of(services.paths().logRoot())) {
-      String name = directory.getFileName().toString();
-      String uid = name.substring(name.lastIndexOf('_') + 1);
-      if (name.chars().filter(c -> c == '_').count() == 2
-          && !uids.contains(uid)
-          && !hasWorker(uid)) {
-        PodWorkerServices.removeTree(directory);
+    for (String uid : services.executor().logs().store().podsWithDirectory()) {
+      if (!uids.contains(uid) && !hasWorker(uid)) {
+        services.archiveLogs(uid);
       }
     }
   }

@@ -91,6 +91,9 @@ public final class EvictionManager implements PodAdmitHandler {
 
   /** The actions that reclaim resources under pressure. */
   public interface ResourceReclaimer {
+    /** Evicts a part of the log archive, and returns false if there is nothing to evict. */
+    boolean shrinkLogArchive();
+
     /** Removes the containers of terminated pods, and unused images. */
     void removeUnused();
 
@@ -181,6 +184,11 @@ public final class EvictionManager implements PodAdmitHandler {
       return true;
     }
     if (breach.signal().pressure() == PressureCondition.DISK) {
+      while (reclaimer.shrinkLogArchive()) {
+        if (breach.isResolved(stats.observations())) {
+          return true;
+        }
+      }
       reclaimer.removeUnused();
       if (breach.isResolved(stats.observations())
           || shouldWaitForVolumeCounts(wasCounting || stats.isCounting())) {

@@ -9,13 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.node.kubelet.files.DirectoryListing;
 
-/** Manages the files of each container run on the node: its termination message and its log. */
+/** Manages the termination message file of each container run. */
 final class ContainerRunFiles {
   /** The new run, and the two previous runs that the container runtime still has. */
   private static final int RETAINED_RUNS = 3;
 
-  private static final Pattern ATTEMPT =
-      Pattern.compile("(?:termination-|\\.)?(\\d{1,9})(?:\\..*)?");
+  private static final Pattern ATTEMPT = Pattern.compile("termination-(\\d{1,9})");
 
   private ContainerRunFiles() {}
 
@@ -25,7 +24,6 @@ final class ContainerRunFiles {
     try {
       Files.createDirectories(file.getParent());
       deleteUpTo(file.resolveSibling(""), attempt - RETAINED_RUNS);
-      deleteUpTo(paths.logs(pod).resolve(container), attempt - RETAINED_RUNS);
       Files.deleteIfExists(file);
       Files.createFile(file);
       // The container may run as any user, so the file is world-writable.

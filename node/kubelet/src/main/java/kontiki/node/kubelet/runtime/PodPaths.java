@@ -73,6 +73,11 @@ public record PodPaths(Path rootDir, Path logRoot) {
         .resolve("termination-" + attempt);
   }
 
+  /** Returns the log root of a kubelet that is not given another. */
+  public Path defaultLogRoot() {
+    return rootDir.resolve("log").resolve("pods");
+  }
+
   public Path logs(ObjectMeta pod) {
     return logRoot.resolve(element(pod.getNamespace() + "_" + pod.getName() + "_" + pod.getUid()));
   }

@@ -118,6 +118,20 @@ public final class KubeletConfigFlags {
   private @Nullable String containerLogMaxFiles;
 
   @Option(
+      names = "--container-log-archive-max-size",
+      paramLabel = "SIZE",
+      description =
+          "Disk space for older logs and logs of deleted pods; 0 keeps none"
+              + " (containerLogArchiveMaxSize; default: 1Gi).")
+  private @Nullable String containerLogArchiveMaxSize;
+
+  @Option(
+      names = "--container-log-archive-max-age",
+      paramLabel = "DURATION",
+      description = "How long archived logs are kept (containerLogArchiveMaxAge; default: 168h).")
+  private @Nullable String containerLogArchiveMaxAge;
+
+  @Option(
       names = "--image-gc-high-threshold",
       paramLabel = "PERCENT",
       description =
@@ -227,6 +241,8 @@ public final class KubeletConfigFlags {
     put(fields, "podPidsLimit", podPidsLimit);
     put(fields, "containerLogMaxSize", containerLogMaxSize);
     put(fields, "containerLogMaxFiles", containerLogMaxFiles);
+    put(fields, "containerLogArchiveMaxSize", containerLogArchiveMaxSize);
+    put(fields, "containerLogArchiveMaxAge", containerLogArchiveMaxAge);
     put(fields, "imageGCHighThresholdPercent", imageGcHighThresholdPercent);
     put(fields, "imageGCLowThresholdPercent", imageGcLowThresholdPercent);
     put(fields, "imageMinimumGCAge", imageMinimumGcAge);

@@ -12,6 +12,7 @@ import kontiki.orchestrator.api.value.Quantity;
  * @param podPidsLimit the maximum number of processes and threads per pod; less than 1 for no limit
  * @param logBytes the size above which a container log is rotated
  * @param logFiles the number of log files kept per container run, including the current one
+ * @param logArchive the budget for older log files and the logs of deleted pods
  * @param imagesHighPercent the disk usage at which image garbage collection starts; 100 disables it
  * @param imagesLowPercent the disk usage at which it stops
  * @param imageMinimumGcAge how long an image must be unused before it is removed
@@ -20,6 +21,7 @@ public record PidLogImageLimits(
     long podPidsLimit,
     long logBytes,
     long logFiles,
+    LogArchiveSettings logArchive,
     long imagesHighPercent,
     long imagesLowPercent,
     Duration imageMinimumGcAge) {
@@ -40,8 +42,11 @@ public record PidLogImageLimits(
     }
     return new PidLogImageLimits(
         number(fields, "podPidsLimit", -1, -1, MAX_PIDS),
-        logBytes(fields),
+        size(fields, "containerLogMaxSize", "10Mi", 1),
         number(fields, "containerLogMaxFiles", 5, 2, Integer.MAX_VALUE),
+        new LogArchiveSettings(
+            size(fields, "containerLogArchiveMaxSize", "1Gi", 0),
+            duration(fields, "containerLogArchiveMaxAge", "168h", "168h")),
         high,
         low,
         imageMinimumGcAge(fields));
@@ -61,16 +66,16 @@ public record PidLogImageLimits(
     return Long.parseLong(text);
   }
 
-  private static long logBytes(JsonObject fields) {
-    String text = take(fields, "containerLogMaxSize", "10Mi");
-    String message = "containerLogMaxSize: must be a size such as 10Mi, got \"" + text + "\"";
+  private static long size(JsonObject fields, String name, String defaultValue, long min) {
+    String text = take(fields, name, defaultValue);
+    String message = name + ": must be a size such as " + defaultValue + ", got \"" + text + "\"";
     long bytes;
     try {
       bytes = Quantity.parse(text).units();
     } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(message, invalid);
     }
-    if (bytes <= 0) {
+    if (bytes < min) {
       throw new IllegalArgumentException(message);
     }
     return bytes;
@@ -78,12 +83,18 @@ public record PidLogImageLimits(
 
   /** kubeadm writes {@code 0s} to mean the default. */
   private static Duration imageMinimumGcAge(JsonObject fields) {
-    String text = take(fields, "imageMinimumGCAge", "0s");
+    Duration age = duration(fields, "imageMinimumGCAge", "0s", "2m");
+    return age.isZero() ? Duration.ofMinutes(2) : age;
+  }
+
+  private static Duration duration(
+      JsonObject fields, String name, String defaultValue, String example) {
+    String text = take(fields, name, defaultValue);
     Long nanos = GoDuration.parse(text);
     if (nanos == null || nanos < 0) {
       throw new IllegalArgumentException(
-          "imageMinimumGCAge: must be a duration such as 2m, got \"" + text + "\"");
+          name + ": must be a duration such as " + example + ", got \"" + text + "\"");
     }
-    return nanos == 0 ? Duration.ofMinutes(2) : Duration.ofNanos(nanos);
+    return Duration.ofNanos(nanos);
   }
 }

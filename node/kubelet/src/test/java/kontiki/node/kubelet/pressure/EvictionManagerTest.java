@@ -19,6 +19,8 @@ class EvictionManagerTest {
   private final List<String> evicted = new ArrayList<>();
   private Instant now = Instant.EPOCH;
   private boolean counting = true;
+  private int archiveParts;
+  private long freeDisk = 1;
 
   private final class FakeNode
       implements EvictionManager.StatsSource, EvictionManager.ResourceReclaimer {
@@ -26,7 +28,7 @@ class EvictionManagerTest {
     public Map<EvictionSignal, SignalObservation> observations() {
       return Map.of(
           EvictionSignal.NODE_DISK,
-          new SignalObservation(1, 100),
+          new SignalObservation(freeDisk, 100),
           EvictionSignal.MEMORY,
           new SignalObservation(1, 100));
     }
@@ -41,6 +43,16 @@ class EvictionManagerTest {
     @Override
     public boolean isCounting() {
       return counting;
+    }
+
+    @Override
+    public boolean shrinkLogArchive() {
+      if (archiveParts == 0) {
+        return false;
+      }
+      archiveParts--;
+      freeDisk += 6;
+      return true;
     }
 
     @Override
@@ -74,6 +86,15 @@ class EvictionManagerTest {
         new EvictionManager(settings, new FakeNode(), new FakeNode(), () -> now);
     evictor.synchronize();
     return evictor;
+  }
+
+  @Test
+  void diskPressureEvictsOnlyAsMuchOfTheLogArchiveAsNeeded() {
+    counting = false;
+    archiveParts = 5;
+    evictorUnderPressure(EvictionSignal.NODE_DISK);
+    assertThat(archiveParts).isEqualTo(3);
+    assertThat(evicted).isEmpty();
   }
 
   @Test

@@ -272,13 +272,9 @@ class ContainerInputsTest {
 
   @Test
   void deletesFilesOfOldContainerInstances() throws IOException {
-    Path logs = Files.createDirectories(directory.resolve("logs/default_p_u/c"));
     for (attempt = 0; attempt < 4; attempt++) {
       config("'env':[]");
-      Files.createFile(logs.resolve(attempt + ".log"));
-      Files.createFile(logs.resolve(attempt + ".log.20260101-000000.gz"));
     }
-    assertThat(logs.toFile().list()).hasSize(6).noneMatch(name -> name.startsWith("0"));
     assertThat(directory.resolve("pods/u/containers/c").toFile().list())
         .containsExactlyInAnyOrder("termination-1", "termination-2", "termination-3");
   }

@@ -111,21 +111,24 @@ class KubeletConfigFlagsTest {
 
   @Test
   void readsLimitsFromDefaultsFieldsAndFlags() throws IOException {
+    var archive = new LogArchiveSettings(1 << 30, Duration.ofDays(7));
     assertThat(read().limits())
-        .isEqualTo(new PidLogImageLimits(-1, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
+        .isEqualTo(new PidLogImageLimits(-1, 10 << 20, 5, archive, 85, 80, Duration.ofMinutes(2)));
     Files.writeString(file, HEAD + "podPidsLimit: 7\nimageMinimumGCAge: 0s\n");
     assertThat(read("--config=" + file).limits())
-        .isEqualTo(new PidLogImageLimits(7, 10 << 20, 5, 85, 80, Duration.ofMinutes(2)));
+        .isEqualTo(new PidLogImageLimits(7, 10 << 20, 5, archive, 85, 80, Duration.ofMinutes(2)));
     KubeletSettings output =
         read(
             "--pod-max-pids=9",
             "--container-log-max-size=1Ki",
             "--container-log-max-files=2",
+            "--container-log-archive-max-size=0",
+            "--container-log-archive-max-age=2h",
             "--image-gc-high-threshold=60",
             "--image-gc-low-threshold=40",
             "--minimum-image-ttl-duration=1h");
     assertThat(output.limits())
-        .isEqualTo(new PidLogImageLimits(9, 1024, 2, 60, 40, Duration.ofHours(1)));
+        .isEqualTo(new PidLogImageLimits(9, 1024, 2, new LogArchiveSettings(0, Duration.ofHours(2)), 60, 40, Duration.ofHours(1)));
   }
 
   @ParameterizedTest

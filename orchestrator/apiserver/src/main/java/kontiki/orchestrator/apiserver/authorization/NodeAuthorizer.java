@@ -4,10 +4,10 @@ import java.util.List;
 import kontiki.orchestrator.api.selector.FieldSelector;
 
 /**
- * Authorizes kubelets. A node may read itself, its pods and the objects they reference, and use its
- * own Lease and CSINode. Its other permissions come from the bootstrap role system:node, which this
- * class applies only to nodes. Admission checks the content of writes. Thread-safe; only reads
- * caches.
+ * Authorizes kubelets. A node may read itself, its pods, their namespaces and the objects they
+ * reference, and use its own Lease and CSINode. Its other permissions come from the bootstrap role
+ * system:node, which this class applies only to nodes. Admission checks the content of writes.
+ * Thread-safe; only reads caches.
  */
 public final class NodeAuthorizer implements Authorizer {
   private static final AuthorizationDecision ALLOW = new AuthorizationDecision.Allow("");
@@ -36,6 +36,7 @@ public final class NodeAuthorizer implements Authorizer {
     return switch (request.group() + "/" + request.combinedResource()) {
       case "/nodes" -> authorizeNode(node, request);
       case "/pods" -> authorizePod(node, request);
+      case "/namespaces" -> authorizeNamespace(node, request);
       case "/secrets", "/configmaps" -> authorizeReferenced(node, request, READ_VERBS);
       case "/persistentvolumeclaims", "/serviceaccounts", "resource.k8s.io/resourceclaims" ->
           authorizeReferenced(node, request, List.of("get"));
@@ -74,6 +75,11 @@ public final class NodeAuthorizer implements Authorizer {
               : noRelation(node, request);
       default -> noOpinion(node, request, "cannot use this verb");
     };
+  }
+
+  /** A kubelet records the UID of a pod's namespace with the pod's logs. */
+  private AuthorizationDecision authorizeNamespace(String node, AuthorizationAttributes request) {
+    return authorizeGet(node, request, graph.hasPodIn(node, request.name()));
   }
 
   /** For a create, admission checks the node name. */

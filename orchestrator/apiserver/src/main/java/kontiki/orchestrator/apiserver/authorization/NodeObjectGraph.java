@@ -32,6 +32,10 @@ public record NodeObjectGraph(
     return pod == null || node.equals(pod.fields().get("spec.nodeName"));
   }
 
+  boolean hasPodIn(String node, String namespace) {
+    return anyPod(node, namespace + "/", _ -> true);
+  }
+
   boolean hasAttachment(String node, String name) {
     return isOnNode(node, attachments.getByName(name));
   }

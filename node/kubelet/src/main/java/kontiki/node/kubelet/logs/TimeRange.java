@@ -1,0 +1,6 @@
+package kontiki.node.kubelet.logs;
+
+import java.time.Instant;
+
+/** Bounds for the times of some log lines, both inclusive. */
+record TimeRange(Instant first, Instant last) {}
