@@ -55,6 +55,7 @@ public final class ElectedProcess {
   private final Loops loops;
   private final AtomicBoolean stopped = new AtomicBoolean();
   private volatile boolean leaseLost;
+  private volatile boolean holdsLease;
   private volatile @Nullable LeaderElector elector;
 
   public ElectedProcess(ApiClient client, Settings settings, Loops loops) {
@@ -76,6 +77,11 @@ public final class ElectedProcess {
                   ? Optional.empty()
                   : Optional.of("waiting for " + String.join(",", waiting));
             });
+  }
+
+  /** Returns whether this process holds the lease. Never blocks. */
+  public boolean holdsLease() {
+    return holdsLease;
   }
 
   /**
@@ -129,6 +135,7 @@ public final class ElectedProcess {
   private final class Listener implements LeaderElector.Listener {
     @Override
     public void started() {
+      holdsLease = true;
       if (!stopped.get()) {
         loops.start();
       }
@@ -136,6 +143,7 @@ public final class ElectedProcess {
 
     @Override
     public void stopped() {
+      holdsLease = false;
       leaseLost = true;
       loops.stop();
       LeaderElector currentElector = elector;

@@ -49,6 +49,10 @@ public final class WorkLoop<K> implements AutoCloseable {
     this.reconcile = reconcile;
   }
 
+  public String name() {
+    return name;
+  }
+
   public WorkQueue<K> queue() {
     return queue;
   }

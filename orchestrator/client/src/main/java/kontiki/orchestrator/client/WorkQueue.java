@@ -5,14 +5,16 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.pki.transport.internal.metrics.WorkQueueMetrics;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,9 +37,14 @@ public final class WorkQueue<K> implements AutoCloseable {
   private final InstantSource clock;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
-  private final Set<K> ready = new LinkedHashSet<>();
-  private final Set<K> processing = new LinkedHashSet<>();
-  private final Set<K> dirty = new LinkedHashSet<>();
+  private final WorkQueueMetrics metrics = new WorkQueueMetrics();
+
+  // Each key maps to the System.nanoTime() at which it was added, or taken if it is being
+  // processed.
+  private final Map<K, Long> ready = new LinkedHashMap<>();
+  private final Map<K, Long> processing = new HashMap<>();
+  private final Map<K, Long> dirty = new HashMap<>();
+
   private final Map<K, Instant> due = new HashMap<>();
   private final Map<K, Integer> failures = new HashMap<>();
   private final PriorityQueue<Delayed<K>> delayed =
@@ -65,10 +72,10 @@ public final class WorkQueue<K> implements AutoCloseable {
     if (closed) {
       return;
     }
-    if (processing.contains(key)) {
-      dirty.add(key);
-    } else {
-      ready.add(key);
+    Map<K, Long> target = processing.containsKey(key) ? dirty : ready;
+    if (!target.containsKey(key)) {
+      target.put(key, System.nanoTime());
+      metrics.recordAdd();
     }
   }
 
@@ -94,6 +101,7 @@ public final class WorkQueue<K> implements AutoCloseable {
 
   /** Requeues a failed key after a delay that grows with its failures since {@link #forget}. */
   public void addRateLimited(K key) {
+    metrics.recordRetry();
     int count;
     lock.lock();
     try {
@@ -185,13 +193,16 @@ public final class WorkQueue<K> implements AutoCloseable {
         addNow(first.key());
       }
     }
-    var keys = ready.iterator();
+    var keys = ready.entrySet().iterator();
     if (closed || !keys.hasNext()) {
       return null;
     }
-    K key = keys.next();
+    Map.Entry<K, Long> next = keys.next();
+    K key = next.getKey();
+    long nowNanos = System.nanoTime();
+    metrics.recordWait(nowNanos - next.getValue());
     keys.remove();
-    processing.add(key);
+    processing.put(key, nowNanos);
     return key;
   }
 
@@ -199,9 +210,13 @@ public final class WorkQueue<K> implements AutoCloseable {
   public void done(K key) {
     lock.lock();
     try {
-      processing.remove(key);
-      if (dirty.remove(key)) {
-        ready.add(key);
+      Long takenNanos = processing.remove(key);
+      if (takenNanos != null) {
+        metrics.recordWork(System.nanoTime() - takenNanos);
+      }
+      Long addedNanos = dirty.remove(key);
+      if (addedNanos != null) {
+        ready.put(key, addedNanos);
       }
       changed.signalAll();
     } finally {
@@ -214,6 +229,24 @@ public final class WorkQueue<K> implements AutoCloseable {
     lock.lock();
     try {
       return ready.size() + processing.size();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Writes the {@code workqueue_*} series of this queue. For Kontiki's own components. */
+  public void writeMetrics(MetricsWriter out, String name) {
+    metrics.write(out, name, state());
+  }
+
+  private WorkQueueMetrics.State state() {
+    lock.lock();
+    try {
+      long nowNanos = System.nanoTime();
+      LongSummaryStatistics running =
+          processing.values().stream().mapToLong(taken -> nowNanos - taken).summaryStatistics();
+      return new WorkQueueMetrics.State(
+          ready.size() + dirty.size(), running.getSum(), Math.max(0, running.getMax()));
     } finally {
       lock.unlock();
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import kontiki.orchestrator.client.memory.SteppingClock;
+import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.junit.jupiter.api.Test;
 
 class WorkQueueTest {
@@ -31,6 +32,42 @@ class WorkQueueTest {
     assertThat(queue.poll()).isEmpty();
     queue.done("a");
     assertThat(queue.poll()).contains("a");
+  }
+
+  private List<String> metrics() {
+    return new MetricsRegistry()
+        .add(out -> queue.writeMetrics(out, "q"))
+        .text()
+        .replace("{name=\"q\"}", "")
+        .lines()
+        .toList();
+  }
+
+  @Test
+  void metricsCountEachQueuedKeyOnce() {
+    queue.add("a");
+    queue.add("a");
+    queue.add("b");
+    assertThat(queue.poll()).contains("a");
+    queue.add("a");
+    queue.addRateLimited("c");
+    assertThat(metrics())
+        .contains(
+            "workqueue_adds_total 3",
+            "workqueue_depth 2",
+            "workqueue_retries_total 1",
+            "workqueue_queue_duration_seconds_count 1",
+            "workqueue_work_duration_seconds_count 0")
+        .doesNotContain("workqueue_longest_running_processor_seconds 0");
+
+    queue.done("a");
+    assertThat(metrics())
+        .contains(
+            "workqueue_depth 2",
+            "workqueue_work_duration_seconds_count 1",
+            "workqueue_unfinished_work_seconds 0",
+            "workqueue_longest_running_processor_seconds 0",
+            "workqueue_queue_duration_seconds_bucket{name=\"q\",le=\"1e-08\"} 0");
   }
 
   @Test

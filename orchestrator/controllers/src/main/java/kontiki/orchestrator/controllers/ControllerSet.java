@@ -51,6 +51,7 @@ import kontiki.orchestrator.controllers.serviceaccount.ServiceAccountTokenContro
 import kontiki.orchestrator.controllers.servicecidr.ServiceCidrController;
 import kontiki.orchestrator.controllers.statefulset.StatefulSetController;
 import kontiki.orchestrator.controllers.storageprotection.StorageProtectionController;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /** All controllers of a process, sharing one set of informers. */
 public final class ControllerSet implements ElectedProcess.Loops {
@@ -58,6 +59,7 @@ public final class ControllerSet implements ElectedProcess.Loops {
   private final List<Controller> controllers;
   private final Set<String> disabled = new HashSet<>();
   private final int workers;
+  private volatile boolean started;
   private volatile boolean running;
 
   /** Creates all controllers. Informers that they add later for further kinds start immediately. */
@@ -164,6 +166,23 @@ public final class ControllerSet implements ElectedProcess.Loops {
     return running;
   }
 
+  /**
+   * Writes the work queue metrics of the running controllers. A standby has none, as in Kubernetes:
+   * its queues fill up by design.
+   */
+  void writeMetrics(MetricsWriter out) {
+    if (!started) {
+      return;
+    }
+    for (Controller controller : controllers) {
+      if (!disabled.contains(controller.name())) {
+        controller
+            .loops()
+            .forEach(loop -> loop.queue().writeMetrics(out, WorkQueueNames.of(loop.name())));
+      }
+    }
+  }
+
   public List<Controller> controllers() {
     return controllers;
   }
@@ -175,6 +194,7 @@ public final class ControllerSet implements ElectedProcess.Loops {
 
   @Override
   public void start() {
+    started = true;
     running = true;
     for (Controller controller : controllers) {
       if (!disabled.contains(controller.name())) {

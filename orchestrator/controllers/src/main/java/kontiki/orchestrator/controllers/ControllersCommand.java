@@ -189,7 +189,10 @@ public final class ControllersCommand implements Callable<Integer> {
         new ServiceAccountClients(client, anonymous, clock, useServiceAccounts);
     ControllerSet controllers = new ControllerSet(context, options, Informer::start, accounts::of);
     controllers.disable(selection.disabled());
-    ElectedProcess process = new ElectedProcess(client, election.settings(COMPONENT), controllers);
+    ElectedProcess.Settings settings = election.settings(COMPONENT);
+    ElectedProcess process = new ElectedProcess(client, settings, controllers);
+    metrics.addLeaderElection(process, settings);
+    metrics.registry().add(controllers::writeMetrics);
     Health checks = process.health();
     Map<String, HttpHandler> handlers = new HashMap<>(metrics.handlers(checks));
     handlers.put(

@@ -22,11 +22,13 @@ import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.scheduler.SchedulerMetrics.Result;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
 import kontiki.orchestrator.scheduler.plugin.SchedulerPodVolumeClaims;
 import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +61,7 @@ final class Scheduler {
   private final SchedulerPodStatusUpdater statusUpdater;
   private final PreemptionExecutor preemptionExecutor;
   private final VolumeBinder volumeBinder;
+  private final SchedulerMetrics metrics;
   private volatile @Nullable Attempt currentAttempt;
 
   Scheduler(
@@ -83,6 +86,11 @@ final class Scheduler {
     this.preemptionExecutor =
         new PreemptionExecutor(pods, informers.cache(), statusUpdater, events);
     this.volumeBinder = new VolumeBinder(client);
+    this.metrics = new SchedulerMetrics(informers, profiles, clock);
+  }
+
+  void writeMetrics(MetricsWriter out) {
+    metrics.write(out);
   }
 
   /** Schedules one pod. Returns false if no pod is ready. */
@@ -107,9 +115,11 @@ final class Scheduler {
 
   /** A pod that hits a bug gets an event and is retried with backoff. */
   private void scheduleSafely(Pod pod) throws InterruptedException {
+    SchedulerMetrics.Attempt attempt = metrics.begin(pod);
     try {
-      schedule(pod);
+      schedule(pod, attempt);
     } catch (RuntimeException | StackOverflowError e) {
+      attempt.finish(Result.ERROR);
       LOG.error("pod={} event=defect", Store.key(pod), e);
       informers.queue().requeueAfterError(Store.key(pod));
       events.warning(
@@ -133,7 +143,7 @@ final class Scheduler {
         : Optional.empty();
   }
 
-  private void schedule(Pod pod) throws InterruptedException {
+  private void schedule(Pod pod, SchedulerMetrics.Attempt attempt) throws InterruptedException {
     PodInfo info = PodInfo.of(pod);
     boolean resolved = !informers.cache().isAssumed(info.key()) || resolveAssumedPod(info);
     if (!resolved) {
@@ -145,13 +155,14 @@ final class Scheduler {
     }
     ClusterSnapshot snapshot = informers.snapshot();
     ScheduleResult decision = algorithmFor(pod).decide(info, snapshot, random);
+    attempt.decided(decision);
     switch (decision) {
       case ScheduleResult.Scheduled placed -> {
         SchedulerPodVolumeClaims volumes = SchedulerPodVolumeClaims.of(info, snapshot.storage());
         if (volumes.isFullyBound()) {
-          bind(info, placed);
+          bind(info, placed, attempt);
         } else {
-          awaitVolumes(info, volumes, node(snapshot, placed.node()));
+          awaitVolumes(info, volumes, node(snapshot, placed.node()), attempt);
         }
       }
       case ScheduleResult.Unschedulable unschedulable -> {
@@ -187,13 +198,17 @@ final class Scheduler {
   }
 
   /** Nominates the node to hold the pod's resources. The pod is retried when its PVCs are bound. */
-  private void awaitVolumes(PodInfo pod, SchedulerPodVolumeClaims volumes, Node node) {
+  private void awaitVolumes(
+      PodInfo pod, SchedulerPodVolumeClaims volumes, Node node, SchedulerMetrics.Attempt attempt) {
     informers.cache().nominate(pod, node.getMetadata().getName());
     binder.execute(() -> {
+      long startNanos = System.nanoTime();
       try {
         volumeBinder.reserve(volumes, node);
+        metrics.recordVolumeBinding(System.nanoTime() - startNanos);
         informers.queue().markUnschedulable(pod.key(), Set.of(ClusterEvent.STORAGE));
       } catch (ApiException e) {
+        attempt.finish(Result.ERROR);
         LOG.info("pod={} event=volumes-not-reserved error={}", pod.key(), e.getMessage());
         informers.queue().requeueAfterError(pod.key());
       }
@@ -244,19 +259,20 @@ final class Scheduler {
     }
   }
 
-  private void bind(PodInfo pod, ScheduleResult.Scheduled placed) throws InterruptedException {
+  private void bind(PodInfo pod, ScheduleResult.Scheduled placed, SchedulerMetrics.Attempt attempt)
+      throws InterruptedException {
     informers.cache().assume(pod, placed.node());
     bindings.acquire();
     binder.execute(() -> {
       try {
-        sendBinding(pod, placed.node());
+        attempt.finish(sendBinding(pod, placed.node()));
       } finally {
         bindings.release();
       }
     });
   }
 
-  private void sendBinding(PodInfo pod, String node) {
+  private Result sendBinding(PodInfo pod, String node) {
     Binding binding =
         new BindingBuilder()
             .withNewMetadata()
@@ -276,17 +292,18 @@ final class Scheduler {
       informers.queue().delete(pod.key());
       events.normal(pod.pod(), "Scheduled", "Successfully assigned " + pod.key() + " to " + node);
       LOG.debug("pod={} event=bound node={}", pod.key(), node);
+      return Result.SCHEDULED;
     } catch (ApiException e) {
       if (e.code() == 0 || e.code() >= 500) {
         // The result is unknown, so the pod stays assumed until the next attempt checks it.
         LOG.info("pod={} event=binding-unknown node={} error={}", pod.key(), node, e.getMessage());
         informers.queue().requeueAfterError(pod.key());
-        return;
+        return Result.ERROR;
       }
       informers.forget(pod);
       if (e.isNotFound()) {
         informers.queue().delete(pod.key());
-        return;
+        return Result.ERROR;
       }
       LOG.warn("pod={} event=binding-failed node={} error={}", pod.key(), node, e.getMessage());
       events.warning(pod.pod(), "FailedScheduling", "binding rejected: " + e.getMessage());
@@ -296,5 +313,6 @@ final class Scheduler {
       informers.forget(pod);
       informers.queue().requeueAfterError(pod.key());
     }
+    return Result.ERROR;
   }
 }

@@ -86,6 +86,8 @@ public final class SchedulerCommand implements Callable<Integer> {
     ElectedProcess.Settings electionSettings =
         settings.election().orElseGet(() -> election.settings(SchedulerConfiguration.COMPONENT));
     ElectedProcess process = new ElectedProcess(client, electionSettings, loops);
+    metrics.addLeaderElection(process, electionSettings);
+    metrics.registry().add(loops::writeMetrics);
     Health checks = process.health();
     serving.serve(
         health,

@@ -45,6 +45,7 @@ final class SchedulerInformers {
   private final SchedulerCache cache = new SchedulerCache();
   private final SchedulingQueue queue;
   private final Set<String> schedulerNames;
+  private final Store<Pod> pods;
   private final Store<Namespace> namespaces;
   private final DefaultSelectorResolver ownerSelectors;
   private final Store<PodDisruptionBudget> budgets;
@@ -77,7 +78,9 @@ final class SchedulerInformers {
             watchStorage(CSIDriver.class),
             watchStorage(CSINode.class),
             watchStorage(CSIStorageCapacity.class));
-    informers.add(Pod.class).handler(new PodHandler());
+    Informer<Pod> podInformer = informers.add(Pod.class);
+    this.pods = podInformer.store();
+    podInformer.handler(new PodHandler());
   }
 
   private <T extends HasMetadata> Store<T> watchStorage(Class<T> kind) {
@@ -173,6 +176,19 @@ final class SchedulerInformers {
     }
   }
 
+  /** Returns the number of this scheduler's pods that scheduling gates keep out of the queue. */
+  long gatedPods() {
+    return pods.list().stream()
+        .filter(pod -> isPending(pod) && !pod.getSpec().getSchedulingGates().isEmpty())
+        .count();
+  }
+
+  private boolean isPending(Pod pod) {
+    return Pods.nodeName(pod).isEmpty()
+        && Pods.isActive(pod)
+        && schedulerNames.contains(Scheduler.schedulerNameOf(pod));
+  }
+
   private final class PodHandler implements ResourceHandler<Pod> {
     @Override
     public void added(Pod pod) {
@@ -238,10 +254,7 @@ final class SchedulerInformers {
 
     /** Returns whether the pod is pending, uses this scheduler and has no scheduling gates. */
     private boolean isResponsibleFor(Pod pod) {
-      return Pods.nodeName(pod).isEmpty()
-          && Pods.isActive(pod)
-          && pod.getSpec().getSchedulingGates().isEmpty()
-          && schedulerNames.contains(Scheduler.schedulerNameOf(pod));
+      return isPending(pod) && pod.getSpec().getSchedulingGates().isEmpty();
     }
   }
 

@@ -10,6 +10,7 @@ import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link Scheduler}: one thread for scheduling, and virtual threads for binding. */
@@ -36,6 +37,10 @@ public final class SchedulerLoops implements ElectedProcess.Loops {
   @Override
   public void start() {
     thread = Thread.ofPlatform().name("scheduler").daemon().start(this::run);
+  }
+
+  void writeMetrics(MetricsWriter out) {
+    scheduler.writeMetrics(out);
   }
 
   private void run() {

@@ -29,7 +29,7 @@ final class SchedulingQueue {
 
   private static final int MAX_DOUBLINGS = 10;
 
-  private enum State {
+  enum State {
     ACTIVE,
     BACKOFF,
     UNSCHEDULABLE,
@@ -42,11 +42,13 @@ final class SchedulingQueue {
     private final long order;
     private State state = State.ACTIVE; // Only move() changes this.
     private int attempts;
+    private final Instant addedAt;
     private Instant readyAt = Instant.MIN;
     private QueueingHints hints = new QueueingHints(Set.of(), List.of());
     private boolean changedInFlight;
 
-    Entry(Pod pod, long order) {
+    Entry(Pod pod, long order, Instant addedAt) {
+      this.addedAt = addedAt;
       this.pod = pod;
       this.order = order;
     }
@@ -85,7 +87,7 @@ final class SchedulingQueue {
     Entry entry = entries.get(key);
     if (entry == null || !sameUid(entry.pod, pod)) {
       delete(key);
-      entry = new Entry(pod, order++);
+      entry = new Entry(pod, order++, clock.instant());
       entries.put(key, entry);
       active.add(entry);
     } else {
@@ -256,6 +258,20 @@ final class SchedulingQueue {
   synchronized Optional<Instant> nextDue() {
     Entry first = active.isEmpty() ? waiting.peek() : null;
     return first == null ? Optional.empty() : Optional.of(first.readyAt);
+  }
+
+  /** How often a pod has been taken from the queue, and when it was added. */
+  record Attempts(int count, Instant addedAt) {}
+
+  /** Returns the attempts of a pod, or empty if it has left the queue. */
+  synchronized Optional<Attempts> attempts(String key) {
+    return Optional.ofNullable(entries.get(key))
+        .map(entry -> new Attempts(entry.attempts, entry.addedAt));
+  }
+
+  /** Returns the number of pods in a state. */
+  synchronized long count(State state) {
+    return entries.values().stream().filter(entry -> entry.state == state).count();
   }
 
   synchronized int size() {

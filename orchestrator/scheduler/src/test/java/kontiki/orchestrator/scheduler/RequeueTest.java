@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +31,7 @@ import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
+import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -109,6 +113,64 @@ class RequeueTest {
     assertThat(decide()).isZero();
     patch(pods, "p", "'spec':{'schedulingGates':[]}");
     assertThat(assignedNode("p")).isEqualTo("a");
+  }
+
+  private List<String> metrics() {
+    return new MetricsRegistry().add(scheduler::writeMetrics).text().lines().toList();
+  }
+
+  @Test
+  void metricsFollowAPodThatWaitsForANode() throws InterruptedException {
+    assertThat(metrics())
+        .contains("scheduler_pod_scheduling_sli_duration_seconds_count{attempts=\"1\"} 0");
+    pods.create(pod("p", ""));
+    pods.create(pod("gated", "", "'schedulingGates':[{'name':'x'}]"));
+    assertThat(decide()).isOne();
+    String attempts = "scheduler_schedule_attempts_total{profile=\"default-scheduler\",result=";
+    assertThat(metrics())
+        .contains(
+            attempts + "\"unschedulable\"} 1",
+            attempts + "\"scheduled\"} 0",
+            "scheduler_pending_pods{queue=\"unschedulable\"} 1",
+            "scheduler_pending_pods{queue=\"gated\"} 1");
+
+    nodes.create(node("a", "", ""));
+    assertThat(assignedNode("p")).isEqualTo("a");
+    assertThat(metrics())
+        .contains(
+            attempts + "\"scheduled\"} 1",
+            attempts + "\"error\"} 0",
+            "scheduler_pending_pods{queue=\"unschedulable\"} 0",
+            "scheduler_scheduling_algorithm_duration_seconds_count 2",
+            "scheduler_pod_scheduling_attempts_sum 2",
+            "scheduler_pod_scheduling_sli_duration_seconds_sum{attempts=\"2\"} 4");
+  }
+
+  @Test
+  void metricsCountPreemptionVictims() throws InterruptedException {
+    nodes.create(node("a", "", ""));
+    pods.create(pod("one", "'cpu':'1'", ON_A));
+    pods.create(pod("two", "'cpu':'1'", ON_A));
+    pods.create(pod("p", ALL_CPU, "'priority':10"));
+    assertThat(decide()).isOne();
+    assertThat(metrics())
+        .contains("scheduler_preemption_attempts_total 1", "scheduler_preemption_victims_sum 2");
+  }
+
+  @Test
+  void metricsCountVolumeReservations() throws InterruptedException {
+    nodes.create(StorageFixtures.labelled(node("a", "", "")));
+    client.resource(StorageClass.class).create(StorageFixtures.waitForFirstConsumerClass("local"));
+    client.resource(PersistentVolume.class).create(StorageFixtures.volume("disk", "local", "a"));
+    client
+        .resource(PersistentVolumeClaim.class)
+        .inNamespace("default")
+        .create(StorageFixtures.claim("data", "local"));
+    pods.create(StorageFixtures.with(pod("p", ""), "data"));
+    assertThat(decide()).isOne();
+    bindings.removeFirst().run();
+    assertThat(metrics())
+        .contains("scheduler_volume_scheduling_duration_seconds_count{operation=\"bind\"} 1");
   }
 
   @Test

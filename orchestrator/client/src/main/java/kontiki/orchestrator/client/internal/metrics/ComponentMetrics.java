@@ -5,6 +5,7 @@ import kontiki.orchestrator.api.internal.KubernetesVersion;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.MetricsPage;
 import kontiki.pki.transport.HttpHandler;
@@ -33,6 +34,19 @@ public final class ComponentMetrics {
   /** Returns a client that records its requests. Closing it closes the given client. */
   public ApiClient instrument(ApiClient client) {
     return new ApiClient(new RecordingTransport(client, requests));
+  }
+
+  /** Exports whether the process is the leader. As in Kubernetes, only if it takes a lease. */
+  public void addLeaderElection(ElectedProcess process, ElectedProcess.Settings settings) {
+    if (settings.elect()) {
+      registry.add(out ->
+          out.gauge(
+              "leader_election_master_status",
+              "1 if this process holds the lease, otherwise 0.",
+              process.holdsLease() ? 1 : 0,
+              "name",
+              settings.lease()));
+    }
   }
 
   /** Returns the handlers of {@code /metrics} and {@code /metrics/slis}, by path. */
