@@ -29,8 +29,8 @@ foreign_containerd() { # uses the containerd configuration of the other machine
   mkdir -p "$work"/beta/{engine/cni,kubelet/conf.d,kontiki/log}
   sed "s|/var/lib/kontiki/nodes/alpha|$own|; /tls_/d" "$work/alpha/kontiki/nodes/alpha/containerd.toml" >"$work/beta/engine/config.toml"
   cp -a "$work/alpha/kontiki/nodes/alpha/cni-bin" "$work/beta/engine" || return 1
-  # The kubelet writes logs and kernel-wide sysctls. These mounts keep both inside the test machine.
-  in_machine beta sh -ec 'mount -t tmpfs logs /var/log
+  # The kubelet writes kernel-wide sysctls. These mounts keep them inside the test machine.
+  in_machine beta sh -ec '
     for setting in vm/overcommit_memory vm/panic_on_oom kernel/panic kernel/panic_on_oops kernel/keys/root_maxkeys kernel/keys/root_maxbytes; do
       cat /proc/sys/$setting >/run/${setting##*/}
       mount --bind /run/${setting##*/} /proc/sys/$setting

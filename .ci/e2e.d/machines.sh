@@ -137,6 +137,7 @@ machine_init() { # machine_init NAME ADDRESS FOLDER [PACKAGE-FOLDER]
   [ -z "${4:-}" ] || mount -t overlay -o "lowerdir=$4/usr:/usr" package /usr
   mount --bind "$3" /var/lib
   mount -t tmpfs run /run
+  mount -t tmpfs logs /var/log
   grep -E ' /sys/fs/cgroup' /proc/self/mounts >/run/groups
   mount -t sysfs sysfs /sys
   grep -q '^cgroup2 /sys/fs/cgroup ' /run/groups || mount -t tmpfs groups /sys/fs/cgroup

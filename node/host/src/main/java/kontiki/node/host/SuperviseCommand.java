@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.KubeletConfigDirectory;
+import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.images.SupervisorContainerdSync;
 import kontiki.node.host.join.CsrCertificateRenewer;
@@ -79,6 +81,10 @@ public final class SuperviseCommand implements Callable<Integer> {
                   networkSpec.node(),
                   networkSpec.addresses(),
                   clock);
+      // An upgrade starts only the supervisor, and the new kubelets need their new defaults.
+      for (LocalNode node : spec.localNodes()) {
+        new KubeletConfigDirectory(spec, node.name()).prepare();
+      }
       SupervisorContainerdSync.start(spec);
       Supervisor supervisor =
           new Supervisor(spec, new ProcessTopology(spec, pki).processes(), renewal, clock);

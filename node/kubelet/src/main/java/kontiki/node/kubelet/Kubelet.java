@@ -20,6 +20,7 @@ import kontiki.node.kubelet.credential.CredentialProviderPlugins;
 import kontiki.node.kubelet.csi.CsiManager;
 import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.logs.ContainerLogStore;
+import kontiki.node.kubelet.logs.LogSearchService;
 import kontiki.node.kubelet.logs.NamespaceUidResolver;
 import kontiki.node.kubelet.manifest.MirrorPodManager;
 import kontiki.node.kubelet.manifest.StaticPodSource;
@@ -47,6 +48,7 @@ import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.node.kubelet.server.ContainerLogsHandler;
 import kontiki.node.kubelet.server.KubeletAuthorizer;
 import kontiki.node.kubelet.server.KubeletServer;
+import kontiki.node.kubelet.server.LogSearchHandler;
 import kontiki.node.kubelet.server.StreamingHandler;
 import kontiki.node.kubelet.settings.PidLogImageLimits;
 import kontiki.node.kubelet.shutdown.HostShutdownDetector;
@@ -218,6 +220,7 @@ public final class Kubelet implements AutoCloseable {
     streams = new StreamingHandler(pods, deps.runtime(), deps.streams());
     certificates = new KubeletCertificateMetrics(deps.clientIdentity(), deps.identity(), clock);
     metrics.registry().add(pods::writeMetrics).add(evictor::writeMetrics).add(certificates::write);
+    metrics.registry().add(logStore::writeMetrics);
     stats =
         new StatsHandler(
             config,
@@ -237,6 +240,7 @@ public final class Kubelet implements AutoCloseable {
             new KubeletServer.Routes(
                 new KubeletAuthorizer(client, config.nodeName(), clock),
                 new ContainerLogsHandler(pods, paths, clock),
+                new LogSearchHandler(new LogSearchService(logs, clock)),
                 streams,
                 stats,
                 disks,

@@ -26,6 +26,8 @@ import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.service.SystemdServiceControl;
 import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.kubelet.logs.ContainerLogStore;
+import kontiki.node.kubelet.runtime.PodPaths;
 
 /**
  * Stops a cluster in any state, even partly created or crashed, and removes what it added to the
@@ -203,6 +205,7 @@ public final class ClusterTeardown {
     if (keepData) {
       DirectoryTrees.delete(layout.run());
     } else {
+      removePodLogs();
       removeDataDirectory();
     }
     Files.deleteIfExists(SystemdServiceControl.PID_FILE);
@@ -211,6 +214,16 @@ public final class ClusterTeardown {
         keepData
             ? "objects, volumes and images kept in " + layout.root()
             : layout.root() + " removed");
+  }
+
+  /** The nodes of {@code up} keep their logs in the data directory. */
+  private void removePodLogs() throws IOException {
+    if (spec.network().isHostNode()) {
+      for (LocalNode place : spec.localNodes()) {
+        Path kubelet = layout.node(place.name()).resolve("kubelet");
+        ContainerLogStore.deletePodLogs(new PodPaths(kubelet, PodPaths.STANDARD_LOG_ROOT));
+      }
+    }
   }
 
   /** Deletes the data directory. If it is a mount point, it is emptied and stays mounted. */

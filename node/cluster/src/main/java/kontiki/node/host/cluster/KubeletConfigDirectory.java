@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
 import kontiki.node.kubelet.shutdown.ShutdownSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -40,7 +41,9 @@ public final class KubeletConfigDirectory {
     Files.createDirectories(dropIns());
     Path manifests = Files.createDirectories(root.resolve("manifests"));
     JsonObject fields = JsonObject.of("staticPodPath", manifests.toString());
-    if (!isHostNode) {
+    if (isHostNode) {
+      fields.put("podLogsDir", PodPaths.STANDARD_LOG_ROOT.toString());
+    } else {
       fields.put("resolvConf", resolvConf.toString());
       // Absolute thresholds, because a percentage of a general-purpose disk would be too large.
       fields.put(

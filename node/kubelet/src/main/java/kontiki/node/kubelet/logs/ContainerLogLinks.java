@@ -25,6 +25,12 @@ record ContainerLogLinks(Path logRoot) {
         + SUFFIX;
   }
 
+  void createDirectory() throws IOException {
+    if (logRoot.endsWith("pods")) {
+      Files.createDirectories(directory());
+    }
+  }
+
   void create(String name, Path logFile) throws IOException {
     if (logRoot.endsWith("pods")) {
       Path link = Files.createDirectories(directory()).resolve(name);

@@ -14,12 +14,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
+import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.logs.ArchiveEvictionPlanner.ArchivedFile;
 import kontiki.node.kubelet.logs.LogCounters.Reason;
 import kontiki.node.kubelet.logs.PodLogFiles.Instance;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.settings.LogArchiveSettings;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +70,19 @@ public final class ContainerLogStore implements ContainerLogs {
     return store;
   }
 
+  /**
+   * Deletes the pod logs and links of a stopped kubelet, and nothing that others put beside them.
+   */
+  public static void deletePodLogs(PodPaths paths) throws IOException {
+    if (Files.notExists(paths.defaultLogRoot())) {
+      return;
+    }
+    for (Path pod : DirectoryListing.of(paths.defaultLogRoot())) {
+      new LogDirectories(paths).delete(pod.getFileName().toString());
+    }
+    new ContainerLogLinks(paths.logRoot()).sync(Map.of());
+  }
+
   private synchronized PodLogFiles add(String name, PodLogMetadata metadata) throws IOException {
     PodLogFiles pod = pods.get(metadata.uid());
     if (pod == null) {
@@ -108,7 +123,8 @@ public final class ContainerLogStore implements ContainerLogs {
   @Override
   public LogReader open(ContainerLog log, LogPosition from) {
     ContainerLogFiles files = files(log);
-    return new SegmentReader(files == null ? ContainerLogFiles.removedAfter(from) : files, from);
+    return new SegmentReader(
+        files == null ? ContainerLogFiles.removedAfter(from) : files, from, true);
   }
 
   @Nullable ContainerLogFiles files(ContainerLog log) {
@@ -133,7 +149,16 @@ public final class ContainerLogStore implements ContainerLogs {
     return podsWithoutNamespaceUid;
   }
 
-  public LogCounters counters() {
+  /** Writes the size of the archive and the bytes that were evicted. */
+  public void writeMetrics(MetricsWriter out) {
+    out.gauge(
+        "kontiki_container_log_archive_bytes",
+        "Size of the node's log archive.",
+        (double) archiveBytes());
+    counters.writeMetrics(out);
+  }
+
+  LogCounters counters() {
     return counters;
   }
 
@@ -292,7 +317,7 @@ public final class ContainerLogStore implements ContainerLogs {
   }
 
   /** Returns the size of the archived files. */
-  public long archiveBytes() {
+  long archiveBytes() {
     return archivedFiles(_ -> true).stream().mapToLong(file -> file.segment().bytes()).sum();
   }
 

@@ -1,14 +1,16 @@
 package kontiki.node.kubelet.logs;
 
 import java.util.EnumMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /** Counts the bytes of log files that were deleted, as stored on disk. Thread-safe. */
-public final class LogCounters {
+final class LogCounters {
   /** Why a file was deleted. */
-  public enum Reason {
+  enum Reason {
     SIZE,
     AGE,
     DISK_PRESSURE,
@@ -25,8 +27,17 @@ public final class LogCounters {
     }
   }
 
-  public long evictedBytes(Reason reason) {
+  long evictedBytes(Reason reason) {
     return Objects.requireNonNull(evicted.get(reason)).sum();
+  }
+
+  void writeMetrics(MetricsWriter out) {
+    MetricsWriter.Family family =
+        out.counter(
+            "kontiki_container_log_evicted_bytes_total",
+            "Bytes of container log files that were evicted or purged, as stored on disk.");
+    evicted.forEach((reason, bytes) ->
+        family.sample(bytes.sum(), "reason", reason.name().toLowerCase(Locale.ROOT)));
   }
 
   void evicted(Reason reason, long bytes) {

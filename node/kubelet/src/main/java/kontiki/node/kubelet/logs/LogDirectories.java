@@ -29,6 +29,7 @@ record LogDirectories(PodPaths paths) {
   Set<String> open() throws IOException {
     Files.createDirectories(paths.logRoot());
     Files.createDirectories(paths.defaultLogRoot());
+    new ContainerLogLinks(paths.logRoot()).createDirectory();
     Files.createDirectories(archive());
     Files.setPosixFilePermissions(archive(), PosixFilePermissions.fromString("rwx------"));
     Set<String> names = new TreeSet<>();

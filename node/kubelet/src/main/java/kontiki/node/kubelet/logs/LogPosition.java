@@ -10,6 +10,10 @@ package kontiki.node.kubelet.logs;
 public record LogPosition(long segment, long offset) {
   public static final LogPosition START = new LogPosition(0, 0);
 
+  boolean isBefore(LogPosition other) {
+    return segment == other.segment ? offset < other.offset : segment < other.segment;
+  }
+
   /** Returns the position that is this many bytes later in the same segment. */
   public LogPosition plus(long bytes) {
     return new LogPosition(segment, offset + bytes);

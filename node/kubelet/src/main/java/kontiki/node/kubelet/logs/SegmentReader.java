@@ -16,6 +16,7 @@ final class SegmentReader implements LogReader {
   private static final byte[] NOTHING = {};
 
   private final ContainerLogFiles log;
+  private final boolean follows;
   private LogPosition position;
   private @Nullable InputStream in;
 
@@ -25,7 +26,13 @@ final class SegmentReader implements LogReader {
   /** Whether the position is inside a line that was truncated. */
   private boolean skippingLine;
 
-  SegmentReader(ContainerLogFiles log, LogPosition from) {
+  /**
+   * Creates a reader.
+   *
+   * @param follows whether to stay in a rotated file for as long as the runtime may write to it
+   */
+  SegmentReader(ContainerLogFiles log, LogPosition from, boolean follows) {
+    this.follows = follows;
     this.log = log;
     this.position = from;
   }
@@ -33,6 +40,10 @@ final class SegmentReader implements LogReader {
   @Override
   public LogPosition position() {
     return position;
+  }
+
+  boolean isOpen() {
+    return in != null;
   }
 
   @Override
@@ -58,7 +69,8 @@ final class SegmentReader implements LogReader {
   private @Nullable Result advance(byte[] buffer, int preferredBytes) throws IOException {
     // These are checked first: what was written before they became true is then read below.
     boolean complete = log.isComplete();
-    boolean closed = log.isClosed(position.segment());
+    boolean closed =
+        follows ? log.isClosed(position.segment()) : position.segment() < log.currentNumber();
     if (in == null) {
       return open(complete);
     }

@@ -16,6 +16,23 @@ public record PodPaths(Path rootDir, Path logRoot) {
 
   public static final String TERMINATION_MESSAGES = "containers";
 
+  /** Where log shippers look for the logs of pods. */
+  public static final Path STANDARD_LOG_ROOT = Path.of("/var/log/pods");
+
+  private static final Path STANDARD_ROOT_DIR = Path.of("/var/lib/kubelet");
+
+  /**
+   * Maps a path at or below {@code /var/log} to this node's logs if they are in a root directory of
+   * its own, as when several nodes share a host. Returns other paths unchanged.
+   */
+  public Path toNodeLogPath(Path path) {
+    Path varLog = STANDARD_LOG_ROOT.resolveSibling("");
+    boolean ownLogs = logRoot.equals(defaultLogRoot()) && !rootDir.equals(STANDARD_ROOT_DIR);
+    return ownLogs && path.startsWith(varLog) && !path.startsWith(rootDir)
+        ? logRoot.resolveSibling("").resolve(varLog.relativize(path))
+        : path;
+  }
+
   public Path pods() {
     return rootDir.resolve("pods");
   }

@@ -37,6 +37,7 @@ public final class KubeletServer implements AutoCloseable {
   public record Routes(
       KubeletAuthorizer access,
       ContainerLogsHandler logs,
+      LogSearchHandler logSearch,
       StreamingHandler streams,
       StatsHandler stats,
       NodeDiskDriver disks,
@@ -88,6 +89,7 @@ public final class KubeletServer implements AutoCloseable {
         case "stats" -> stats(exchange);
         case "disks" -> disk(exchange, path);
         case "containerLogs", "exec", "attach", "portForward" -> stream(exchange, path);
+        case "logsearch" -> routes.logSearch().handle(exchange);
         case "run" -> routes.streams().run(exchange, path);
         default -> throw notFound(exchange);
       }

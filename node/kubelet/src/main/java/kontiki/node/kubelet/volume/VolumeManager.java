@@ -2,6 +2,7 @@ package kontiki.node.kubelet.volume;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EmptyDirVolumeSource;
+import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
 import io.fabric8.kubernetes.api.model.NFSVolumeSource;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
@@ -183,7 +184,7 @@ public final class VolumeManager {
       throws IOException {
     String uid = pod.getMetadata().getUid();
     if (volume.getHostPath() != null) {
-      return hostPaths.prepare(volume.getName(), volume.getHostPath());
+      return hostPaths.prepare(volume.getName(), withNodeLogPath(volume.getHostPath()));
     }
     Long group = fsGroup(pod);
     Optional<String> claim = Claims.name(pod, volume);
@@ -202,6 +203,12 @@ public final class VolumeManager {
       return directory;
     }
     return files.write(volume, group).orElseThrow(() -> unsupportedType(volume.getName(), volume));
+  }
+
+  /** A pod's own volumes are mapped, but not PersistentVolumes, whose data must stay in place. */
+  private HostPathVolumeSource withNodeLogPath(HostPathVolumeSource source) {
+    Path path = paths.toNodeLogPath(Path.of(source.getPath()));
+    return new HostPathVolumeSource(path.toString(), source.getType());
   }
 
   /** Prepares the PV that a PVC is bound to, and returns its host path. */

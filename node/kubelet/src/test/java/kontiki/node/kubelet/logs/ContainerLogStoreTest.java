@@ -250,6 +250,23 @@ class ContainerLogStoreTest {
     assertThat(DirectoryListing.of(links)).containsExactly(foreignLink);
     assertThat(DirectoryListing.of(varLog.resolve("pods"))).containsExactly(foreign);
     assertThat(directory.resolve("log/pods")).isEmptyDirectory();
+
+    node.print(node.start(pod("a", "db"), 0), "hello");
+    ContainerLogStore.deletePodLogs(new PodPaths(directory, varLog.resolve("pods")));
+    assertThat(DirectoryListing.of(links)).containsExactly(foreignLink);
+    assertThat(DirectoryListing.of(varLog.resolve("pods"))).containsExactly(foreign);
+  }
+
+  @Test
+  void mapsVarLogOnlyOnNodeThatKeepsLogsInItsOwnDirectory() {
+    Path root = Path.of("/data/kn1");
+    PodPaths own = new PodPaths(root, root.resolve("log/pods"));
+    assertThat(own.toNodeLogPath(Path.of("/var/log"))).isEqualTo(root.resolve("log"));
+    assertThat(own.toNodeLogPath(Path.of("/var/log/containers/")))
+        .hasToString("/data/kn1/log/containers");
+    assertThat(own.toNodeLogPath(Path.of("/var/logs"))).hasToString("/var/logs");
+    PodPaths host = new PodPaths(root, PodPaths.STANDARD_LOG_ROOT);
+    assertThat(host.toNodeLogPath(Path.of("/var/log"))).hasToString("/var/log");
   }
 
   @Test
