@@ -27,7 +27,7 @@ import kontiki.orchestrator.client.DurationFlag;
 import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
-import kontiki.orchestrator.client.MetricsPage;
+import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,7 +152,9 @@ public final class GatewayCommand implements Callable<Integer> {
     validateFlags();
     Optional<GatewayServices.Node> localNode = Optional.ofNullable(node).map(this::parseNode);
     InstantSource clock = InstantSource.system();
-    ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kontiki-gateway");
+    ComponentMetrics common = new ComponentMetrics();
+    ApiClient api =
+        common.instrument(ApiClient.connect(KubeConfig.load(kubeconfig), "kontiki-gateway"));
     GatewayController controller =
         new GatewayController(
             api,
@@ -165,10 +167,9 @@ public final class GatewayCommand implements Callable<Integer> {
             clock);
     IngressStatusUpdater statuses = new IngressStatusUpdater(api, controller, published, clock);
     PrometheusRegistry metrics = new PrometheusRegistry();
+    Health health = health(controller, statuses);
     // The health server runs until the process exits.
-    healthFlags.serve(
-        health(controller, statuses),
-        Map.of(MetricsPage.PATH, exchange -> MetricsPage.answer(exchange, metrics)));
+    healthFlags.serve(health, common.handlers(health, metrics));
     api.awaitServer();
     controller.start();
     while (!controller.awaitSync(SYNC_LOG_INTERVAL)) {

@@ -43,10 +43,12 @@ import kontiki.node.proxy.rules.ListDiffByReference;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
 import kontiki.node.proxy.rules.ServiceProxyModeBackend;
+import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.Informer;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +88,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
   private final PerServiceCache<ServiceProxyInputResult<Optional<ServiceDnsInfo>>> dnsServices =
       new PerServiceCache<>(ServiceDnsTranslator::translate);
   private final Map<Stage, ProxyWarningEventRecorder> reporters = new EnumMap<>(Stage.class);
+  private final ProxySyncMetrics metrics = new ProxySyncMetrics(InstantSource.system());
   private final ConntrackCleaner conntrack;
   private final NodeNetworkConflictResolver nodeNetworks;
   private final EventRecorder events;
@@ -127,7 +130,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
         fixedMode
             .map(PodNetworkModeWatcher::fixed)
             .orElseGet(() -> PodNetworkModeWatcher.of(api, () -> loop.markDirty(Stage.NETWORK)));
-    cluster = new ProxyInformers(api, localNode.node(), loop, events);
+    cluster = new ProxyInformers(api, localNode.node(), loop, events, metrics);
     policies =
         new NetworkPolicyEnforcer(
             api,
@@ -159,6 +162,14 @@ public final class NodeNetworkSyncer implements AutoCloseable {
     return loop.syncError();
   }
 
+  /** Writes the metrics of the Service rules. Thread-safe. */
+  public void writeMetrics(MetricsWriter out) {
+    metrics.write(
+        out,
+        backends.mode(),
+        backends.ranges().stream().map(range -> IpFamily.of(range.cluster())).toList());
+  }
+
   List<ConnectivityProbeTarget> peers() {
     return ProxyObjectReader.peers(nodes.result());
   }
@@ -179,7 +190,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
   private void apply(Stage stage, boolean verify) throws IOException {
     checkNodes();
     switch (stage) {
-      case RULES -> applyRules(verify);
+      case RULES -> metrics.record(() -> applyRules(verify));
       case DNS -> applyDns();
       case POLICIES -> applyPoliciesAndReport(verify);
       case NETWORK -> applyNetwork();

@@ -28,9 +28,10 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
-import kontiki.orchestrator.client.MetricsPage;
 import kontiki.orchestrator.client.OomScoreAdj;
+import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.pki.transport.HttpHandler;
+import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,6 +158,9 @@ public final class ProxyCommand implements Callable<Integer> {
   @Option(names = "--cleanup", description = "Remove the rules of an earlier run, and exit.")
   private boolean cleanup;
 
+  private final ComponentMetrics metrics = new ComponentMetrics();
+  private final PrometheusRegistry connectivityMetrics = new PrometheusRegistry();
+
   /** Removes the rules and load balancer IPs that any proxy left in this network namespace. */
   public static void removeRules() throws IOException {
     ProxyMode.removeAll(NetworkNamespaceCommandRunner.CURRENT);
@@ -179,10 +183,11 @@ public final class ProxyCommand implements Callable<Integer> {
     }
     checkAddress();
     OomScoreAdj.apply(oomScoreAdj);
-    try (ApiClient api = ApiClient.connect(KubeConfig.load(kubeconfig), "kube-proxy")) {
+    try (ApiClient api =
+        metrics.instrument(ApiClient.connect(KubeConfig.load(kubeconfig), "kube-proxy"))) {
       Health health =
           new Health().ready("informer-sync", () -> Optional.of("waiting for the API server"));
-      Map<String, HttpHandler> handlers = new ConcurrentHashMap<>();
+      Map<String, HttpHandler> handlers = metricsHandlers(health, dns);
       // The server runs until the process exits. The proxy adds its checks and handlers once it is
       // created.
       healthFlags.serve(health, handlers);
@@ -208,10 +213,21 @@ public final class ProxyCommand implements Callable<Integer> {
       try (NodeNetworkSyncer proxy = new NodeNetworkSyncer(api, node, network, backends)) {
         dns.ifPresent(server -> server.watchConfig(api));
         proxy.addChecks(health);
+        metrics.registry().add(proxy::writeMetrics);
         run(proxy, handlers);
       }
     }
     return 0;
+  }
+
+  /** Returns a mutable map of the metrics pages. Without a DNS server, its page is empty. */
+  private Map<String, HttpHandler> metricsHandlers(Health health, Optional<ClusterDnsServer> dns) {
+    Map<String, HttpHandler> handlers =
+        new ConcurrentHashMap<>(metrics.handlers(health, connectivityMetrics));
+    MetricsRegistry dnsMetrics = new MetricsRegistry();
+    dns.ifPresent(server -> dnsMetrics.add(server::writeMetrics));
+    handlers.put("/metrics/dns", dnsMetrics::respond);
+    return handlers;
   }
 
   private Optional<CniPluginDetector> plugins() {
@@ -241,7 +257,7 @@ public final class ProxyCommand implements Callable<Integer> {
 
   private void run(NodeNetworkSyncer proxy, Map<String, HttpHandler> handlers)
       throws InterruptedException {
-    PrometheusRegistry metrics = new PrometheusRegistry();
+
     NodeConnectivityProber peers =
         new NodeConnectivityProber(
             nodeName,
@@ -249,9 +265,9 @@ public final class ProxyCommand implements Callable<Integer> {
             healthFlags.port(),
             tunnelFlags::identity,
             InstantSource.system(),
-            metrics);
+            connectivityMetrics);
     handlers.put(NodeConnectivityProber.PATH, peers::serveResults);
-    handlers.put(MetricsPage.PATH, exchange -> MetricsPage.answer(exchange, metrics));
+
     proxy.awaitSync();
     if (healthFlags.port() > 0) {
       peers.start();

@@ -29,7 +29,8 @@ final class ProxyInformers implements AutoCloseable {
   private final Informer<Node> nodes;
   private final AtomicBoolean networkDirty = new AtomicBoolean(true);
 
-  ProxyInformers(ApiClient api, String node, ProxySyncLoop loop, Events events) {
+  ProxyInformers(
+      ApiClient api, String node, ProxySyncLoop loop, Events events, ProxySyncMetrics metrics) {
     this.node = node;
     this.loop = loop;
     services = Informer.of(api.resource(Service.class)).withinProcessBudget(events);
@@ -38,8 +39,15 @@ final class ProxyInformers implements AutoCloseable {
             .withinProcessBudget(events)
             .index(BY_SERVICE, ProxyObjectReader::serviceKeys);
     nodes = Informer.of(api.resource(Node.class));
-    services.handler(onChange(one -> one, this::serviceChanged)).start();
-    slices.handler(onChange(one -> one, this::sliceChanged)).start();
+    // The metrics come first, so that the sync for a change finds it recorded.
+    services
+        .handler(metrics.serviceHandler())
+        .handler(onChange(one -> one, this::serviceChanged))
+        .start();
+    slices
+        .handler(metrics.sliceHandler())
+        .handler(onChange(one -> one, this::sliceChanged))
+        .start();
     nodes
         .handler(onChange(NodeNetworkConflictResolver::claims, _ -> networkChanged()))
         .handler(

@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Informer;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,6 +102,11 @@ public final class ClusterDnsServer implements AutoCloseable {
     if (tcp == null || !tcp.isOpen()) {
       tcp = DnsTcpServer.start(listenAddress, handler);
     }
+  }
+
+  /** Writes the server's metrics. Thread-safe. */
+  public void writeMetrics(MetricsWriter out) {
+    handler.writeMetrics(out, address);
   }
 
   /** Removes the loopback address that an earlier run may have left. */

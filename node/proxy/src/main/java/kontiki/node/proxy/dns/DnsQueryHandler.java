@@ -1,5 +1,6 @@
 package kontiki.node.proxy.dns;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import kontiki.node.proxy.dns.DnsRecordData.Cname;
 import kontiki.node.proxy.dns.DnsResponse.Code;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +25,7 @@ final class DnsQueryHandler {
 
   private final Supplier<ClusterDnsZone> zone;
   private final Supplier<DnsForwarders> forwarders;
+  private final DnsMetrics metrics = new DnsMetrics();
   private volatile DnsResponseCache responseCache;
 
   DnsQueryHandler(Supplier<ClusterDnsZone> zone, Supplier<DnsForwarders> forwarders) {
@@ -66,6 +69,32 @@ final class DnsQueryHandler {
     if ((flags & DnsQuery.RESPONSE) != 0) {
       return new Outcome.Drop();
     }
+    long startNanos = System.nanoTime();
+    metrics.recordRequest(message, transport);
+    Outcome outcome = handleQuery(message, id, flags, transport);
+    if (outcome instanceof Outcome.Deferred deferred) {
+      return new Outcome.Deferred(() -> {
+        byte[] response = deferred.response().get();
+        metrics.recordResponse(response, transport, System.nanoTime() - startNanos);
+        return response;
+      });
+    }
+    if (outcome instanceof Outcome.Immediate immediate) {
+      metrics.recordResponse(immediate.response(), transport, System.nanoTime() - startNanos);
+    }
+    return outcome;
+  }
+
+  /** Writes the metrics of a server that listens on this address. */
+  void writeMetrics(MetricsWriter out, InetAddress address) {
+    List<byte[]> cached = new ArrayList<>(responseCache.responses().values());
+    DnsForwarders current = forwarders.get();
+    cached.addAll(current.defaultResolver().cachedResponses());
+    current.stubDomains().values().forEach(resolver -> cached.addAll(resolver.cachedResponses()));
+    metrics.write(out, address, cached);
+  }
+
+  private Outcome handleQuery(byte[] message, int id, int flags, DnsTransport transport) {
     if (DnsQuery.opcode(flags) != 0) {
       return new Outcome.Immediate(DnsMessageWriter.headerOnly(id, flags, Code.NOTIMP));
     }
@@ -89,6 +118,7 @@ final class DnsQueryHandler {
     }
     Optional<byte[]> cached = cache.find(message);
     if (cached.isPresent()) {
+      metrics.recordCacheHit(cached.get());
       return new Outcome.Immediate(cached.get());
     }
     Outcome outcome = handle(DnsQuery.read(message), DnsTransport.UDP);
@@ -135,8 +165,9 @@ final class DnsQueryHandler {
             .map(target -> resolveRewrite(query, target))
             .or(() -> zone.get().lookup(query.name(), query.type()));
     if (local.isEmpty()) {
-      return defer(query, () -> currentForwarders.forName(query.name()).resolve(query, transport));
+      return defer(query, () -> forward(currentForwarders.forName(query.name()), query, transport));
     }
+    metrics.recordCacheMiss();
     DnsResponse response = local.get();
     boolean wantsAddress = query.type() == DnsRecordData.A || query.type() == DnsRecordData.AAAA;
     if (response.externalTarget().isPresent() && wantsAddress) {
@@ -149,6 +180,12 @@ final class DnsQueryHandler {
     return new Outcome.Immediate(
         DnsMessageWriter.encodeResponse(query, rotateRecords(response, query), limit),
         response.answers().size() < 2);
+  }
+
+  private byte[] forward(UpstreamDnsResolver resolver, DnsQuery query, DnsTransport transport) {
+    Optional<byte[]> cached = resolver.findCached(query, transport);
+    cached.ifPresentOrElse(metrics::recordCacheHit, metrics::recordCacheMiss);
+    return cached.orElseGet(() -> resolver.resolve(query, transport));
   }
 
   /** Returns a CNAME for a rewritten name, followed by the records of its target. */

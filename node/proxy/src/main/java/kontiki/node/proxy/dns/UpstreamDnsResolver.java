@@ -85,13 +85,9 @@ final class UpstreamDnsResolver {
     this.random = random;
   }
 
-  /**
-   * Returns the response for a client. Without upstream servers it is REFUSED, which resolvers do
-   * not retry here.
-   */
-  byte[] resolve(DnsQuery query, DnsTransport transport) {
-    DnsQuery normalized = normalize(query);
-    Key key = new Key(normalized, transport);
+  /** Returns the cached response for a client, unless it has expired. */
+  Optional<byte[]> findCached(DnsQuery query, DnsTransport transport) {
+    Key key = new Key(normalize(query), transport);
     CacheEntry cached;
     synchronized (cache) {
       cached = cache.get(key);
@@ -99,9 +95,26 @@ final class UpstreamDnsResolver {
     if (cached != null) {
       long age = Duration.between(cached.since(), clock.instant()).toSeconds();
       if (age >= 0 && age < Math.min(cached.response().minTtlSeconds(), MAX_CACHE_TTL_SECONDS)) {
-        return cached.response().encodeFor(query, (int) age);
+        return Optional.of(cached.response().encodeFor(query, (int) age));
       }
     }
+    return Optional.empty();
+  }
+
+  /** Returns the messages in the cache, including expired ones. They must not be modified. */
+  List<byte[]> cachedResponses() {
+    synchronized (cache) {
+      return cache.values().stream().map(entry -> entry.response().message()).toList();
+    }
+  }
+
+  /**
+   * Forwards a query, and caches and returns the response. Without upstream servers it is REFUSED,
+   * which resolvers do not retry here.
+   */
+  byte[] resolve(DnsQuery query, DnsTransport transport) {
+    DnsQuery normalized = normalize(query);
+    Key key = new Key(normalized, transport);
     List<InetSocketAddress> all = servers.get();
     if (all.isEmpty()) {
       return error(query, Code.REFUSED);

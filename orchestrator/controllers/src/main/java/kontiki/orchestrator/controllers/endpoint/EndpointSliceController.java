@@ -3,6 +3,7 @@ package kontiki.orchestrator.controllers.endpoint;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -73,14 +74,14 @@ public final class EndpointSliceController extends Controller {
               + EndpointPod.MAX_SLICE_ENTRIES
               + " ports and labels in total. Use fewer ports or labels.");
     }
+    List<EndpointSlice> existing = slices.forService(key);
+    EndpointSlicePlan plan =
+        EndpointSlicePlan.decide(
+            service, candidates, existing, nodes::get, () -> ZoneCpuDistribution.of(nodes.list()));
     slices.apply(
         key,
-        EndpointSlicePlan.decide(
-            service,
-            candidates,
-            slices.forService(key),
-            nodes::get,
-            () -> ZoneCpuDistribution.of(nodes.list())));
+        EndpointTriggerTimes.annotate(
+            plan, service, existing, name -> pods.get(Store.namespaceOf(key) + "/" + name)));
     return null;
   }
 }

@@ -1,5 +1,9 @@
 package kontiki.orchestrator.client.internal.metrics;
 
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import kontiki.orchestrator.api.internal.KubernetesVersion;
 import kontiki.orchestrator.client.ApiClient;
@@ -8,6 +12,7 @@ import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.MetricsPage;
+import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpHandler;
 import kontiki.pki.transport.internal.metrics.BuildInfoMetrics;
 import kontiki.pki.transport.internal.metrics.HealthCheckMetrics;
@@ -53,6 +58,22 @@ public final class ComponentMetrics {
   public Map<String, HttpHandler> handlers(Health health) {
     return Map.of(
         MetricsPage.PATH, registry::respond, HealthCheckMetrics.PATH, health::respondWithMetrics);
+  }
+
+  /**
+   * Like {@link #handlers(Health)}, with the series of another registry at the end of {@code
+   * /metrics}. Their bucket bounds keep the Java notation, on which existing queries may depend.
+   */
+  public Map<String, HttpHandler> handlers(Health health, PrometheusRegistry additional) {
+    HttpHandler page =
+        exchange -> {
+          ByteArrayOutputStream text = new ByteArrayOutputStream();
+          text.writeBytes(registry.text().getBytes(StandardCharsets.UTF_8));
+          PrometheusTextFormatWriter.create().write(text, additional.scrape());
+          exchange.respond(
+              200, Headers.of("content-type", MetricsRegistry.CONTENT_TYPE), text.toByteArray());
+        };
+    return Map.of(MetricsPage.PATH, page, HealthCheckMetrics.PATH, health::respondWithMetrics);
   }
 
   private record RecordingTransport(ApiClient client, RestClientMetrics requests)
