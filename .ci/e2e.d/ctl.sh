@@ -68,6 +68,7 @@ ctl_verbs() {
   check 'ctl exec: terminal, raw mode and resize' ctl_execs_terminal
   check 'ctl run: input, exit code and --rm' ctl_runs
   check 'ctl top: pods' within 30 says '^web-\S+ +[0-9]+m +[0-9]+Mi$' ctl_in top pods
+  check 'ctl top: history' says '^kn2 +[0-9]+m .* [0-9]+Mi$' ctl_in top nodes --history
   check 'ctl top: nodes' says '^kn2 +[0-9]+m +[0-9]+% +[0-9]+Mi +[0-9]+%$' ctl_in top nodes
   check 'ctl: port-forward, logs, rollout restart and wait' ctl_forwards_until_restart
   check 'ctl: delete the namespace' timeout 60 "$kontiki" ctl delete namespace ctl-verbs

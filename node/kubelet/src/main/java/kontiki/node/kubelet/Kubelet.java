@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.credential.CredentialProviderPlugins;
@@ -67,6 +66,7 @@ import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.ObjectBudget;
 import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.pki.transport.TlsIdentity;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,13 +78,8 @@ import org.slf4j.LoggerFactory;
 public final class Kubelet implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Kubelet.class);
 
-  /** How long to wait for the first response from the container runtime. */
-  private static final Duration RUNTIME_STARTUP_TIMEOUT = Duration.ofMinutes(2);
-
   /** How long a starting kubelet waits for the API server before using its checkpoints. */
   private static final Duration INITIAL_SYNC_TIMEOUT = Duration.ofSeconds(5);
-
-  private static final Duration RUNTIME_POLL_INTERVAL = Duration.ofMillis(50);
 
   private final PodWorkers pods;
   private final PodStatusManager statuses;
@@ -150,7 +145,7 @@ public final class Kubelet implements AutoCloseable {
     ApiClient client = deps.client();
     PodPaths paths = new PodPaths(config.rootDir(), config.logDir());
     Files.createDirectories(paths.pods());
-    VersionResponse version = awaitRuntime(deps.runtime(), clock);
+    VersionResponse version = RuntimeStartup.await(deps.runtime(), clock);
     MachineInfo machineInfo = MachineInfo.read(config, version);
     limitPods(deps.cgroups(), SandboxConfigBuilder.kubepodsCgroup(config), machineInfo);
 
@@ -219,7 +214,12 @@ public final class Kubelet implements AutoCloseable {
     lease = new NodeLeaseController(config.nodeName(), client, node::node, clock);
     streams = new StreamingHandler(pods, deps.runtime(), deps.streams());
     certificates = new KubeletCertificateMetrics(deps.clientIdentity(), deps.identity(), clock);
-    metrics.registry().add(pods::writeMetrics).add(evictor::writeMetrics).add(certificates::write);
+    metrics
+        .registry()
+        .add(pods::writeMetrics)
+        .add(evictor::writeMetrics)
+        .add(certificates::write)
+        .add(this::writeConfigError);
     metrics.registry().add(logStore::writeMetrics);
     stats =
         new StatsHandler(
@@ -295,6 +295,13 @@ public final class Kubelet implements AutoCloseable {
     PeriodicTask task = new PeriodicTask(name, iteration);
     tasks.add(task);
     task.start();
+  }
+
+  private void writeConfigError(MetricsWriter out) {
+    out.gauge(
+        "kubelet_node_config_error",
+        "1 if a static pod manifest is invalid or unreadable.",
+        staticPods.filter(StaticPodSource::hasErrors).isPresent() ? 1 : 0);
   }
 
   private List<Pod> activePods() {
@@ -387,31 +394,6 @@ public final class Kubelet implements AutoCloseable {
     } catch (IOException busy) {
       // Pods that are already running may exceed the limit.
       LOG.warn("cgroup={} event=pods-not-limited error={}", cgroup, busy.toString());
-    }
-  }
-
-  private static VersionResponse awaitRuntime(CriRuntime runtime, InstantSource clock)
-      throws IOException {
-    var deadline = clock.instant().plus(RUNTIME_STARTUP_TIMEOUT);
-    while (true) {
-      try {
-        return runtime.version();
-      } catch (CriException notReady) {
-        if (clock.instant().isAfter(deadline)) {
-          throw new IOException(
-              "the container runtime is not responding ("
-                  + notReady.getMessage()
-                  + "): check that it is running and that --container-runtime-endpoint is its"
-                  + " socket",
-              notReady);
-        }
-      }
-      try {
-        Thread.sleep(RUNTIME_POLL_INTERVAL);
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new IOException("interrupted while waiting for the container runtime", interrupted);
-      }
     }
   }
 

@@ -167,6 +167,17 @@ class KubeletMetricsTest {
   }
 
   @Test
+  void reportsAnInvalidStaticPodManifest() throws Exception {
+    Path manifest = Files.writeString(directory.resolve("web.yaml"), "kind: [");
+    try (FakeNode node = FakeNode.start(directory, "staticPodPath", manifest.toString())) {
+      assertThat(value(node.kubelet(), "kubelet_node_config_error")).isOne();
+      Files.delete(manifest);
+      KubeletUnderTest.await(
+          () -> "still an error", () -> value(node.kubelet(), "kubelet_node_config_error") == 0);
+    }
+  }
+
+  @Test
   void countsOverdueCertificateRenewals() {
     PkiDirectory pki = KubeletUnderTest.certificates(directory, "127.0.0.1");
     CertificateSet set = CertificateSet.API_SERVER_NODE;

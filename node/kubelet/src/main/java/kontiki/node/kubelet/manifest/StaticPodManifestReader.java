@@ -36,7 +36,7 @@ final class StaticPodManifestReader {
    * @param version changes whenever the file does
    * @param pod the latest valid pod
    */
-  private record CachedManifest(String version, Optional<Pod> pod) {}
+  private record CachedManifest(String version, Optional<Pod> pod, boolean valid) {}
 
   StaticPodManifestReader(Path path, String node) {
     this.path = path;
@@ -70,6 +70,11 @@ final class StaticPodManifestReader {
     return current.values().stream().flatMap(one -> one.pod.stream()).toList();
   }
 
+  /** Returns whether the last read found an invalid manifest or could not list the files. */
+  boolean hasErrors() {
+    return !lastLoggedError.isEmpty() || cache.values().stream().anyMatch(one -> !one.valid);
+  }
+
   private List<Path> files() throws IOException {
     if (Files.notExists(path)) {
       return List.of();
@@ -101,14 +106,14 @@ final class StaticPodManifestReader {
     try {
       Pod pod = StaticPodParser.read(Files.readAllBytes(file), file.toString(), node);
       LOG.info("file={} pod={} event=manifest-read", file, StaticPodParser.fullName(pod));
-      return new CachedManifest(version, Optional.of(pod));
+      return new CachedManifest(version, Optional.of(pod), true);
     } catch (IOException | IllegalArgumentException invalid) {
       LOG.warn(
           "file={} event=manifest-invalid keptPrevious={} error={}",
           file,
           lastValid.isPresent(),
           Objects.toString(invalid.getMessage(), invalid.toString()));
-      return new CachedManifest(version, lastValid);
+      return new CachedManifest(version, lastValid, false);
     }
   }
 }

@@ -19,6 +19,7 @@ public final class StaticPodSource {
 
   private final StaticPodManifestReader manifests;
   private final PodWorkers workers;
+  private volatile boolean hasErrors;
 
   /**
    * The pods to start and stop.
@@ -36,9 +37,15 @@ public final class StaticPodSource {
   /** Passes the manifests to the pod workers and returns the delay before the next poll. */
   public Duration sync() {
     Changes changes = decide(manifests.read(), workers.pods());
+    hasErrors = manifests.hasErrors();
     changes.stops.forEach(workers::remove);
     changes.starts.forEach(workers::put);
     return PERIOD;
+  }
+
+  /** Returns whether a manifest is invalid or unreadable. Thread-safe. */
+  public boolean hasErrors() {
+    return hasErrors;
   }
 
   /**
