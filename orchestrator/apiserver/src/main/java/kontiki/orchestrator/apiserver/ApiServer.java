@@ -222,6 +222,9 @@ public final class ApiServer implements AutoCloseable {
     core.compactor.close();
     core.feed.close();
     core.storage.close();
+    if (handlers.logSearchClient != null) {
+      handlers.logSearchClient.close();
+    }
     if (handlers.kubeletClient != null) {
       handlers.kubeletClient.close();
     }

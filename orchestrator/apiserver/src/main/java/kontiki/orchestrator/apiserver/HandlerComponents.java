@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import kontiki.orchestrator.apiserver.aggregation.AggregatedRoutes;
 import kontiki.orchestrator.apiserver.aggregation.OpenApiDownloader;
@@ -30,6 +31,7 @@ import kontiki.orchestrator.apiserver.http.ResponseWriter;
 import kontiki.orchestrator.apiserver.http.SubresourceRoutes;
 import kontiki.orchestrator.apiserver.http.TableConverter;
 import kontiki.orchestrator.apiserver.monitoring.MetricsTargets;
+import kontiki.orchestrator.apiserver.logs.LogSearchRoute;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
@@ -49,6 +51,7 @@ final class HandlerComponents {
   final Auditor audit;
   final AuthenticatorChain authenticators;
   final @Nullable HttpsClient kubeletClient;
+  final @Nullable HttpsClient logSearchClient;
   final ConnectRoutes connections;
   final FlowControl flowControl;
   final MetricsRegistry metrics;
@@ -74,7 +77,8 @@ final class HandlerComponents {
     ResourceRegistry registry = core.registry;
     TableConverter tables = new TableConverter(clock);
     this.responses = new ResponseWriter(tables);
-    this.kubeletClient = kubeletClient(configuration.kubelets());
+    this.kubeletClient = kubeletClient(configuration.kubelets(), HttpsClient::create);
+    this.logSearchClient = kubeletClient(configuration.kubelets(), HttpsClient::createHttp1);
     AuthnAuditLimitSettings settings = configuration.access();
     this.audit = Auditor.start(settings.audit(), clock);
     this.authenticators =
@@ -137,6 +141,11 @@ final class HandlerComponents {
             List.of(
                 metricsTargets.routes(new KubeletConnector(registry, kubeletClient), paths),
                 new UsageHistoryRoutes(registry, new KubeletConnector(registry, kubeletClient)),
+                new LogSearchRoute(
+                    registry,
+                    core.authorizer,
+                    new KubeletConnector(registry, logSearchClient),
+                    clock),
                 new AggregatedRoutes(core.aggregation, core.frontProxy),
                 new ComponentStatusRoutes(registry, core.feed::problem, responses, clock),
                 new ResourceMetricsRoutes(
@@ -147,10 +156,11 @@ final class HandlerComponents {
   }
 
   private static @Nullable HttpsClient kubeletClient(
-      ApiServerConfiguration.@Nullable Kubelets kubelets) {
+      ApiServerConfiguration.@Nullable Kubelets kubelets,
+      Function<TlsIdentity, HttpsClient> factory) {
     return kubelets == null
         ? null
-        : HttpsClient.create(
+        : factory.apply(
             TlsIdentity.load(kubelets.certificate(), kubelets.privateKey(), kubelets.caFile()));
   }
 }

@@ -161,13 +161,14 @@ public final class LogQuery {
   /**
    * Checks that this query can be a purge, which removes whole logs.
    *
-   * @throws IllegalArgumentException if it selects lines
+   * @throws IllegalArgumentException if it selects lines, or a filter is empty
    */
   public void requireWholeLogs() {
     for (String name : parameters.keySet()) {
       require(
           !LINE_PARAMETERS.contains(name) && !name.endsWith("Time"),
           "a purge removes whole logs, so it does not accept " + name);
+      require(!text(name).isBlank(), name + " is empty, which would purge more than was named");
     }
   }
 

@@ -30,7 +30,7 @@ public final class LogWireFormat {
     return line;
   }
 
-  private static JsonObject toJson(LogItem item) {
+  public static JsonObject toJson(LogItem item) {
     return switch (item) {
       case LogRecord(Instant time, LogOrigin origin, String stream, String text, boolean cut) -> {
         JsonObject tree =

@@ -98,7 +98,9 @@ public final class HandlerChain implements HttpHandler {
       Reservation reservation = flowControl.acquire(request, attributes);
       try (reservation) {
         // 5. Authorization.
-        authorize(request, attributes);
+        if (!request.info().isAuthorizedPerNamespace()) {
+          authorize(request, attributes);
+        }
         // 6. and 7. Admission and registry: writes are admitted, validated and stored.
         InFlightRequest inFlight = accessLog.begin(request);
         try (inFlight) {

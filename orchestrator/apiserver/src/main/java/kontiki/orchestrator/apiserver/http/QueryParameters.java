@@ -54,7 +54,7 @@ public final class QueryParameters {
     return values.containsKey(key);
   }
 
-  Set<String> keys() {
+  public Set<String> keys() {
     return values.keySet();
   }
 

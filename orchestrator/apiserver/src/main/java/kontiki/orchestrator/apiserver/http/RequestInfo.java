@@ -3,7 +3,10 @@ package kontiki.orchestrator.apiserver.http;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The attributes of a request, parsed from its method, path and query alone.
@@ -27,6 +30,9 @@ public record RequestInfo(
     String name) {
 
   private static final Set<String> NAMESPACE_SUBRESOURCES = Set.of("status", "finalize");
+  private static final String LOG_SEARCH_PREFIX = "/logsearch/";
+  private static final Pattern LOG_SEARCH =
+      Pattern.compile("/logsearch/v1(?:/namespaces/([^/]+))?/logs");
 
   private static RequestInfo path(String method, String path) {
     return new RequestInfo(path, false, method.toLowerCase(Locale.ROOT), "", "", "", "", "", "");
@@ -34,6 +40,9 @@ public record RequestInfo(
 
   /** Parses a request as {@code k8s.io/apiserver/pkg/endpoints/request.RequestInfoFactory} does. */
   public static RequestInfo parse(String method, String path, QueryParameters query) {
+    if (path.startsWith(LOG_SEARCH_PREFIX)) {
+      return logSearch(method, path, query);
+    }
     List<String> parts =
         Arrays.stream(path.split("/", -1)).skip(1).filter(part -> !part.isEmpty()).toList();
     boolean legacy = !parts.isEmpty() && parts.getFirst().equals("api");
@@ -68,6 +77,26 @@ public record RequestInfo(
         target.resource(),
         target.subresource(),
         name);
+  }
+
+  /** Log search is authorized, audited and classified as a request for {@code pods/log}. */
+  private static RequestInfo logSearch(String method, String path, QueryParameters query) {
+    Matcher parts = LOG_SEARCH.matcher(path);
+    if (!parts.matches()) {
+      return path(method, path);
+    }
+    String namespace = Objects.requireNonNullElse(parts.group(1), "");
+    String verb = method.toLowerCase(Locale.ROOT);
+    return new RequestInfo(path, true, verb, "", "v1", namespace, "pods", "log", query.get("pod"));
+  }
+
+  public boolean isLogSearch() {
+    return resourceRequest && path.startsWith(LOG_SEARCH_PREFIX);
+  }
+
+  /** Whether the route authorizes each namespace itself, in place of the handler chain. */
+  boolean isAuthorizedPerNamespace() {
+    return isLogSearch() && namespace.isEmpty() && verb.equals("get");
   }
 
   private record Target(String namespace, String resource, String name, String subresource) {}

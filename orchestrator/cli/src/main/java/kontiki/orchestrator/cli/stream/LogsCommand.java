@@ -6,41 +6,55 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletionService;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
 import java.util.stream.Stream;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.logs.LogQuery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** {@code kontiki ctl logs}: prints container logs. */
+/** {@code kontiki ctl logs}: prints or searches container logs. */
 @Command(
     name = "logs",
-    description = "Print the logs of a container in a pod.",
+    description = "Print the logs of a container, or search the logs of many pods.",
     footer = {
+      "",
+      "A Deployment, StatefulSet, DaemonSet, ReplicaSet or CronJob, and each option",
+      "that kubectl does not have, start a search: all containers of all selected",
+      "pods, deleted ones included, merged by time. The exit code is 3 if the result",
+      "is incomplete, for example because a node did not respond.",
       "",
       "Examples:",
       "  kontiki ctl logs web-0",
       "  kontiki ctl logs -f --tail=20 web-0 -c sidecar",
       "  kontiki ctl logs --previous web-0",
       "  kontiki ctl logs deployment/web --since 10m",
-      "  kontiki ctl logs -l app=web --prefix"
+      "  kontiki ctl logs -l app=web --prefix",
+      "  kontiki ctl logs -l app=web --search --tail 100",
+      "  kontiki ctl logs -A --since 1h --grep 'timeout|refused' -i",
+      "  kontiki ctl logs deployment/web --field level=error -f -o json",
+      "  kontiki ctl logs deployment/web --purge --yes"
     })
 public final class LogsCommand extends AbstractCtlCommand {
   private static final int SELECTOR_TAIL_LINES = 10;
   private static final int MAX_LINE_BYTES = 1 << 20;
+  private static final int MAX_FOLLOWED = 5;
+  private static final int MAX_FOLLOWED_IN_SEARCH = 50;
+
+  @Mixin private final LogSearchOptions search = new LogSearchOptions();
 
   @Parameters(arity = "0..1", paramLabel = "POD | TYPE/NAME", description = "A pod or a workload.")
   private @Nullable String target;
@@ -48,14 +62,17 @@ public final class LogsCommand extends AbstractCtlCommand {
   @Option(
       names = {"-l", "--selector"},
       paramLabel = "LABELS",
-      description = "Select pods by label; by default prints the last 10 lines of each.")
+      description = "Select pods by label; without a search, prints the last 10 lines of each.")
   private @Nullable String selector;
 
   @Option(names = "--all-containers", description = "Print the logs of all containers in the pod.")
   private boolean allContainers;
 
-  @Option(names = "--prefix", description = "Start each line with its pod and container.")
-  private boolean prefix;
+  @Option(
+      names = "--prefix",
+      description =
+          "Start each line with its pod and container (default in a search of several pods).")
+  private @Nullable Boolean prefix;
 
   @Option(
       names = "--since",
@@ -73,13 +90,15 @@ public final class LogsCommand extends AbstractCtlCommand {
   @Option(
       names = "--max-log-requests",
       paramLabel = "N",
-      description = "The maximum number of logs to follow at once (default: 5).")
-  private int maxRequests = 5;
+      description =
+          "The maximum number of logs to follow at once through pods/log (default: 5, or 50 in a"
+              + " search).")
+  private @Nullable Integer maxRequests;
 
   @Option(
       names = {"-c", "--container"},
       paramLabel = "NAME",
-      description = "The container (default: the first).")
+      description = "The container (default: the first, or all in a search).")
   private @Nullable String container;
 
   @Option(
@@ -95,7 +114,10 @@ public final class LogsCommand extends AbstractCtlCommand {
   @Option(names = "--timestamps", description = "Include a timestamp on each line.")
   private boolean timestamps;
 
-  @Option(names = "--tail", paramLabel = "N", description = "Only the last N lines.")
+  @Option(
+      names = "--tail",
+      paramLabel = "N",
+      description = "Only the last N lines; in a search, of all pods together.")
   private @Nullable Integer tailLines;
 
   /** One container's log. */
@@ -103,26 +125,150 @@ public final class LogsCommand extends AbstractCtlCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if ((target == null) == (selector == null)) {
-      throw new ParameterException(spec.commandLine(), "specify either a pod or -l LABELS");
+    boolean searches =
+        search.isAnyGiven()
+            || (target == null && selector == null && (since.isPositive() || sinceTime != null));
+    validate(searches);
+    try (CtlApiConnection session = cluster.open()) {
+      LogTarget named = target == null ? null : LogTarget.parse(session, target);
+      if (searches
+          || (named != null && named.isSearchedByDefault() && !previous && !hasLongTail())) {
+        return search(session, named);
+      }
+      try {
+        printPodLogs(session);
+        return 0;
+      } catch (ApiException failed) {
+        if (!failed.isNotFound() || named == null || !named.isFoundByName() || previous) {
+          throw failed;
+        }
+        return searchDeleted(session, named, failed);
+      }
+    }
+  }
+
+  private boolean hasLongTail() {
+    return tailLines != null && tailLines > LogQuery.MAX_TAIL_LINES;
+  }
+
+  private void validate(boolean searches) {
+    if ((target == null) == (selector == null) && (target != null || !searches)) {
+      throw new ParameterException(
+          spec.commandLine(), "specify either a pod or -l LABELS, or search with --grep or -A");
     }
     if (since.isNegative()) {
       throw new IllegalArgumentException("--since must be greater than 0");
     }
-    try (CtlApiConnection session = cluster.open()) {
-      List<Source> sources = sources(session);
-      if (sources.isEmpty()) {
-        notice("No resources found in " + session.namespace() + " namespace.");
-      } else if (sources.size() == 1 && !prefix) {
-        session.print(sources.getFirst().path());
-      } else if (follow) {
-        followAll(session, sources);
-      } else {
-        for (Source source : sources) {
-          printLines(session, source);
-        }
+    try {
+      search.validate();
+      if (searches && previous) {
+        throw new IllegalArgumentException(
+            "a search includes previous containers; omit --previous");
       }
-      return 0;
+      if (search.purge) {
+        withSince(query()).requireWholeLogs();
+      } else if (searches) {
+        var _ = withSince(query());
+      }
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(spec.commandLine(), invalid.getMessage(), invalid);
+    }
+  }
+
+  private LogQuery query() {
+    return LogQuery.parse(search.parameters())
+        .with("labelSelector", selector)
+        .with("container", container)
+        .with("sinceTime", sinceTime)
+        .with("follow", follow ? "true" : null)
+        .with("tailLines", tailLines == null || tailLines < 0 ? null : tailLines.toString());
+  }
+
+  private LogQuery withSince(LogQuery query) {
+    if (since.isPositive() && sinceTime != null) {
+      throw new IllegalArgumentException("specify either --since or --since-time");
+    }
+    return since.isPositive()
+        ? query.with("sinceTime", Instant.now().minus(since).toString())
+        : query;
+  }
+
+  private int search(CtlApiConnection session, @Nullable LogTarget named)
+      throws IOException, InterruptedException {
+    LogQuery query = named == null ? query() : named.restrict(session, query());
+    String namespace = search.allNamespaces ? "" : session.namespace();
+    LogSearchClient client = new LogSearchClient(session, namespace, search.nodes, since);
+    LogPrinter printer = printer(named);
+    if (search.purge) {
+      out().println(client.purge(query, printer));
+      return printer.exitCode();
+    }
+    // What kubectl could print must not get lost on nodes that have no log search.
+    boolean plain = !search.isAnyGiven();
+    if (!client.search(query, printer, plain)) {
+      notice(
+          "Log search is not available on all of this cluster. Reading pods/log instead:"
+              + " deleted pods and previous containers are missing.");
+      new PodLogSearch(session, withSince(query), printer)
+          .run(
+              namespace,
+              search.nodes,
+              Objects.requireNonNullElse(maxRequests, MAX_FOLLOWED_IN_SEARCH));
+    }
+    if (plain && named != null && !printer.hasPrinted() && printer.exitCode() == 0) {
+      named.requireExists(session);
+    }
+    return printer.exitCode();
+  }
+
+  /** Prints the retained logs of a pod or Job that does not exist. They cannot be followed. */
+  private int searchDeleted(CtlApiConnection session, LogTarget named, ApiException notFound)
+      throws IOException {
+    LogPrinter printer = printer(named);
+    LogQuery query = named.restrict(session, query().with("follow", null));
+    try {
+      var _ =
+          new LogSearchClient(session, session.namespace(), List.of(), since)
+              .search(query, printer, false);
+    } catch (ApiException failed) {
+      notFound.addSuppressed(failed);
+    }
+    if (!printer.hasPrinted()) {
+      throw notFound;
+    }
+    return printer.exitCode();
+  }
+
+  private LogPrinter printer(@Nullable LogTarget named) {
+    boolean onePod = named != null && named.isPod() && !search.allNamespaces;
+    LogPrinter.Prefix start =
+        search.allNamespaces ? LogPrinter.Prefix.NAMESPACE_AND_POD : LogPrinter.Prefix.POD;
+    return new LogPrinter(
+        new LogPrinter.Format(
+            search.output != null,
+            Objects.requireNonNullElse(prefix, !onePod) ? start : LogPrinter.Prefix.NONE,
+            timestamps,
+            LogPrinter.isStdoutTerminal()),
+        System.out,
+        err());
+  }
+
+  /** Prints the logs of existing pods unchanged, as kubectl does. */
+  private void printPodLogs(CtlApiConnection session) throws IOException, InterruptedException {
+    List<Source> sources = sources(session);
+    if (sources.isEmpty()) {
+      notice("No resources found in " + session.namespace() + " namespace.");
+      notice("Add --search to include deleted pods.");
+    } else if (sources.size() == 1 && sources.getFirst().prefix().isEmpty()) {
+      session.print(sources.getFirst().path());
+    } else if (follow) {
+      ConcurrentLogStreams.checkLimit(
+          sources.size(), Objects.requireNonNullElse(maxRequests, MAX_FOLLOWED));
+      ConcurrentLogStreams.run(sources, source -> printLines(session, source));
+    } else {
+      for (Source source : sources) {
+        printLines(session, source);
+      }
     }
   }
 
@@ -170,33 +316,8 @@ public final class LogsCommand extends AbstractCtlCommand {
     if (sinceTime != null) {
       path.append("&sinceTime=").append(CtlApiConnection.urlEncode(sinceTime));
     }
-    return new Source(path.toString(), prefix ? "[pod/" + pod + "/" + name + "] " : "");
-  }
-
-  private void followAll(CtlApiConnection session, List<Source> sources)
-      throws IOException, InterruptedException {
-    if (sources.size() > maxRequests) {
-      throw new IllegalArgumentException(
-          "cannot follow %s logs: the limit is %s; raise it with --max-log-requests"
-              .formatted(sources.size(), maxRequests));
-    }
-    CompletionService<Boolean> streams =
-        new ExecutorCompletionService<>(Thread::startVirtualThread);
-    for (Source source : sources) {
-      var _ =
-          streams.submit(() -> {
-            printLines(session, source);
-            return true;
-          });
-    }
-    try {
-      for (int i = 0; i < sources.size(); i++) {
-        streams.take().get();
-      }
-    } catch (ExecutionException failed) {
-      throw new IOException(
-          Objects.requireNonNullElse(failed.getCause(), failed).getMessage(), failed);
-    }
+    return new Source(
+        path.toString(), Objects.equals(prefix, true) ? "[pod/" + pod + "/" + name + "] " : "");
   }
 
   /** Writes whole lines, so that the logs of several containers do not mix within a line. */

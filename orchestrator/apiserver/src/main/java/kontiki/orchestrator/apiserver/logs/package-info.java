@@ -1,0 +1,2 @@
+/** Log search: authorizes a query, sends it to the kubelets and merges their results by time. */
+package kontiki.orchestrator.apiserver.logs;

@@ -1,0 +1,47 @@
+package kontiki.orchestrator.cli.stream;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+
+/** Follows several logs at once, each on its own thread. */
+final class ConcurrentLogStreams {
+  /** Follows one log. */
+  interface Follower<T> {
+    void follow(T log) throws IOException;
+  }
+
+  private ConcurrentLogStreams() {}
+
+  static void checkLimit(int logs, int limit) {
+    if (logs > limit) {
+      throw new IllegalArgumentException(
+          "cannot follow %s logs: the limit is %s; raise it with --max-log-requests"
+              .formatted(logs, limit));
+    }
+  }
+
+  /** Returns when all logs are complete, or fails as soon as one of them does. */
+  static <T> void run(List<T> logs, Follower<T> follower) throws IOException, InterruptedException {
+    CompletionService<Boolean> streams =
+        new ExecutorCompletionService<>(Thread::startVirtualThread);
+    for (T log : logs) {
+      var _ =
+          streams.submit(() -> {
+            follower.follow(log);
+            return true;
+          });
+    }
+    try {
+      for (int i = 0; i < logs.size(); i++) {
+        streams.take().get();
+      }
+    } catch (ExecutionException failed) {
+      throw new IOException(
+          Objects.requireNonNullElse(failed.getCause(), failed).getMessage(), failed);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package kontiki.orchestrator.cli.stream;
+
+import java.util.Set;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.logs.LogQuery;
+
+/** The {@code POD} or {@code TYPE/NAME} of {@code kontiki ctl logs}. The object need not exist. */
+record LogTarget(ResourceDiscovery.Resource resource, String name) {
+  /** Workloads with interchangeable pods, where the log of one pod is rarely what is wanted. */
+  private static final Set<String> SEARCHED_BY_DEFAULT =
+      Set.of(
+          "deployment.apps",
+          "statefulset.apps",
+          "daemonset.apps",
+          "replicaset.apps",
+          "replicationcontroller",
+          "cronjob.batch");
+
+  static LogTarget parse(CtlApiConnection session, String text) {
+    String[] parts = text.split("/", 2);
+    String name = parts[parts.length - 1];
+    if (name.isEmpty()) {
+      throw new IllegalArgumentException("the name of the pod or workload is empty");
+    }
+    return parts.length == 1 || parts[0].equals("pod")
+        ? new LogTarget(ResourceDiscovery.PODS, name)
+        : new LogTarget(session.discovery().resolve(parts[0]).getFirst(), name);
+  }
+
+  boolean isPod() {
+    return resource.qualified().equals("pod");
+  }
+
+  boolean isSearchedByDefault() {
+    return SEARCHED_BY_DEFAULT.contains(resource.qualified());
+  }
+
+  /** Whether its pods can be found by name alone, without reading the object's selector. */
+  boolean isFoundByName() {
+    return isPod() || isSearchedByDefault() || resource.qualified().equals("job.batch");
+  }
+
+  /** Restricts a query to this object's pods. */
+  LogQuery restrict(CtlApiConnection session, LogQuery query) {
+    if (isPod()) {
+      return query.with("pod", name);
+    }
+    return isFoundByName()
+        ? query.with("owner", resource.kind() + "/" + name)
+        : query.with("labelSelector", CtlFetchedObject.get(session, resource, name).selector());
+  }
+
+  /** Throws the server's error if the object does not exist, as far as the user may know. */
+  void requireExists(CtlApiConnection session) {
+    try {
+      var _ = CtlFetchedObject.get(session, resource, name);
+    } catch (ApiException failed) {
+      if (!failed.isForbidden()) {
+        throw failed;
+      }
+    }
+  }
+}
