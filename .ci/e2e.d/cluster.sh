@@ -25,6 +25,7 @@ cluster() {
   storage
   ingress_and_load_balancer
   ctl_verbs
+  log_search
   images_and_registries
   component_flags
   hanging=$(pid_of kn2/proxy)
