@@ -128,7 +128,15 @@ class KubeletConfigFlagsTest {
             "--image-gc-low-threshold=40",
             "--minimum-image-ttl-duration=1h");
     assertThat(output.limits())
-        .isEqualTo(new PidLogImageLimits(9, 1024, 2, new LogArchiveSettings(0, Duration.ofHours(2)), 60, 40, Duration.ofHours(1)));
+        .isEqualTo(
+            new PidLogImageLimits(
+                9,
+                1024,
+                2,
+                new LogArchiveSettings(0, Duration.ofHours(2)),
+                60,
+                40,
+                Duration.ofHours(1)));
   }
 
   @ParameterizedTest
