@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which lines a search returns. RE2/J and the JSON parser are slow, so they only see lines
- * that contain the literals that a match requires. Thread-safe.
+ * that contain the literals that a match requires and pass a {@link PatternPrefilter}. Thread-safe.
  */
 public final class LogMatcher {
   public static final int MAX_PATTERN_LENGTH = 1024;
@@ -21,6 +21,7 @@ public final class LogMatcher {
 
   private final List<LiteralFinder> finders = new ArrayList<>();
   private final @Nullable Pattern pattern;
+  private final @Nullable PatternPrefilter prefilter;
   private final List<FieldCondition> fields;
 
   private LogMatcher(String expression, boolean ignoreCase, List<FieldCondition> fields) {
@@ -28,9 +29,11 @@ public final class LogMatcher {
     Pattern compiled = compile(expression, ignoreCase);
     boolean flagInPattern = expression.startsWith("(?i)");
     boolean folds = ignoreCase || flagInPattern;
+    PatternTree.Group tree = PatternTree.parse(expression.substring(flagInPattern ? 4 : 0));
     RequiredLiterals literals =
-        RequiredLiterals.of(expression.substring(flagInPattern ? 4 : 0), folds);
+        tree == null ? RequiredLiterals.NONE : RequiredLiterals.of(tree, folds);
     pattern = expression.isEmpty() || literals.exact() ? null : compiled;
+    prefilter = pattern == null || tree == null ? null : new PatternPrefilter(tree, folds);
     require(literals, folds);
     fields.forEach(field -> require(field.literals(), ignoreCase));
   }
@@ -102,6 +105,9 @@ public final class LogMatcher {
       if (finders.get(i).find(text, from, to) < 0) {
         return false;
       }
+    }
+    if (prefilter != null && !prefilter.mayMatch(text, from, to)) {
+      return false;
     }
     if (pattern == null && fields.isEmpty()) {
       return true;

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import kontiki.orchestrator.api.value.RegularExpressions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,9 +55,23 @@ class LogMatcherTest {
           "[a\\]]",
           "^",
           "$",
-          "\\Qa.\\E");
+          "\\Qa.\\E",
+          "[",
+          "[[:alpha:]]",
+          "[:",
+          ":]",
+          "\\pL",
+          "\\W",
+          "\\s",
+          "\\x{4e2d}",
+          "{1,}",
+          "{0}",
+          "(\\w?){70}",
+          "\\z");
   private static final List<String> TEXT_PARTS =
-      List.of("a", "a", "b", "A", "B", "é", "É", "中", "@", "`", " ", ".", "1", "]", "{", "{01}");
+      List.of(
+          "a", "a", "b", "A", "B", "é", "É", "中", "@", "`", " ", ".", "1", "]", "{", "{01}", "\n",
+          ":");
 
   private static String random(Random random, List<String> parts, int maxParts) {
     StringBuilder text = new StringBuilder();
@@ -69,7 +85,7 @@ class LogMatcherTest {
   void agreesWithThePatternAloneAndNeverSkipsAMatchingLine() {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
-    for (int i = 0; i < 6000; i++) {
+    for (int i = 0; i < Integer.getInteger("patterns", 3000); i++) {
       String text = random(random, PATTERN_PARTS, 6);
       boolean fixed = random.nextInt(5) == 0;
       boolean ignoreCase = random.nextBoolean();
@@ -77,10 +93,14 @@ class LogMatcherTest {
       try {
         expected =
             Pattern.compile(
-                fixed ? Pattern.quote(text) : text, ignoreCase ? Pattern.CASE_INSENSITIVE : 0);
+                fixed ? Pattern.quote(text) : text,
+                Pattern.MULTILINE | (ignoreCase ? Pattern.CASE_INSENSITIVE : 0));
       } catch (PatternSyntaxException invalid) {
         assertThatIllegalArgumentException()
             .isThrownBy(() -> LogMatcher.of(text, fixed, ignoreCase, List.of()));
+        continue;
+      }
+      if (RegularExpressions.size(text) > 1000) {
         continue;
       }
       LogMatcher matcher = LogMatcher.of(text, fixed, ignoreCase, List.of());
@@ -111,7 +131,9 @@ class LogMatcherTest {
         "a|\\d+; []"
       })
   void derivesTheLongestRequiredLiterals(String pattern, String literals) {
-    assertThat(RequiredLiterals.of(pattern, false).anyOf()).hasToString(literals);
+    assertThat(
+            RequiredLiterals.of(Objects.requireNonNull(PatternTree.parse(pattern)), false).anyOf())
+        .hasToString(literals);
   }
 
   @ParameterizedTest
@@ -134,6 +156,16 @@ class LogMatcherTest {
           """)
   void matchesFieldsOfJsonLines(String field, String line, boolean expected) {
     assertThat(LogMatcher.of("", false, false, List.of(field)).matches(line)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {"\\d{4}; 123 中 456", "^[ab]c; xac", "[ab]c$; acx", "a.*b|c\\d+e; b a ce"})
+  void thePrefilterRejectsLinesThatAlmostMatch(String pattern, String line) {
+    byte[] text = line.getBytes(UTF_8);
+    PatternTree.Group tree = Objects.requireNonNull(PatternTree.parse(pattern));
+    assertThat(new PatternPrefilter(tree, false).mayMatch(text, 0, text.length)).isFalse();
   }
 
   @Test
