@@ -1,11 +1,7 @@
 package kontiki.node.host.command;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Optional;
-import kontiki.node.host.machine.ConditionPoller;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -19,7 +15,9 @@ record MonitoringAccount(String namespace, String name) {
   static final String ROLE = "kontiki:monitoring";
 
   private static final String RBAC = "rbac.authorization.k8s.io";
-  private static final Duration TOKEN_TIMEOUT = Duration.ofSeconds(60);
+
+  /** As long as a CA, because nothing renews the token of a Prometheus outside the cluster. */
+  private static final Duration TOKEN_LIFETIME = Duration.ofDays(3650);
 
   /** Parses {@code NAMESPACE:NAME}; empty if the text has another form. */
   static Optional<MonitoringAccount> parse(String text) {
@@ -45,29 +43,22 @@ record MonitoringAccount(String namespace, String name) {
   }
 
   /**
-   * Returns a token that is valid until its Secret is deleted, and creates the Secret if needed.
+   * Returns a new token. It is bound to an empty Secret, so that deleting the Secret revokes it.
    */
-  String token(ApiClient api) throws IOException {
-    String secretName = name + "-token";
-    JsonObject secret =
-        object("v1", "Secret", secretName).put("type", "kubernetes.io/service-account-token");
-    secret
-        .ensureObject("metadata")
-        .put("annotations", JsonObject.of("kubernetes.io/service-account.name", name));
-    apply(api, collection("secrets"), secret);
-    String path = collection("secrets") + secretName;
-    if (!ConditionPoller.until(TOKEN_TIMEOUT, () -> !readToken(api, path).isEmpty())) {
-      throw new IOException(
-          "the Secret %s/%s got no token within %d s: check that the controller manager is running"
-              .formatted(namespace, secretName, TOKEN_TIMEOUT.toSeconds()));
-    }
-    return readToken(api, path);
-  }
-
-  private static String readToken(ApiClient api, String path) {
-    JsonObject secret = Json.parseObject(api.send(ApiRequest.get(path)));
-    byte[] token = Base64.getDecoder().decode(secret.ensureObject("data").string("token", ""));
-    return new String(token, StandardCharsets.UTF_8);
+  String token(ApiClient api) {
+    String secret = name + "-token";
+    apply(api, collection("secrets"), object("v1", "Secret", secret));
+    JsonObject spec =
+        JsonObject.of(
+            "expirationSeconds",
+            TOKEN_LIFETIME.toSeconds(),
+            "boundObjectRef",
+            JsonObject.of("apiVersion", "v1", "kind", "Secret", "name", secret));
+    byte[] body =
+        Json.write(object("authentication.k8s.io/v1", "TokenRequest", name).put("spec", spec));
+    String path = collection("serviceaccounts") + name + "/token";
+    byte[] response = api.send(ApiRequest.of("POST", path, "application/json", body));
+    return Json.parseObject(response).ensureObject("status").string("token", "");
   }
 
   private String collection(String plural) {

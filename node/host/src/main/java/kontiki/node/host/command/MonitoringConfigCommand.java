@@ -165,11 +165,13 @@ final class MonitoringConfigCommand extends HostCommand {
         .put("http_sd_configs", JsonArray.of(withCredentials(discovery, directory)));
   }
 
+  /** Older versions of Prometheus have no default for the type in service discovery. */
   private static JsonObject withCredentials(JsonObject client, Path directory) {
     return client
         .put(
             "authorization",
-            JsonObject.of("credentials_file", directory.resolve("token").toString()))
+            JsonObject.of(
+                "type", "Bearer", "credentials_file", directory.resolve("token").toString()))
         .put("tls_config", JsonObject.of("ca_file", directory.resolve("ca.crt").toString()));
   }
 }
