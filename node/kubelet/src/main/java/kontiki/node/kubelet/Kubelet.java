@@ -17,6 +17,7 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.credential.CredentialProviderPlugins;
 import kontiki.node.kubelet.csi.CsiManager;
+import kontiki.node.kubelet.logexport.LogExporter;
 import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.logs.ContainerLogStore;
 import kontiki.node.kubelet.logs.LogSearchService;
@@ -93,6 +94,7 @@ public final class Kubelet implements AutoCloseable {
   private final Informer<Service> serviceInformer;
   private final CsiManager drivers;
   private final ContainerLogManager logs;
+  private final LogExporter logExporter;
   private final NamespaceUidResolver namespaceUids;
   private final ImageGarbageCollector images;
   private final EvictionManager evictor;
@@ -220,7 +222,13 @@ public final class Kubelet implements AutoCloseable {
         .add(evictor::writeMetrics)
         .add(certificates::write)
         .add(this::writeConfigError);
-    metrics.registry().add(logStore::writeMetrics);
+    logExporter =
+        new LogExporter(
+            LogExporter.Dependencies.of(config, logStore, serviceInformer.store(), clock),
+            client,
+            events,
+            this::registeredNode);
+    metrics.registry().add(logStore::writeMetrics).add(logExporter::writeMetrics);
     stats =
         new StatsHandler(
             config,
@@ -283,6 +291,8 @@ public final class Kubelet implements AutoCloseable {
     repeat("mirror-pods", mirrors::sync);
     repeat("log-rotation", () -> logs.sync(activePods()));
     repeat("namespace-uids", namespaceUids::sync);
+    repeat("log-export-secret", logExporter::watchSecret);
+    repeat("log-export", logExporter::sync);
     repeat("image-collection", images::sync);
     repeat("usage-history", stats::sampleUsage);
     repeat("certificates", certificates::check);
@@ -371,6 +381,7 @@ public final class Kubelet implements AutoCloseable {
     podInformer.close();
     serviceInformer.close();
     tasks.forEach(PeriodicTask::close);
+    logExporter.close();
     nodeAdmitter.close();
     pods.close();
     checkpoints.close();

@@ -119,6 +119,22 @@ class NodePermissionsTest {
     node.get(NODES + "/other").rejected(403);
   }
 
+  @Test
+  void nodeReadsTheLogExportSecretAndCannotChangeIt() throws Exception {
+    String secrets = "/api/v1/namespaces/kube-system/secrets";
+    String secret = "{'metadata':{'name':'kontiki-log-export'}}";
+    node.post(secrets, secret).rejected(403);
+    admin.post(secrets, secret).ok();
+    node.get(secrets + "/kontiki-log-export").ok();
+    String byName = "?fieldSelector=metadata.name%3Dkontiki-log-export";
+    assertThat(node.get(secrets + byName).ok().objects("items")).hasSize(1);
+    node.patch(secrets + "/kontiki-log-export", "merge-patch", "{}").rejected(403);
+    node.get(secrets).rejected(403);
+    node.get(secrets + "/other").rejected(403);
+    node.get("/api/v1/secrets" + byName).rejected(403);
+    node.get("/api/v1/namespaces/n/secrets/kontiki-log-export").rejected(403);
+  }
+
   /** Labels control traffic routing and policies. */
   @Test
   void nodeCannotLabelItsPods() throws Exception {

@@ -8,7 +8,7 @@ import java.time.LocalDate;
  * Parses the header of a CRI log line, {@code TIME STREAM TAG TEXT}, without allocating. It holds
  * the result of the last call. Not thread-safe.
  */
-final class CriLineParser {
+public final class CriLineParser {
   private static final String DATE_AND_TIME = "0000-00-00T00:00:00";
 
   /** The length of the shortest header, such as {@code 2026-01-01T00:00:00Z stdout F}. */
@@ -26,7 +26,7 @@ final class CriLineParser {
   private int text;
 
   /** Returns the index of the first newline in the range, or {@code to} if there is none. */
-  static int lineEnd(byte[] bytes, int from, int to) {
+  public static int lineEnd(byte[] bytes, int from, int to) {
     int at = from;
     while (at < to && bytes[at] != '\n') {
       at++;
@@ -44,7 +44,7 @@ final class CriLineParser {
   }
 
   /** Parses a line without its newline, and returns whether it is well-formed. */
-  boolean parse(byte[] bytes, int from, int to) {
+  public boolean parse(byte[] bytes, int from, int to) {
     if (to - from < MIN_HEADER_BYTES || !parseSeconds(bytes, from)) {
       return false;
     }
@@ -69,20 +69,20 @@ final class CriLineParser {
     return epochSecond;
   }
 
-  Instant time() {
+  public Instant time() {
     return Instant.ofEpochSecond(epochSecond, nanos);
   }
 
-  boolean isStderr() {
+  public boolean isStderr() {
     return stderr;
   }
 
-  boolean isPartial() {
+  public boolean isPartial() {
     return partial;
   }
 
   /** Returns the index at which the text starts. */
-  int text() {
+  public int text() {
     return text;
   }
 

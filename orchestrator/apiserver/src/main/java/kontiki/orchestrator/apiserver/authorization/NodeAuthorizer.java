@@ -37,7 +37,9 @@ public final class NodeAuthorizer implements Authorizer {
       case "/nodes" -> authorizeNode(node, request);
       case "/pods" -> authorizePod(node, request);
       case "/namespaces" -> authorizeNamespace(node, request);
-      case "/secrets", "/configmaps" -> authorizeReferenced(node, request, READ_VERBS);
+      case "/secrets" ->
+          readsLogExportSecret(request) ? ALLOW : authorizeReferenced(node, request, READ_VERBS);
+      case "/configmaps" -> authorizeReferenced(node, request, READ_VERBS);
       case "/persistentvolumeclaims", "/serviceaccounts", "resource.k8s.io/resourceclaims" ->
           authorizeReferenced(node, request, List.of("get"));
       case "/persistentvolumeclaims/status" ->
@@ -52,6 +54,13 @@ public final class NodeAuthorizer implements Authorizer {
       case "storage.k8s.io/csinodes" -> authorizeOwnObject(node, request);
       default -> authorizeByRules(request);
     };
+  }
+
+  /** Every kubelet sends its own logs, so each needs the receiver's address and credentials. */
+  private static boolean readsLogExportSecret(AuthorizationAttributes request) {
+    return request.namespace().equals("kube-system")
+        && request.name().equals("kontiki-log-export")
+        && READ_VERBS.contains(request.verb());
   }
 
   private static AuthorizationDecision authorizeNode(String node, AuthorizationAttributes request) {
