@@ -114,8 +114,12 @@ class SpaceTest {
         TestCluster cluster = TestCluster.started(disk.path(), 1);
         KvClient client = cluster.client(1)) {
       client.put(KEY, KEY);
+      String alarmMetric = "kontiki_datastore_alarm_active{type=\"%s\"} %d";
+      assertThat(get(cluster, 1, "/metrics").lines()).contains(alarmMetric.formatted("NOSPACE", 0));
       Path filler = disk.fill(4 << 20);
       TestCluster.await("the alarm", () -> alarms(client).contains(AlarmType.NOSPACE));
+      assertThat(get(cluster, 1, "/metrics").lines())
+          .contains(alarmMetric.formatted("NOSPACE", 1), alarmMetric.formatted("CORRUPT", 0));
       assertThat(error(() -> client.put(KEY, LARGE))).isEqualTo(EtcdError.NO_SPACE.message());
       assertThat(client.range(KeyRange.single("k")).getKvs(0).getValue()).isEqualTo(KEY);
       client.delete(DeleteRangeRequest.newBuilder().setKey(KEY).build());
@@ -199,10 +203,15 @@ class SpaceTest {
 
   private static String health(TestCluster cluster, int member)
       throws IOException, InterruptedException {
+    return get(cluster, member, "/health");
+  }
+
+  private static String get(TestCluster cluster, int member, String path)
+      throws IOException, InterruptedException {
     try (HttpsClient https = HttpsClient.create(cluster.clientIdentity())) {
       HttpResponse<String> response =
           https.send(
-              HttpRequest.newBuilder(cluster.endpoint(member).resolve("/health")).build(),
+              HttpRequest.newBuilder(cluster.endpoint(member).resolve(path)).build(),
               HttpResponse.BodyHandlers.ofString());
       return response.statusCode() + " " + response.body();
     }

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -19,6 +20,7 @@ import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaultsEnsurer;
 import kontiki.orchestrator.apiserver.fairness.FlowControlLoop;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
+import kontiki.orchestrator.apiserver.health.CertificateMetrics;
 import kontiki.orchestrator.apiserver.monitoring.MetricsTargets;
 import kontiki.orchestrator.apiserver.reload.ConfigReloaderGroup;
 import kontiki.orchestrator.apiserver.status.StatusException;
@@ -130,6 +132,11 @@ public final class ApiServer implements AutoCloseable {
     server.flowLoop.start();
     server.configReloader.start();
     return server;
+  }
+
+  /** Adds the expiry times of the certificates in a PKI directory to {@code /metrics}. */
+  void exportCertificates(Path directory) {
+    handlers.metrics.add(out -> CertificateMetrics.writeLocal(out, directory));
   }
 
   private ApiServerHealthChecks health() {

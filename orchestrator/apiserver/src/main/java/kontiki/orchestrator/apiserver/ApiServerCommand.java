@@ -28,6 +28,7 @@ import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.orchestrator.apiserver.storage.EtcdStorage;
 import kontiki.orchestrator.apiserver.storage.KubeApiserverDataException;
 import kontiki.pki.transport.GrpcChannels;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -117,6 +118,14 @@ public final class ApiServerCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}.")
   private String requestTimeout = "";
 
+  @Option(
+      names = "--certificate-metrics-dir",
+      paramLabel = "DIR",
+      description =
+          "A directory of 'kontiki pki'. The expiry times of its certificates are exported as"
+              + " metrics, in addition to those that nodes report.")
+  private @Nullable Path certificateDirectory;
+
   /**
    * Resets the connect backoff, which would otherwise grow with each refused connection while the
    * datastore starts.
@@ -158,6 +167,9 @@ public final class ApiServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ApiServer server = start(configuration(), CONNECT_TIMEOUT);
+    if (certificateDirectory != null) {
+      server.exportCertificates(certificateDirectory);
+    }
     CompletableFuture<Optional<KubeApiserverDataException>> stopped = new CompletableFuture<>();
     var _ =
         server

@@ -13,6 +13,7 @@ import kontiki.orchestrator.apiserver.connect.ConnectRoutes;
 import kontiki.orchestrator.apiserver.fairness.FlowControl;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
+import kontiki.orchestrator.apiserver.health.BackupMetrics;
 import kontiki.orchestrator.apiserver.health.CertificateMetrics;
 import kontiki.orchestrator.apiserver.health.ServerVersion;
 import kontiki.orchestrator.apiserver.http.ApiServerAccessLog;
@@ -111,6 +112,7 @@ final class HandlerComponents {
             .add(core::writeMetrics)
             .add(flowControl::writeMetrics)
             .add(audit::writeMetrics)
+            .add(new BackupMetrics(registry.cache("configmaps"))::write)
             .add(new CertificateMetrics(registry.cache("nodes"))::write);
     this.routes = new ResourceRoutes(registry, special.subresources(), responses, tables, random);
   }

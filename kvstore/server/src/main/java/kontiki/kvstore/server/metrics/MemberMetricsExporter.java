@@ -1,11 +1,14 @@
 package kontiki.kvstore.server.metrics;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import kontiki.kvstore.api.pb.AlarmType;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreState;
+import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.EtcdVersion;
 import kontiki.kvstore.server.front.CompactionWorker;
 import kontiki.kvstore.server.front.LeaderMonitor;
@@ -60,6 +63,7 @@ public final class MemberMetricsExporter {
     proposals(out);
     disk(out);
     store(out);
+    alarms(out);
     watches(out);
     sources.store.write(out);
     out.counter(
@@ -149,6 +153,21 @@ public final class MemberMetricsExporter {
         "Bytes written to the Raft log since startup.",
         sources.node.log().writtenBytes());
     out.gauge("etcd_server_quota_backend_bytes", "Storage quota in bytes.", quotaBytes);
+  }
+
+  /** etcd has no metric for alarms. */
+  private void alarms(MetricsWriter out) {
+    try (StoreView view = sources.node.store().view()) {
+      for (AlarmType type : List.of(AlarmType.NOSPACE, AlarmType.CORRUPT)) {
+        boolean active = view.alarms().stream().anyMatch(alarm -> alarm.getAlarm() == type);
+        out.gauge(
+            "kontiki_datastore_alarm_active",
+            "Whether any member has an alarm of this type.",
+            active ? 1 : 0,
+            "type",
+            type.name());
+      }
+    }
   }
 
   private void store(MetricsWriter out) {

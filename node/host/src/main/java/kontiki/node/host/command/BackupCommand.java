@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
+import kontiki.node.host.backup.BackupResult;
 import kontiki.node.host.backup.ClusterBackup;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
@@ -25,6 +27,9 @@ import kontiki.node.host.machine.NodeAddressDetector;
 import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.internal.cli.GroupCommand;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +118,29 @@ public final class BackupCommand extends GroupCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
       ClusterSpec cluster = dataDir.controlPlane();
+      BackupResult result = BackupResult.FAILURE;
+      try {
+        create(cluster);
+        result = BackupResult.SUCCESS;
+      } finally {
+        record(cluster, result);
+      }
+      return 0;
+    }
+
+    /** A backup is valid without this, so an error is only a warning. */
+    private void record(ClusterSpec cluster, BackupResult result) {
+      try (ApiClient api =
+          ApiClient.connect(KubeConfig.load(cluster.layout().adminKubeconfig()), "kontiki")) {
+        result.record(api, Instant.now());
+      } catch (IOException | ApiException | IllegalArgumentException e) {
+        err()
+            .println(
+                "warning: the result is not recorded for the backup alerts: " + e.getMessage());
+      }
+    }
+
+    private void create(ClusterSpec cluster) throws IOException, InterruptedException {
       Path target = file.toAbsolutePath().normalize();
       if (Files.exists(target)) {
         throw new IOException(target + " already exists: choose another name");
@@ -125,7 +153,6 @@ public final class BackupCommand extends GroupCommand {
       PrintWriter out = out();
       out.println(
           "The cluster is saved in " + target + ". It cannot be restored without the passphrase.");
-      return 0;
     }
   }
 

@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
     name = "monitoring",
     mixinStandardHelpOptions = true,
     description = "Print what Prometheus needs to monitor the cluster.",
-    subcommands = {MonitoringConfigCommand.class},
+    subcommands = {MonitoringConfigCommand.class, MonitoringRulesCommand.class},
     footer = {
       "",
       "Example:",

@@ -177,6 +177,9 @@ public final class ProcessTopology {
             .add("--requestheader-allowed-names", "front-proxy-client")
             .add("--enable-bootstrap-token-auth", network.isHostNode());
     MetricsTargetFlags.addToApiServer(arguments, spec, pki);
+    if (!network.isHostNode()) {
+      arguments.add("--certificate-metrics-dir", pki.root());
+    }
     Path secrets = SecretEncryptionKeys.path(pki.root());
     if (Files.exists(secrets)) {
       arguments

@@ -1,0 +1,76 @@
+groups:
+- name: kontiki
+  rules:
+  - alert: KontikiCertificateExpiresSoon
+    expr: min by (cluster, machine, set, name) (kontiki_certificate_end_timestamp_seconds) - time() < 30 * 86400 >= 7 * 86400
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      summary: A certificate or CA expires in less than 30 days.
+      description: >-
+        {{ $labels.set }}/{{ $labels.name }} on {{ $labels.machine }} expires in {{ $value | humanizeDuration }}.
+        Run 'kontiki pki list' there, then renew the certificate or rotate the CA.
+  - alert: KontikiCertificateExpiresSoon
+    expr: min by (cluster, machine, set, name) (kontiki_certificate_end_timestamp_seconds) - time() < 7 * 86400
+    labels:
+      severity: critical
+    annotations:
+      summary: A certificate or CA expires in less than 7 days, or has expired.
+      description: >-
+        {{ $labels.set }}/{{ $labels.name }} on {{ $labels.machine }} expires in {{ $value | humanizeDuration }}.
+        Run 'kontiki pki list' there, then renew the certificate or rotate the CA.
+  - alert: KontikiBackupFailed
+    expr: |
+      max by (cluster) (kontiki_backup_last_failure_timestamp_seconds)
+      unless
+      max by (cluster) (kontiki_backup_last_failure_timestamp_seconds) <= max by (cluster) (kontiki_backup_last_success_timestamp_seconds)
+    labels:
+      severity: warning
+    annotations:
+      summary: The last backup failed.
+      description: "'kontiki backup create' failed at {{ $value | humanizeTimestamp }}. Run it again to see why."
+  - alert: KontikiBackupTooOld
+    expr: time() - max by (cluster) (kontiki_backup_last_success_timestamp_seconds) > 2 * 86400
+    labels:
+      severity: warning
+    annotations:
+      summary: No backup has succeeded for two days.
+      description: The last backup is {{ $value | humanizeDuration }} old. Check the timer that runs 'kontiki backup create'.
+  - alert: KontikiDatastoreNoSpace
+    expr: max by (cluster) (kontiki_datastore_alarm_active{type="NOSPACE"}) == 1
+    labels:
+      severity: critical
+    annotations:
+      summary: The datastore rejects writes because its disk or quota is full.
+      description: Free some space, then run 'kontiki kv alarm disarm'.
+  - alert: KontikiDatastoreCorrupt
+    expr: max by (cluster) (kontiki_datastore_alarm_active{type="CORRUPT"}) == 1
+    labels:
+      severity: critical
+    annotations:
+      summary: The data of a datastore member differs from that of the others.
+      description: Run 'kontiki kv alarm list' to find the member, then replace it.
+  - alert: KontikiLogExportFailing
+    expr: max by (cluster, instance) (kontiki_log_export_failing) == 1
+    for: 15m
+    labels:
+      severity: warning
+    annotations:
+      summary: A node cannot export container logs.
+      description: Node {{ $labels.instance }} has exported no logs for 15 minutes. Its event LogExportFailed has the cause.
+  - alert: KontikiLogExportDropping
+    expr: sum by (cluster, instance, reason) (increase(kontiki_log_export_dropped_bytes_total[15m])) > 0
+    labels:
+      severity: warning
+    annotations:
+      summary: A node dropped container logs instead of exporting them.
+      description: Node {{ $labels.instance }} dropped logs in the last 15 minutes, with the reason {{ $labels.reason }}.
+  - alert: KontikiNodeUnreachable
+    expr: max by (cluster, instance, to) (kontiki_node_reached) == 0
+    for: 5m
+    labels:
+      severity: warning
+    annotations:
+      summary: A node cannot reach another node over the pod network.
+      description: Node {{ $labels.instance }} cannot reach {{ $labels.to }}. Run 'kontiki status --network'.

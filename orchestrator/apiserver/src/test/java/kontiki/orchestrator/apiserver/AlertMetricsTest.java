@@ -1,0 +1,48 @@
+package kontiki.orchestrator.apiserver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import kontiki.orchestrator.apiserver.health.CertificateMetrics;
+import kontiki.orchestrator.apiserver.storage.MemoryStorage;
+import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the metrics that the alerts for backups and certificates read. */
+class AlertMetricsTest {
+  @TempDir private Path directory;
+
+  @Test
+  void exportsOnlyValidBackupTimesFromKubeSystem() throws Exception {
+    try (TestApiServer server =
+            TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
+        TestClient admin = new TestClient(server)) {
+      String results =
+          "{'metadata':{'name':'kontiki-backups'},'data':{'last-success':'%s','last-failure':'%s'}}";
+      admin.post("/api/v1/namespaces/default/configmaps", results.formatted("1", "2")).ok();
+      admin.post("/api/v1/namespaces/kube-system/configmaps", results.formatted("17", "NaN")).ok();
+
+      assertThat(admin.text("/metrics").lines())
+          .filteredOn(line -> line.startsWith("kontiki_backup"))
+          .containsExactly("kontiki_backup_last_success_timestamp_seconds 17");
+    }
+  }
+
+  @Test
+  void exportsLocalCertificatesAndSkipsAMissingDirectory() throws Exception {
+    PkiDirectory pki = EtcdProcess.createPki(directory);
+    MetricsWriter out = new MetricsWriter();
+
+    CertificateMetrics.writeLocal(out, directory.resolve("missing"));
+    assertThat(out.text()).isEmpty();
+
+    CertificateMetrics.writeLocal(out, pki.root());
+    assertThat(out.text().lines())
+        .filteredOn(line -> line.contains("machine=\"localhost\""))
+        .isNotEmpty()
+        .hasSameSizeAs(CertificateEnds.of(pki).all());
+  }
+}
