@@ -169,7 +169,7 @@ public final class Kubelet implements AutoCloseable {
     PidLogImageLimits limits = config.settings().limits();
     ContainerLogStore logStore = ContainerLogStore.open(paths, limits.logArchive(), clock);
     logs = new ContainerLogManager(logStore, deps.runtime(), limits);
-    namespaceUids = new NamespaceUidResolver(logStore, client, clock);
+    namespaceUids = new NamespaceUidResolver(logStore, client, this::activePods, clock);
     pods =
         new PodWorkers(
             config,

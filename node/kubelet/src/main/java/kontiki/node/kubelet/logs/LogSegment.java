@@ -6,13 +6,17 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 record LogSegment(long number, Path file, long bytes, @Nullable TimeRange times) {
   /** The prefix of files that are still being written. */
   static final String TEMPORARY = ".";
+
+  /** The permissions that containerd gives a log. Any user can list {@code /var/log/pods}. */
+  private static final Set<PosixFilePermission> PERMISSIONS =
+      PosixFilePermissions.fromString("rw-r-----");
 
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final Pattern NAME =
@@ -92,7 +100,9 @@ record LogSegment(long number, Path file, long bytes, @Nullable TimeRange times)
     try (InputStream in = Channels.newInputStream(openRegular(file))) {
       TimeRange range = times;
       String name = file.getFileName().toString();
-      try (OutputStream out = Files.newOutputStream(temporary, StandardOpenOption.CREATE_NEW)) {
+      Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PERMISSIONS));
+      try (OutputStream out =
+          Files.newOutputStream(temporary, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
         if (range == null) {
           range = compress(in, out);
           name +=

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.orchestrator.client.ApiClient;
@@ -31,12 +32,18 @@ public final class NamespaceUidResolver {
 
   private final ContainerLogStore store;
   private final ApiClient client;
+  private final Supplier<List<Pod>> activePods;
   private final InstantSource clock;
   private final Map<String, Retry> retries = new HashMap<>();
 
   private record Retry(Instant time, Duration delay) {}
 
-  public NamespaceUidResolver(ContainerLogStore store, ApiClient client, InstantSource clock) {
+  public NamespaceUidResolver(
+      ContainerLogStore store,
+      ApiClient client,
+      Supplier<List<Pod>> activePods,
+      InstantSource clock) {
+    this.activePods = activePods;
     this.store = store;
     this.client = client;
     this.clock = clock;
@@ -87,7 +94,7 @@ public final class NamespaceUidResolver {
       String namespaceUid = client.resource(Namespace.class).get(namespace).getMetadata().getUid();
       for (PodLogMetadata pod : pods) {
         Optional<Pod> current = client.resource(Pod.class).inNamespace(namespace).find(pod.name());
-        if (current.isPresent() && pod.uid().equals(uidOnNode(current.get().getMetadata()))) {
+        if (current.isPresent() && isSameOrMirror(pod.uid(), current.get().getMetadata())) {
           store.setNamespaceUid(pod.uid(), namespaceUid);
         }
       }
@@ -96,9 +103,13 @@ public final class NamespaceUidResolver {
     }
   }
 
-  /** Returns a pod's UID, or the static pod's UID if it is a mirror pod. */
-  private static String uidOnNode(ObjectMeta pod) {
-    return pod.getAnnotations()
-        .getOrDefault(StaticMirrorCriticalPods.MIRROR_ANNOTATION, pod.getUid());
+  /** Any user can set the mirror annotation, so it counts only for a static pod of this node. */
+  private boolean isSameOrMirror(String uid, ObjectMeta current) {
+    String mirrored = current.getAnnotations().get(StaticMirrorCriticalPods.MIRROR_ANNOTATION);
+    return uid.equals(current.getUid())
+        || (uid.equals(mirrored)
+            && activePods.get().stream()
+                .filter(StaticMirrorCriticalPods::isStatic)
+                .anyMatch(pod -> uid.equals(pod.getMetadata().getUid())));
   }
 }

@@ -106,7 +106,15 @@ public record PodPaths(Path rootDir, Path logRoot) {
 
   /** Returns a mutable list of a log's rotated files, oldest first. Their names end in a time. */
   public static List<Path> rotatedLogs(Path log) throws IOException {
-    return DirectoryListing.of(log.toAbsolutePath().resolveSibling(""), log.getFileName() + ".*");
+    List<Path> files =
+        DirectoryListing.of(log.toAbsolutePath().resolveSibling(""), log.getFileName() + ".*");
+    // For a moment after compression, a file is followed by its compressed copy.
+    for (int i = files.size() - 1; i > 0; i--) {
+      if (files.get(i).toString().startsWith(files.get(i - 1) + ".")) {
+        files.remove(i - 1);
+      }
+    }
+    return files;
   }
 
   /** Checks that a name from an API object is at most one path element. */

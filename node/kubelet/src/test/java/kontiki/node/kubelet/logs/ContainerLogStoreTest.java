@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -148,7 +149,9 @@ class ContainerLogStoreTest {
     // copy, and a rotation that the runtime has not heard of.
     Files.copy(archived().getFirst(), logs.resolve(archived().getFirst().getFileName()));
     Path plain = PodPaths.rotatedLogs(web.file()).getLast();
-    var _ = LogSegment.of(plain).orElseThrow().copyCompressed(logs);
+    Path copy = LogSegment.of(plain).orElseThrow().copyCompressed(logs).file();
+    assertThat(PodPaths.rotatedLogs(web.file())).contains(copy).doesNotContain(plain);
+    assertThat(Files.getPosixFilePermissions(copy)).doesNotContain(PosixFilePermission.OTHERS_READ);
     Files.writeString(logs.resolve("." + plain.getFileName()), "partial");
     node.print(web, "4");
     Files.move(web.file(), LogSegment.rotatedName(web.file(), node.clock().instant(), 3));
