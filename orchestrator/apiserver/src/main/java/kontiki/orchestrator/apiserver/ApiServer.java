@@ -128,6 +128,9 @@ public final class ApiServer implements AutoCloseable {
     server.core.crdController.start();
     server.core.typeCheckController.start();
     server.core.aggregation.start();
+    if (server.core.eventArchiver != null) {
+      server.core.eventArchiver.start();
+    }
     server.bootstrapThread.start();
     server.flowLoop.start();
     server.configReloader.start();
@@ -226,6 +229,9 @@ public final class ApiServer implements AutoCloseable {
     handlers.authenticators.close();
     core.authorizer.close();
     handlers.audit.close();
+    if (core.eventArchiver != null) {
+      core.eventArchiver.close();
+    }
     core.compactor.close();
     core.feed.close();
     core.storage.close();

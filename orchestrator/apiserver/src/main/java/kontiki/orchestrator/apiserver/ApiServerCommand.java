@@ -18,6 +18,7 @@ import kontiki.orchestrator.apiserver.options.AuditOptions;
 import kontiki.orchestrator.apiserver.options.AuthenticationOptions;
 import kontiki.orchestrator.apiserver.options.AuthorizationOptions;
 import kontiki.orchestrator.apiserver.options.EncryptionOptions;
+import kontiki.orchestrator.apiserver.options.EventArchiveOptions;
 import kontiki.orchestrator.apiserver.options.KubeletClientOptions;
 import kontiki.orchestrator.apiserver.options.MetricsTargetOptions;
 import kontiki.orchestrator.apiserver.options.RuntimeConfigOptions;
@@ -73,6 +74,7 @@ public final class ApiServerCommand implements Callable<Integer> {
   @Mixin private AuthorizationOptions authorization = new AuthorizationOptions();
   @Mixin private AdmissionOptions admission = new AdmissionOptions();
   @Mixin private RuntimeConfigOptions runtimeConfig = new RuntimeConfigOptions();
+  @Mixin private EventArchiveOptions eventArchive = new EventArchiveOptions();
   @Mixin private AuditOptions audit = new AuditOptions();
   @Mixin private AggregatorClientCertOptions frontProxy = new AggregatorClientCertOptions();
   @Mixin private MetricsTargetOptions metricsTargets = new MetricsTargetOptions();
@@ -220,6 +222,7 @@ public final class ApiServerCommand implements Callable<Integer> {
             audit.audit()),
         admission.settings(),
         runtimeConfig.served(),
+        eventArchive.settings(),
         metricsTargets.settings());
   }
 

@@ -10,6 +10,7 @@ import kontiki.orchestrator.apiserver.admission.AdmissionSettings;
 import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer.TokenPolicy;
 import kontiki.orchestrator.apiserver.authorization.WebhookAuthorizer;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
+import kontiki.orchestrator.apiserver.events.EventArchiveSettings;
 import kontiki.orchestrator.apiserver.monitoring.MetricsTargetSettings;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param accounts the service account token settings
  * @param authorization the authorizers, in evaluation order
  * @param served the built-in resources that clients can access
+ * @param eventArchive null if events are not archived
  * @param metrics the components whose metrics are relayed
  */
 public record ApiServerConfiguration(
@@ -49,6 +51,7 @@ public record ApiServerConfiguration(
     AuthnAuditLimitSettings access,
     AdmissionSettings admission,
     ResourceCatalog served,
+    @Nullable EventArchiveSettings eventArchive,
     MetricsTargetSettings metrics) {
   /** The serving certificate, and the TLS versions and cipher suites that clients may use. */
   public record ServingTls(Path certificate, Path privateKey, TlsParameters parameters) {}

@@ -31,12 +31,15 @@ import kontiki.orchestrator.apiserver.http.ResourceRoutes;
 import kontiki.orchestrator.apiserver.http.ResponseWriter;
 import kontiki.orchestrator.apiserver.http.SubresourceRoutes;
 import kontiki.orchestrator.apiserver.http.TableConverter;
+import kontiki.orchestrator.apiserver.logs.EventSearchRoute;
 import kontiki.orchestrator.apiserver.logs.LogSearchRoute;
 import kontiki.orchestrator.apiserver.monitoring.MetricsTargets;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
+import kontiki.orchestrator.apiserver.storage.DatastoreEndpointProbe;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
 import kontiki.orchestrator.apiserver.usage.UsageHistoryRoutes;
+import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.internal.metrics.BuildInfoMetrics;
@@ -148,13 +151,25 @@ final class HandlerComponents {
                     core.authorizer,
                     new KubeletConnector(registry, logSearchClient),
                     clock),
+                new EventSearchRoute(core.eventArchiver, registry, core.authorizer),
                 new AggregatedRoutes(core.aggregation, core.frontProxy),
-                new ComponentStatusRoutes(registry, core.feed::problem, responses, clock),
+                new ComponentStatusRoutes(
+                    registry,
+                    core.feed::problem,
+                    datastoreProbe(configuration.store()),
+                    responses,
+                    clock),
                 new ResourceMetricsRoutes(
                     registry, new KubeletConnector(registry, kubeletClient), responses, clock)),
             paths,
             routes),
         responses);
+  }
+
+  private static DatastoreEndpointProbe datastoreProbe(ApiServerConfiguration.Store store) {
+    return new DatastoreEndpointProbe(
+        store.endpoints(),
+        endpoint -> GrpcChannels.open(List.of(endpoint), ApiServer.storeIdentity(store)));
   }
 
   private static @Nullable HttpsClient kubeletClient(

@@ -20,6 +20,8 @@ import kontiki.orchestrator.apiserver.cache.StorageCompactor;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
 import kontiki.orchestrator.apiserver.definitions.CrdController;
 import kontiki.orchestrator.apiserver.encryption.EncryptedStorage;
+import kontiki.orchestrator.apiserver.events.EventArchiveSettings;
+import kontiki.orchestrator.apiserver.events.EventArchiver;
 import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
 import kontiki.orchestrator.apiserver.registry.BuiltinStrategies;
@@ -38,6 +40,7 @@ import kontiki.orchestrator.apiserver.storage.MeasuredStorage;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
 import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the parts of an API server behind its HTTP handlers: storage, watch caches,
@@ -59,6 +62,7 @@ final class RegistryComponents {
   final PolicyTypeCheckController typeCheckController;
   final CrdController crdController;
   final AggregationController aggregation;
+  final @Nullable EventArchiver eventArchiver;
   private final AccessControlFactory access;
   private final MeasuredStorage measuredStorage;
   private final AdmissionWebhookMetrics webhookMetrics = new AdmissionWebhookMetrics();
@@ -106,6 +110,9 @@ final class RegistryComponents {
             new ObjectReader(storage, feed),
             new ObjectWriter(storage, admission, HeapGuard.ofThisProcess(), clock, random),
             new ObjectDeleter(storage, admission, clock));
+    EventArchiveSettings archive = configuration.eventArchive();
+    this.eventArchiver =
+        archive == null ? null : new EventArchiver(archive, registry, feed, storage);
     this.typeCheckController = new PolicyTypeCheckController(registry, feed);
     this.crdController = new CrdController(registry, feed, webhookClient, clock);
     this.aggregation =

@@ -179,8 +179,8 @@ public final class TestApiServer implements AutoCloseable {
   }
 
   /** Starts a server from a command line. The flags are added to those that it needs. */
-  static TestApiServer withFlags(Path directory, PkiDirectory pki, Storage storage, String... flags)
-      throws IOException {
+  public static TestApiServer withFlags(
+      Path directory, PkiDirectory pki, Storage storage, String... flags) throws IOException {
     List<String> all =
         new ArrayList<>(
             List.of(
@@ -254,6 +254,7 @@ public final class TestApiServer implements AutoCloseable {
         access,
         AdmissionSettings.DEFAULT,
         ResourceCatalog.builtin(),
+        null,
         MetricsTargetSettings.NONE);
   }
 

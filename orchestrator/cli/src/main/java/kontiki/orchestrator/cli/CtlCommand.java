@@ -64,6 +64,7 @@ public final class CtlCommand implements Runnable {
           new Subcommand("exec", ExecCommand.class),
           new Subcommand("port-forward", PortForwardCommand.class),
           new Subcommand("top", TopCommand.class),
+          new Subcommand("events", EventsCommand.class),
           new Subcommand("problems", ProblemsCommand.class),
           new Subcommand("tree", TreeCommand.class),
           new Subcommand("claims", PvcListCommand.class),

@@ -96,6 +96,7 @@ final class EmbeddedApiServer implements AutoCloseable {
         new AuthnAuditLimitSettings(MAX_REQUESTS_IN_FLIGHT, REQUEST_TIMEOUT, authentication, null),
         AdmissionSettings.DEFAULT,
         ResourceCatalog.builtin(),
+        null,
         MetricsTargetSettings.NONE);
   }
 

@@ -39,6 +39,11 @@ public record ClusterDataDirLayout(Path root) {
     return root.resolve("store").resolve(member);
   }
 
+  /** Returns the directory of the API server's event archive. */
+  public Path eventArchive() {
+    return root.resolve("events");
+  }
+
   public Path node(String name) {
     return root.resolve("nodes").resolve(name);
   }

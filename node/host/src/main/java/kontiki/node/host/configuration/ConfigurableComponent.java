@@ -39,7 +39,7 @@ public enum ConfigurableComponent {
               "(node-|requestheader-)?client-ca-file|root-ca-file|node-(cert|key|ca)-file",
               "service-account-(signing-|private-)?key-file|cluster-signing-.*-file",
               "kubelet-(client-.*|certificate-authority)|proxy-client-.*|encryption-provider-.*",
-              "service-cluster-ip-range|cluster-(cidr|domain)|load-balancer-pool",
+              "service-cluster-ip-range|cluster-(cidr|domain)|load-balancer-pool|event-archive-dir",
               "metrics-(target|service|proxy-port|client-.*|certificate-authority)",
               "leader-elect-identity|node-(name|ip)|hostname-override|container-runtime-.*",
               "cgroup-root|pod-infra-container-image|proxy-mode|pod-network|cni-.*"));

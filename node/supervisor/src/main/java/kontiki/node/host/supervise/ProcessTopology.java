@@ -151,6 +151,7 @@ public final class ProcessTopology {
             .add("--etcd-certfile", pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"))
             .add("--etcd-keyfile", pki.key(CertificateSet.STORE_CLIENT, "apiserver"))
             .add("--etcd-compaction-interval", COMPACTION_INTERVAL)
+            .add("--event-archive-dir", layout.eventArchive())
             .add("--bind-address", LOOPBACK + "," + String.join(",", network.addresses()))
             .add("--secure-port", network.serverPort())
             .add("--advertise-address", network.address())

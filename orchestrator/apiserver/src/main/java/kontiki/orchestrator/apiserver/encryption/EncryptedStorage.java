@@ -33,6 +33,11 @@ public final class EncryptedStorage implements Storage {
     return encryption.get().problem();
   }
 
+  /** Returns whether the configuration has encryption providers for the key's resource. */
+  public boolean encrypts(String key) {
+    return encryption.get().keyringFor(key) != EncryptionAtRestCiphers.PLAIN;
+  }
+
   private byte[] encrypt(String key, byte[] value) {
     return encryption.get().keyringFor(key).encrypt(key, value);
   }

@@ -3,8 +3,10 @@ package kontiki.orchestrator.apiserver.http;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.selector.FieldSelector;
@@ -16,28 +18,32 @@ import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
+import kontiki.orchestrator.apiserver.storage.DatastoreEndpointProbe;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code componentstatuses}. The scheduler and controller manager may run on other hosts, so
- * their health is derived from their leases. The datastore as a whole is healthy if this server can
- * watch it. Thread-safe.
+ * their health is derived from their leases. Each datastore endpoint is healthy if it responds
+ * without an alarm, and this server can watch the datastore. Thread-safe.
  */
 public final class ComponentStatusRoutes implements RequestDispatcher.PathRoute {
   private static final String PLURAL = "componentstatuses";
 
   private final ResourceRegistry registry;
   private final Supplier<@Nullable String> storeProblem;
+  private final DatastoreEndpointProbe endpoints;
   private final ResponseWriter responses;
   private final InstantSource clock;
 
   public ComponentStatusRoutes(
       ResourceRegistry registry,
       Supplier<@Nullable String> storeProblem,
+      DatastoreEndpointProbe endpoints,
       ResponseWriter responses,
       InstantSource clock) {
     this.registry = registry;
     this.storeProblem = storeProblem;
+    this.endpoints = endpoints;
     this.responses = responses;
     this.clock = clock;
   }
@@ -55,10 +61,11 @@ public final class ComponentStatusRoutes implements RequestDispatcher.PathRoute 
     }
     request.warnings().add("v1 ComponentStatus is deprecated in v1.19+");
     Stream<JsonObject> all =
-        Stream.of(
-            status("controller-manager", leaseProblem("kube-controller-manager")),
-            status("scheduler", leaseProblem("kube-scheduler")),
-            status("etcd-0", storeProblem.get()));
+        Stream.concat(
+            Stream.of(
+                status("controller-manager", leaseProblem("kube-controller-manager")),
+                status("scheduler", leaseProblem("kube-scheduler"))),
+            datastoreStatuses());
     if (info.verb().equals("list")) {
       responses.sendGeneratedList(
           request, type, JsonArray.copyOf(all.filter(selectorFilter(request.query())).toList()));
@@ -70,6 +77,18 @@ public final class ComponentStatusRoutes implements RequestDispatcher.PathRoute 
       responses.sendObject(request, 200, type, item);
     }
     return true;
+  }
+
+  /** An embedded server has no endpoints, but still has one entry. */
+  private Stream<JsonObject> datastoreStatuses() {
+    List<String> problems = endpoints.problems();
+    return IntStream.range(0, Math.max(1, problems.size()))
+        .mapToObj(i ->
+            status(
+                "etcd-" + i,
+                problems.isEmpty() || problems.get(i).isEmpty()
+                    ? storeProblem.get()
+                    : problems.get(i)));
   }
 
   private static Predicate<JsonObject> selectorFilter(QueryParameters query) {

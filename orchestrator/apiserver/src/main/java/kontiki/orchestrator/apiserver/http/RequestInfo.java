@@ -32,7 +32,7 @@ public record RequestInfo(
   private static final Set<String> NAMESPACE_SUBRESOURCES = Set.of("status", "finalize");
   private static final String LOG_SEARCH_PREFIX = "/logsearch/";
   private static final Pattern LOG_SEARCH =
-      Pattern.compile("/logsearch/v1(?:/namespaces/([^/]+))?/logs");
+      Pattern.compile("/logsearch/v1(?:/namespaces/([^/]+))?/(logs|events)");
 
   private static RequestInfo path(String method, String path) {
     return new RequestInfo(path, false, method.toLowerCase(Locale.ROOT), "", "", "", "", "", "");
@@ -79,24 +79,36 @@ public record RequestInfo(
         name);
   }
 
-  /** Log search is authorized, audited and classified as a request for {@code pods/log}. */
+  /**
+   * Log search is authorized, audited and classified as a request for {@code pods/log}, and event
+   * search as a list of events.
+   */
   private static RequestInfo logSearch(String method, String path, QueryParameters query) {
     Matcher parts = LOG_SEARCH.matcher(path);
     if (!parts.matches()) {
       return path(method, path);
     }
     String namespace = Objects.requireNonNullElse(parts.group(1), "");
+    if (parts.group(2).equals("events")) {
+      return method.equals("GET")
+          ? new RequestInfo(path, true, "list", "", "v1", namespace, "events", "", "")
+          : path(method, path);
+    }
     String verb = method.toLowerCase(Locale.ROOT);
     return new RequestInfo(path, true, verb, "", "v1", namespace, "pods", "log", query.get("pod"));
   }
 
   public boolean isLogSearch() {
-    return resourceRequest && path.startsWith(LOG_SEARCH_PREFIX);
+    return resource.equals("pods") && path.startsWith(LOG_SEARCH_PREFIX);
+  }
+
+  public boolean isEventSearch() {
+    return resource.equals("events") && path.startsWith(LOG_SEARCH_PREFIX);
   }
 
   /** Whether the route authorizes each namespace itself, in place of the handler chain. */
   boolean isAuthorizedPerNamespace() {
-    return isLogSearch() && namespace.isEmpty() && verb.equals("get");
+    return namespace.isEmpty() && (isEventSearch() || (isLogSearch() && verb.equals("get")));
   }
 
   private record Target(String namespace, String resource, String name, String subresource) {}

@@ -18,7 +18,7 @@ import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.logs.LogScope;
 
-/** Decides in which namespaces a request may read or purge logs. Thread-safe. */
+/** Decides in which namespaces a request may read or purge logs, or search events. Thread-safe. */
 record LogScopeAuthorizer(ResourceRegistry registry, Authorizer authorizer) {
   private static final int MAX_AUDITED_NAMESPACES = 100;
 
@@ -30,7 +30,10 @@ record LogScopeAuthorizer(ResourceRegistry registry, Authorizer authorizer) {
     AuditContext.annotate("authorization.k8s.io/decision", allowed ? "allow" : "forbid");
     if (!allowed) {
       throw ApiErrors.forbidden(
-          "", "pods", request.info().name(), attributes(request, "").forbiddenMessage());
+          "",
+          request.info().resource(),
+          request.info().name(),
+          attributes(request, "").forbiddenMessage());
     }
     Stream<String> names = scope.uids().keySet().stream().sorted().limit(MAX_AUDITED_NAMESPACES);
     AuditContext.annotate(
@@ -101,8 +104,8 @@ record LogScopeAuthorizer(ResourceRegistry registry, Authorizer authorizer) {
         true,
         "",
         "v1",
-        "pods",
-        "log",
+        info.resource(),
+        info.subresource(),
         namespace,
         info.name(),
         info.path());

@@ -18,7 +18,16 @@ final class LogSearchLimiter {
   private static final int SHARES = 8;
 
   private final Map<String, Integer> running = new HashMap<>();
+  private final int maxSearches;
   private int total;
+
+  LogSearchLimiter() {
+    this(MAX_SEARCHES);
+  }
+
+  LogSearchLimiter(int maxSearches) {
+    this.maxSearches = maxSearches;
+  }
 
   /** The service accounts of a namespace are one user, because a tenant can create any number. */
   static String key(ApiUserInfo user) {
@@ -30,7 +39,7 @@ final class LogSearchLimiter {
 
   /** Counts a search until {@link #release}, or throws a 429 error. */
   synchronized void acquire(ApiUserInfo user, int nodes) {
-    int limit = Math.clamp(MAX_NODE_CONNECTIONS / Math.max(1, nodes), MIN_SEARCHES, MAX_SEARCHES);
+    int limit = Math.clamp(MAX_NODE_CONNECTIONS / Math.max(1, nodes), MIN_SEARCHES, maxSearches);
     int own = running.getOrDefault(key(user), 0);
     if (own >= limit / SHARES) {
       throw ApiErrors.tooManyRequests(

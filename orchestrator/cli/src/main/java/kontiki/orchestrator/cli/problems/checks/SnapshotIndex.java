@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.cli.events.EventFields;
+import kontiki.orchestrator.logs.EventFields;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up the objects, owners and warnings of a snapshot. Immutable. */

@@ -1,6 +1,7 @@
-package kontiki.orchestrator.cli.events;
+package kontiki.orchestrator.logs;
 
 import java.time.Instant;
+import java.util.Objects;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -20,6 +21,22 @@ public final class EventFields {
         .flatMap(text -> Stream.ofNullable(text == null ? null : Timestamps.parse(text)))
         .findFirst()
         .orElse(Instant.EPOCH);
+  }
+
+  /** Returns a key that all versions of an event share. */
+  public static String key(JsonObject event) {
+    return event.stringAt("metadata", "namespace")
+        + "/"
+        + event.stringAt("metadata", "name")
+        + "/"
+        + event.stringAt("metadata", "uid");
+  }
+
+  /** Returns the object that the event is about, such as {@code Pod/web-0}. */
+  public static String object(JsonObject event) {
+    JsonObject object =
+        Objects.requireNonNullElse(event.object("involvedObject"), new JsonObject());
+    return object.string("kind", "") + "/" + object.string("name", "");
   }
 
   /** Returns how often the event has occurred. */
