@@ -45,7 +45,8 @@ final class ControllerSimulation {
   private static final String KEY = key();
 
   /** The informers and work loops of one controller manager process. */
-  private record ControllerProcess(List<Informer<?>> informers, List<WorkLoop<?>> loops) {}
+  private record ControllerProcess(
+      List<Informer<?>> informers, List<WorkLoop<?>> loops, ControllerSet set) {}
 
   final SteppingClock clock = new SteppingClock();
   final RandomGenerator random;
@@ -132,7 +133,7 @@ final class ControllerSimulation {
     informers.addAll(cluster.informers().all());
     set.controllers().forEach(controller -> controllerNames.add(controller.name()));
     set.controllers().forEach(controller -> loops.addAll(controller.loops()));
-    return new ControllerProcess(informers, loops);
+    return new ControllerProcess(informers, loops, set);
   }
 
   /** Starts a standby process whose caches are up to date. */
@@ -149,6 +150,10 @@ final class ControllerSimulation {
   /** Fails over to the standby process, whose caches may be stale. */
   void takeOver() {
     process = standby;
+  }
+
+  ControllerSet controllers() {
+    return process.set();
   }
 
   private static String key() {

@@ -1,14 +1,16 @@
 package kontiki.pki.transport.internal.metrics;
 
 import java.math.BigDecimal;
+import java.util.HashMap;
 import java.util.Locale;
-import java.util.regex.Pattern;
+import java.util.Map;
 
-/** Reformats numbers on a metrics page, where the Prometheus client writes Java's notation. */
+/**
+ * Reformats numbers on a metrics page, where the Prometheus client writes Java's notation. It uses
+ * no regular expressions, because they would cost twice as much as rendering the page.
+ */
 public final class MetricNumbers {
-  private static final Pattern BOUND = Pattern.compile("(?<=[{,]le=\")\\d[^\"]*");
-  private static final Pattern VALUE =
-      Pattern.compile("(?md)^([^#].* )(-?\\d+\\.\\d+(?:E-?\\d+)?)$");
+  private static final String BOUND_LABEL = "le=\"";
 
   private MetricNumbers() {}
 
@@ -17,12 +19,41 @@ public final class MetricNumbers {
    * queries and dashboards depend on its spelling.
    */
   public static String withGoBounds(String page) {
-    return BOUND.matcher(page).replaceAll(bound -> goNotation(decimal(bound.group())));
+    StringBuilder result = new StringBuilder(page.length());
+    Map<String, String> formatted = new HashMap<>();
+    int copied = 0;
+    for (int at = page.indexOf(BOUND_LABEL); at > 0; at = page.indexOf(BOUND_LABEL, at + 1)) {
+      int start = at + BOUND_LABEL.length();
+      char before = page.charAt(at - 1);
+      if ((before == '{' || before == ',') && Character.isDigit(page.charAt(start))) {
+        result.append(page, copied, start);
+        copied = page.indexOf('"', start);
+        result.append(
+            formatted.computeIfAbsent(
+                page.substring(start, copied), bound -> goNotation(decimal(bound))));
+      }
+    }
+    return result.append(page, copied, page.length()).toString();
   }
 
   /** Writes values as plain decimals, so that scripts can compare them as integers. */
   public static String withPlainValues(String page) {
-    return VALUE.matcher(page).replaceAll(line -> "$1" + decimal(line.group(2)).toPlainString());
+    StringBuilder result = new StringBuilder(page.length());
+    // Not String.lines(), which also splits at a carriage return in a label value.
+    for (int start = 0, end = page.indexOf('\n');
+        end >= 0;
+        start = end + 1, end = page.indexOf('\n', start)) {
+      result.append(withPlainValue(page.substring(start, end))).append('\n');
+    }
+    return result.toString();
+  }
+
+  /** Only a finite value has a decimal point: not a count, a timestamp, NaN or infinity. */
+  private static String withPlainValue(String line) {
+    int start = line.lastIndexOf(' ') + 1;
+    return line.startsWith("#") || line.indexOf('.', start) < 0
+        ? line
+        : line.substring(0, start) + decimal(line.substring(start)).toPlainString();
   }
 
   private static BigDecimal decimal(String number) {

@@ -82,6 +82,31 @@ class MetricsWriterTest {
             "c 0.00025");
   }
 
+  @Test
+  void labelValuesAndSpecialNumbersAreUnchanged() {
+    out.gauge("a", "", Double.NaN, "role", "1.0", "x", "1.50\r2.0 ,le=");
+    out.gauge("b", "", Double.POSITIVE_INFINITY);
+    String page = out.text();
+    assertThat(MetricNumbers.withPlainValues(MetricNumbers.withGoBounds(page))).isEqualTo(page);
+  }
+
+  @Test
+  void labelSetsBeyondTheLimitShareOneSeries() {
+    var counter = LabeledMetric.counter("calls_total", "", "name");
+    for (int i = 0; i < LabeledMetric.MAX_SERIES + 5; i++) {
+      counter.labels("n" + i).increment();
+    }
+    counter.labels("n0").increment();
+    assertThat(
+            new MetricsRegistry()
+                .add(counter::write)
+                .text()
+                .lines()
+                .filter(line -> !line.startsWith("#")))
+        .hasSize(LabeledMetric.MAX_SERIES + 1)
+        .contains("calls_total{name=\"other\"} 5", "calls_total{name=\"n0\"} 2");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "0, 0",
