@@ -25,6 +25,7 @@ high_availability() {
   check 'the datastore tolerates the loss of one member' within 30 tolerates_one_failure alpha
   check 'every control plane is a node' control_planes_are_nodes
   check 'every control plane knows all API servers' within 40 api_servers_are_known
+  check 'one API server relays the metrics of all control planes' within 90 metrics_are_relayed kube-scheduler/10.201.0.3:10259
   check 'a worker joins' says 'This host is node delta' in_machine delta "$kontiki" ${join%% --control-plane*}
   check 'another worker joins phase by phase' joined_in_phases epsilon ${join%% --control-plane*}
   check 'a Service with pods on two control planes' two_pods

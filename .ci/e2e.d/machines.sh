@@ -32,6 +32,7 @@ machines() {
   check 'pods on both nodes reach each other and their Service' pods_and_service_reachable
   check 'an external client reaches the Service through a LoadBalancer and an Ingress' reached_from_outside
   check 'logs of the pod on the other machine' says 'Kubia server starting' kubectl_on_alpha logs on-beta
+  check 'the API server relays the metrics of both machines' within 60 metrics_are_relayed kube-proxy/beta
   check 'a node cannot list Secrets' fails 'forbidden' \
     in_machine beta "$kubectl" --kubeconfig /var/lib/kontiki/kubeconfig/beta-kubelet.kubeconfig get secrets -A
   check 'status of the control plane' says 'apiserver +running' in_machine alpha "$kontiki" status
@@ -168,6 +169,12 @@ kubectl_on_alpha() { in_machine alpha "$kubectl" --kubeconfig /var/lib/kontiki/a
 
 both_ready() {
   says 'alpha +Ready +control-plane' kubectl_on_alpha get nodes && says 'beta +Ready' kubectl_on_alpha get nodes
+}
+metrics_are_relayed() { # metrics_are_relayed JOB/INSTANCE: that target is listed, and all targets respond
+  local paths path
+  paths=$(kubectl_on_alpha get --raw /metrics/targets | grep -o '/metrics/targets/[^"]*')
+  grep -F "/$1/" <<<"$paths" || return 1
+  for path in $paths; do kubectl_on_alpha get --raw "$path" >/dev/null || return 1; done
 }
 pods_and_service_reachable() {
   local node other address

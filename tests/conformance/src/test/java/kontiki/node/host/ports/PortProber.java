@@ -50,7 +50,15 @@ final class PortProber {
 
   /** Paths that reveal information on at least one of the servers. */
   private static final List<String> PATHS =
-      List.of("/", "/metrics", "/healthz", "/version", "/api/v1/secrets", "/pods");
+      List.of(
+          "/",
+          "/metrics",
+          "/metrics/targets",
+          "/metrics/state",
+          "/healthz",
+          "/version",
+          "/api/v1/secrets",
+          "/pods");
 
   private static final Set<Integer> DENIAL_STATUSES = Set.of(401, 403, 404);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
