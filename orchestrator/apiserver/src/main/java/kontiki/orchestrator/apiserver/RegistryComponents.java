@@ -132,6 +132,9 @@ final class RegistryComponents {
     typeCheckController.writeMetrics(out);
     crdController.writeMetrics(out);
     aggregation.writeMetrics(out);
+    if (eventArchiver != null) {
+      eventArchiver.writeMetrics(out);
+    }
   }
 
   private ResourceRegistry registry() {

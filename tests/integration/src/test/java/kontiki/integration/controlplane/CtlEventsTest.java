@@ -122,8 +122,13 @@ class CtlEventsTest {
     start(archive());
     createNamespace("shop");
     recordExpired("shop", "expired");
+    String huge =
+        "{'metadata':{'name':'huge'},'reason':'%s','involvedObject':{'namespace':'shop'}}";
+    admin.post("/api/v1/namespaces/shop/events", huge.formatted("x".repeat(40_000))).ok();
+    admin.delete("/api/v1/namespaces/shop/events/huge").ok();
     record("shop", "live", "Normal", Duration.ofMinutes(190));
     awaitArchived("live");
+    assertThat(admin.text("/metrics")).contains("kontiki_event_archive_dropped_total 1");
     stop();
 
     start();

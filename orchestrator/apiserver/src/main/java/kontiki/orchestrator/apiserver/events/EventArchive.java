@@ -20,7 +20,8 @@ import kontiki.orchestrator.logs.LogScope;
 
 /**
  * The archive's directory, {@code v1/NAMESPACE_UID/}, within its size and age budget. One thread
- * writes; any thread may call {@link #files}. After an IOException it must be opened again.
+ * writes; any thread may call {@link #files} and {@link #diskBytes}. After an IOException it must
+ * be opened again.
  */
 final class EventArchive implements AutoCloseable {
   /** A file holds the events of at most this fraction of the maximum age. */
@@ -33,7 +34,7 @@ final class EventArchive implements AutoCloseable {
   private final Path root;
   private final FileChannel lock;
   private final Map<Namespace, NamespaceArchive> namespaces = new ConcurrentHashMap<>();
-  private long diskBytes;
+  private volatile long diskBytes;
 
   private EventArchive(EventArchiveSettings settings, Path root, FileChannel lock) {
     this.settings = settings;
@@ -75,6 +76,10 @@ final class EventArchive implements AutoCloseable {
       }
     }
     diskBytes = namespaces.values().stream().mapToLong(NamespaceArchive::diskBytes).sum();
+  }
+
+  long diskBytes() {
+    return diskBytes;
   }
 
   /** Returns the revision of the namespace's last archived event, or 0. */

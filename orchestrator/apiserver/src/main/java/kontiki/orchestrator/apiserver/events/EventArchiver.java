@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
@@ -18,6 +19,7 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.logs.EventQuery;
 import kontiki.orchestrator.logs.LogScope;
+import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +48,8 @@ public final class EventArchiver implements AutoCloseable {
       Thread.ofPlatform().daemon().name("event-archiver").unstarted(this::run);
   private volatile @Nullable EventArchive archive;
   private volatile boolean closed;
-  private long dropped;
+  private final LongAdder dropped = new LongAdder();
+  private final LongAdder errors = new LongAdder();
 
   public EventArchiver(
       EventArchiveSettings settings,
@@ -76,6 +79,22 @@ public final class EventArchiver implements AutoCloseable {
     return new EventArchiveSearch(query, settings.maxAge(), clock).run(current.files(scope));
   }
 
+  public void writeMetrics(MetricsWriter out) {
+    EventArchive current = archive;
+    out.gauge(
+        "kontiki_event_archive_size_bytes",
+        "Disk space that archived events use.",
+        current == null ? 0 : current.diskBytes());
+    out.counter(
+        "kontiki_event_archive_dropped_total",
+        "Events that were too large to archive.",
+        dropped.doubleValue());
+    out.counter(
+        "kontiki_event_archive_errors_total",
+        "Failures to open or write the event archive.",
+        errors.doubleValue());
+  }
+
   private void run() {
     try {
       while (!closed) {
@@ -85,6 +104,7 @@ public final class EventArchiver implements AutoCloseable {
         } catch (IOException | RuntimeException e) {
           // The files can still be searched, for example while the disk is full.
           if (!closed) {
+            errors.increment();
             LOG.warn(
                 "cannot archive events, retrying directory={} cause={}",
                 settings.directory(),
@@ -107,7 +127,7 @@ public final class EventArchiver implements AutoCloseable {
     long nextMaintenance = System.nanoTime();
     while (!closed) {
       if (System.nanoTime() - nextMaintenance >= 0) {
-        maintain(opened);
+        opened.maintain(clock.instant());
         nextMaintenance = System.nanoTime() + MAINTENANCE_INTERVAL.toNanos();
       }
       if (cursor == null) {
@@ -125,17 +145,6 @@ public final class EventArchiver implements AutoCloseable {
       } else {
         cursor = null;
       }
-    }
-  }
-
-  private void maintain(EventArchive opened) throws IOException {
-    opened.maintain(clock.instant());
-    if (dropped > 0) {
-      LOG.warn(
-          "events were too large to archive count={} maxBytes={}",
-          dropped,
-          ArchivedEvent.MAX_LINE_BYTES);
-      dropped = 0;
     }
   }
 
@@ -163,7 +172,7 @@ public final class EventArchiver implements AutoCloseable {
     if (!storage.encrypts(event.key())
         && !opened.append(
             namespace, ArchivedEvent.of(clock.instant(), event.revision(), event.tree()))) {
-      dropped++;
+      dropped.increment();
     }
   }
 
