@@ -108,7 +108,7 @@ final class ContainerLogFiles {
     state = live ? State.RUNNING : State.EXITED;
     LogSegment newest = segments.get(currentNumber - 1);
     if (newest != null && !newest.isCompressed() && !exists(logFile)) {
-      // The runtime was not told about this rotation, so it may still write to the file.
+      // The runtime has not reopened the log, so it may still write to the file.
       Files.move(newest.file(), logFile);
       segments.remove(--currentNumber);
     }

@@ -52,7 +52,7 @@ final class PodLogFiles {
 
   /**
    * Returns the metadata that is saved in a pod's directory in the archive. If that is missing or
-   * damaged, returns what the directory's name tells, or empty if it is not a pod's name.
+   * damaged, returns the parts of the directory's name, or empty if it is not a pod's name.
    */
   static Optional<PodLogMetadata> readMetadata(Path archive) {
     String[] parts = archive.getFileName().toString().split("_", -1);

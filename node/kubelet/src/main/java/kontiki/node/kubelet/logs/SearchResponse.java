@@ -36,7 +36,7 @@ final class SearchResponse {
     out.write(LogWireFormat.encode(item));
   }
 
-  /** Tells the client that no later record is older than this time, and flushes. */
+  /** Reports that no later record is older than this time, and flushes. */
   void sendProgress(Instant time) throws IOException {
     progress = time.isAfter(progress) ? time : progress;
     send(new LogItem.Progress(progress));
