@@ -169,13 +169,14 @@ class PriorityAndFairnessTest {
           .contains("must equal the fixed value");
       people.delete(LEVELS + "/catch-all").ok();
       people.patch(LEVELS + "/system", "merge-patch", shares).ok();
-      people.patch(LEVELS + "/node-high", "merge-patch", shares).ok();
+      // The annotation comes first, or the server may restore the spec in between.
       people
           .patch(
               LEVELS + "/node-high",
               "merge-patch",
               "{'metadata':{'annotations':{'apf.kubernetes.io/autoupdate-spec':'false'}}}")
           .ok();
+      people.patch(LEVELS + "/node-high", "merge-patch", shares).ok();
       people.delete(SCHEMAS + "/global-default").ok();
     }
     try (TestApiServer second = TestApiServer.start(other, pki, storage);

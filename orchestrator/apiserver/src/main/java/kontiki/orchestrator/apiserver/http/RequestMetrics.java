@@ -159,7 +159,7 @@ public final class RequestMetrics {
   public RequestMetrics(Supplier<ResourceCatalog> catalog, InstantSource clock) {
     this.catalog = catalog;
     this.clock = clock;
-    // Lets queries tell a server without terminations from one without the metric.
+    // The metric exists before the first termination.
     Series reads = new Series();
     reads.terminationsByCode.put(TOO_MANY_REQUESTS, new LongAdder());
     series.put(new Labels("", "", "", "", "GET", ""), reads);

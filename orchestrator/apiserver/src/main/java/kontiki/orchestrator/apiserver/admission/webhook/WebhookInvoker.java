@@ -35,7 +35,7 @@ final class WebhookInvoker {
   private final String type;
 
   /**
-   * @param type the label that tells mutating from validating webhooks in the metrics
+   * @param type the label that distinguishes mutating and validating webhooks in the metrics
    */
   WebhookInvoker(WebhookClient client, AdmissionWebhookMetrics metrics, String type) {
     this.metrics = metrics;
