@@ -129,6 +129,8 @@ class CtlProblemsTest {
     assertThat(result.text())
         .contains(
             "KubeContainerWaiting", "Not checked, for lack of permission: events, deployments");
+    Files.writeString(tenant, Files.readString(tenant) + "    namespace: shop\n");
+    assertThat(problems(tenant, "--tail=0").text()).contains("in namespace shop.", "nodes");
     assertThat(problems(tenant, "-A").code()).isOne();
   }
 

@@ -89,12 +89,12 @@ public final class ProblemsCommand extends AbstractCtlCommand {
                 .filter(one ->
                     withCluster || !one.object().namespace().isEmpty() || one.object().equals(self))
                 .toList());
+    boolean withNodes =
+        withCluster && reader.skipped().stream().noneMatch(one -> one.subject().equals("nodes"));
     String scope =
         allNamespaces
             ? "in the cluster"
-            : "in namespace "
-                + namespace
-                + (withCluster ? ", the nodes and the control plane" : "");
+            : "in namespace " + namespace + (withNodes ? ", the nodes and the control plane" : "");
     return new ProblemReport(
         tail == 0 ? groups : ProblemGroup.withLogs(groups, session, tail),
         reader.skipped(),
