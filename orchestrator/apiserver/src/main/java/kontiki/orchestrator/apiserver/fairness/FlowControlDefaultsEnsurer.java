@@ -4,6 +4,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -71,16 +72,20 @@ public final class FlowControlDefaultsEnsurer {
       return;
     }
     JsonObject existing = cached.tree();
-    boolean autoUpdate =
-        !ObjectMetadataAccessor.annotation(existing, FlowControlDefaults.AUTOUPDATE)
-            .equals("false");
-    JsonObject spec = specFor(existing, desired);
-    if ((initial.required() || autoUpdate) && !spec.equals(existing.object("spec"))) {
-      registry.writer().guaranteedUpdate(call, old -> old.put("spec", specFor(old, desired)));
+    if (!specFor(initial, existing, desired).equals(existing.object("spec"))) {
+      registry
+          .writer()
+          .guaranteedUpdate(call, old -> old.put("spec", specFor(initial, old, desired)));
     }
   }
 
-  private static JsonObject specFor(JsonObject existing, JsonObject desired) {
+  /** Returns the spec that the object should have, which is its own if a user has protected it. */
+  private static JsonObject specFor(
+      DefaultObject initial, JsonObject existing, JsonObject desired) {
+    String autoUpdate = ObjectMetadataAccessor.annotation(existing, FlowControlDefaults.AUTOUPDATE);
+    if (!initial.required() && autoUpdate.equals("false")) {
+      return JsonFields.objectOrEmpty(existing, "spec");
+    }
     JsonObject spec = desired.ensureObject("spec").deepCopy();
     JsonObject exempt = existing.objectAt("spec", EXEMPT_FIELD);
     return exempt == null || !spec.has(EXEMPT_FIELD)
