@@ -51,6 +51,14 @@ groups:
     annotations:
       summary: The data of a datastore member differs from that of the others.
       description: Run 'kontiki kv alarm list' to find the member, then replace it.
+  - alert: KontikiControlPlaneComponentDown
+    expr: max by (cluster, job, instance) (up{job=~"apiserver|etcd|kube-controller-manager|kube-scheduler"}) == 0
+    for: 5m
+    labels:
+      severity: critical
+    annotations:
+      summary: A control plane component does not respond.
+      description: Prometheus cannot scrape {{ $labels.job }} at {{ $labels.instance }}. Run 'kontiki status' on that host.
   - alert: KontikiLogExportFailing
     expr: max by (cluster, instance) (kontiki_log_export_failing) == 1
     for: 15m
@@ -58,14 +66,17 @@ groups:
       severity: warning
     annotations:
       summary: A node cannot export container logs.
-      description: Node {{ $labels.instance }} has exported no logs for 15 minutes. Its event LogExportFailed has the cause.
+      description: Node {{ $labels.instance }} has failed to export logs for 15 minutes. Its event LogExportFailed has the cause.
   - alert: KontikiLogExportDropping
-    expr: sum by (cluster, instance, reason) (increase(kontiki_log_export_dropped_bytes_total[15m])) > 0
+    expr: |
+      sum by (cluster, instance) (increase(kontiki_log_export_dropped_lines_total[15m])) > 0
+      or
+      sum by (cluster, instance) (increase(kontiki_log_export_dropped_files_total[15m])) > 0
     labels:
       severity: warning
     annotations:
       summary: A node dropped container logs instead of exporting them.
-      description: Node {{ $labels.instance }} dropped logs in the last 15 minutes, with the reason {{ $labels.reason }}.
+      description: Node {{ $labels.instance }} dropped logs in the last 15 minutes. Its event LogExportDropped has the cause.
   - alert: KontikiNodeUnreachable
     expr: max by (cluster, instance, to) (kontiki_node_reached) == 0
     for: 5m

@@ -8,10 +8,18 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.zip.GZIPInputStream;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.client.ApiClient;
@@ -22,6 +30,7 @@ import kontiki.orchestrator.client.ResourceRef;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
+import kontiki.pki.transport.TlsServer;
 import org.junit.jupiter.api.Test;
 
 class ObjectMetricsTest {
@@ -121,6 +130,33 @@ class ObjectMetricsTest {
     String kept = "a".repeat(Samples.MAX_LABEL_VALUE_LENGTH - 1);
 
     assertThat(Samples.labels("name", kept + "\"more")).isEqualTo("name=\"" + kept + "\\\"\"");
+  }
+
+  @Test
+  void servesThePageOnlyWhileActive() throws IOException, InterruptedException {
+    String page = page();
+    AtomicBoolean active = new AtomicBoolean();
+    try (TlsServer server =
+            TlsServer.builder()
+                .listenPlain(new InetSocketAddress("127.0.0.1", 0))
+                .http(new ObjectMetricsHandler(cluster, active::get))
+                .start();
+        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      URI url = URI.create("http://127.0.0.1:" + server.addresses().getFirst().getPort());
+      HttpRequest plain = HttpRequest.newBuilder(url).build();
+      HttpResponse<String> inactive = http.send(plain, BodyHandlers.ofString());
+      assertThat(inactive.statusCode()).isEqualTo(200);
+      assertThat(inactive.body()).isEmpty();
+
+      active.set(true);
+      assertThat(http.send(plain, BodyHandlers.ofString()).body()).isEqualTo(page);
+      HttpRequest gzip = HttpRequest.newBuilder(url).header("Accept-Encoding", "gzip").build();
+      var compressed = http.send(gzip, BodyHandlers.ofInputStream());
+      assertThat(compressed.headers().firstValue("content-encoding")).hasValue("gzip");
+      try (GZIPInputStream body = new GZIPInputStream(compressed.body())) {
+        assertThat(body).hasContent(page);
+      }
+    }
   }
 
   @Test
