@@ -7,7 +7,8 @@ log_export() {
   opensearch_program=$(HOME=$(getent passwd "$(id -u)" | cut -d: -f6) "$root/.ci/conda-program" opensearch opensearch)
   check 'kontiki up' "$kontiki" up --isolated --yes --nodes 1 --data-dir "$data" \
     --kubelet-arg container-log-max-size=100Ki --kubelet-arg container-log-max-files=100
-  opensearch_host=$("$kubectl" get node kn1 -o 'jsonpath={.status.addresses[?(@.type=="InternalIP")].address}')
+  opensearch_host=$("$kubectl" --context kontiki get node kn1 -o 'jsonpath={.status.addresses[?(@.type=="InternalIP")].address}') ||
+    { check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"; return 1; }
   check 'OpenSearch starts' start_opensearch
   check 'a mistake in the Secret is reported in an Event' export_mistake_is_reported
   check 'the corrected Secret takes effect, and lines reach a Service' export_starts
@@ -103,13 +104,13 @@ numbered_pod_finishes() {
 }
 export_is_idle() {
   local metrics
-  metrics=$(export_metrics) && ! grep -E '_(dropped_|truncated_|backlog_|failing).* [^0][^ ]*$' <<<"$metrics"
+  metrics=$(export_metrics) && ! grep -E '_(dropped_|truncated_|backlog_|failing).* [1-9]' <<<"$metrics"
 }
 indexed_numbers() {
   local page
   page=$(opensearch_api 'kontiki-logs-*/_search?scroll=2m' '{"size":10000,"sort":["_doc"],"_source":["message"]}')
   while grep -oP '"message":"\K[^"]*' <<<"$page"; do
-    page=$(opensearch_api _search/scroll "{\"scroll\":\"2m\",$(grep -oP '"_scroll_id":"[^"]*"' <<<"$page")}")
+    page=$(opensearch_api _search/scroll "{\"scroll\":\"2m\",\"$(grep -oP '"_\Kscroll_id":"[^"]*"' <<<"$page")}")
   done
 }
 every_line_once() { opensearch_api 'kontiki-logs-*/_refresh' && diff <(seq "$log_lines") <(indexed_numbers | sort -n); }
