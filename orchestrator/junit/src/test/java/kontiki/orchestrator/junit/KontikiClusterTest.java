@@ -8,8 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.authentication.TokenReviewBuilder;
+import io.fabric8.kubernetes.api.model.authentication.TokenReviewStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -67,6 +72,36 @@ class KontikiClusterTest {
         .matches("test-kubeconfig-selects-namespace-of-test-\\d+");
     assertThat(cluster.kubeconfigFile()).hasContent(cluster.kubeconfig());
     assertThat(client.getMasterUrl().getPort()).isEqualTo(cluster.endpoint().getPort());
+  }
+
+  @Test
+  void tokenInASecretIsValidUntilTheSecretIsDeleted() {
+    create("{apiVersion: v1, kind: ServiceAccount, metadata: {name: ci}}");
+    create(
+        "{apiVersion: v1, kind: Secret, type: kubernetes.io/service-account-token, metadata: {name:"
+            + " ci, finalizers: [example.com/held], annotations:"
+            + " {kubernetes.io/service-account.name: ci}}}");
+    var secret = client.secrets().withName("ci");
+    String encoded =
+        secret
+            .waitUntilCondition(s -> s.getData().containsKey("token"), 60, SECONDS)
+            .getData()
+            .get("token");
+    String token = new String(Base64.getDecoder().decode(encoded), UTF_8);
+
+    assertThat(review(token).getUser().getUsername())
+        .isEqualTo("system:serviceaccount:" + cluster.namespace() + ":ci");
+    assertThat(review(token, "vault").getAuthenticated()).isNotEqualTo(true);
+
+    secret.delete();
+    client.secrets().withName("ci").waitUntilCondition(Secret::isMarkedForDeletion, 60, SECONDS);
+    assertThat(review(token).getAuthenticated()).isNotEqualTo(true);
+    secret.patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\":{\"finalizers\":null}}");
+  }
+
+  private TokenReviewStatus review(String token, String... audiences) {
+    var review = new TokenReviewBuilder().withNewSpec().withToken(token).withAudiences(audiences);
+    return client.tokenReviews().create(review.endSpec().build()).getStatus();
   }
 
   @Test

@@ -271,6 +271,14 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
       JWTClaimsSet claims = parsed.getJWTClaimsSet();
       List<String> requested = audiences.isEmpty() ? policy.audiences() : audiences;
       List<String> matchedAudiences = new ArrayList<>(requested);
+      if (LegacyServiceAccountTokens.ISSUER.equals(claims.getIssuer())
+          && claims.getClaim(PRIVATE_CLAIM) == null) {
+        // These tokens name no audience, and are meant for the API server.
+        matchedAudiences.retainAll(policy.audiences());
+        return LegacyServiceAccountTokens.user(token, claims, lookup)
+            .filter(_ -> !matchedAudiences.isEmpty())
+            .map(user -> new Result(user, matchedAudiences));
+      }
       matchedAudiences.retainAll(claims.getAudience());
       if (policy.issuers().stream().noneMatch(issuer -> issuer.equals(claims.getIssuer()))
           || matchedAudiences.isEmpty()
@@ -356,12 +364,16 @@ public final class ServiceAccountTokenIssuer implements TokenAuthenticator {
         extra.put(NODE_UID, List.of(node.uid()));
       }
     }
-    return Optional.of(
-        new ApiUserInfo(
-            ApiUserInfo.SERVICE_ACCOUNT_PREFIX + namespace + ":" + account.name(),
-            account.uid(),
-            List.of("system:serviceaccounts", "system:serviceaccounts:" + namespace),
-            extra));
+    return Optional.of(userInfo(namespace, account.name(), account.uid(), extra));
+  }
+
+  static ApiUserInfo userInfo(
+      String namespace, String account, String uid, Map<String, List<String>> extra) {
+    return new ApiUserInfo(
+        ApiUserInfo.SERVICE_ACCOUNT_PREFIX + namespace + ":" + account,
+        uid,
+        List.of("system:serviceaccounts", "system:serviceaccounts:" + namespace),
+        extra);
   }
 
   private boolean exists(String resource, String namespace, Reference reference) {
