@@ -7,7 +7,7 @@ monitoring() {
   prometheus_dir=$work/prometheus
   mkdir -p "$prometheus_dir"
   check "Kontiki's alert rules pass their unit tests" alert_rules_pass_tests
-  check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --data-dir "$data"
+  check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --members 3 --data-dir "$data"
   check 'a healthy workload runs' monitored_workload
   check 'kontiki monitoring config prints a valid configuration' configure_prometheus
   prometheus --config.file="$prometheus_dir/prometheus.yml" --storage.tsdb.path="$prometheus_dir/data" \
@@ -118,6 +118,8 @@ key_series_are_present() {
     'kubelet_pod_worker_duration_seconds_count{job="kubelet"} > 0' \
     'kubeproxy_sync_proxy_rules_duration_seconds_count{job="kube-proxy"} > 0' \
     'coredns_dns_requests_total{job="kube-dns"} > 0' \
+    'kubelet_volume_stats_inodes_used{persistentvolumeclaim="data-ledger-0"}' \
+    'count(etcd_server_has_leader == 1) == 3' \
     'kontiki_datastore_alarm_active{job="etcd"} == 0' \
     'kontiki_certificate_end_timestamp_seconds > time()'; do
     has_series "$query" || return 1

@@ -2,7 +2,6 @@ package kontiki.node.kubelet.volume;
 
 import io.grpc.Status;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -20,6 +19,7 @@ import kontiki.node.csi.pb.NodeUnpublishVolumeRequest;
 import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
 import kontiki.node.csi.pb.VolumeUsage;
 import kontiki.node.kubelet.files.DirectoryListing;
+import kontiki.node.kubelet.files.FilesystemSpace;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import org.slf4j.Logger;
@@ -176,13 +176,19 @@ public final class NodeDiskDriver implements CsiNodeService {
   public NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) throws CsiException {
     var response = NodeGetVolumeStatsResponse.newBuilder();
     runOrThrow(() -> {
-      FileStore disk = Files.getFileStore(Path.of(request.getVolumePath()));
+      FilesystemSpace disk = FilesystemSpace.of(Path.of(request.getVolumePath()));
       response.addUsage(
           VolumeUsage.newBuilder()
               .setUnit(VolumeUsage.Unit.BYTES)
-              .setTotal(disk.getTotalSpace())
-              .setAvailable(disk.getUsableSpace())
-              .setUsed(disk.getTotalSpace() - disk.getUnallocatedSpace()));
+              .setTotal(disk.capacityBytes())
+              .setAvailable(disk.availableBytes())
+              .setUsed(disk.capacityBytes() - disk.freeBytes()));
+      response.addUsage(
+          VolumeUsage.newBuilder()
+              .setUnit(VolumeUsage.Unit.INODES)
+              .setTotal(disk.inodes())
+              .setAvailable(disk.inodesFree())
+              .setUsed(disk.inodes() - disk.inodesFree()));
     });
     return response.build();
   }
