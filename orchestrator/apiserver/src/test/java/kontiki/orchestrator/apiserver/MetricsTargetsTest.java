@@ -144,6 +144,19 @@ class MetricsTargetsTest {
   }
 
   @Test
+  void aFailedTargetDoesNotUseUpTheErrorBudget() throws Exception {
+    assertThat(get(KUBELET + "/metrics/probes").statusCode()).isEqualTo(502);
+
+    // A request is counted after its response is sent.
+    List<String> counted;
+    do {
+      counted =
+          admin.text("/metrics").lines().filter(line -> line.contains("code=\"502\"")).toList();
+    } while (counted.isEmpty());
+    assertThat(counted).allMatch(line -> line.contains("verb=\"CONNECT\""));
+  }
+
+  @Test
   void aHangingNodeIsLimitedAloneAndItsRequestsStopWithTheCaller() throws Exception {
     int limit = 32;
     List<CompletableFuture<?>> pending = new ArrayList<>();

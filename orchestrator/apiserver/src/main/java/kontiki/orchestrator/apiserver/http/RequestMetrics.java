@@ -85,6 +85,10 @@ public final class RequestMetrics {
       if (request.info().isLongRunning() && !request.info().verb().equals("watch")) {
         return "CONNECT";
       }
+      if (request.exchange().path().startsWith("/metrics/targets/")) {
+        // As with a proxy, a slow or failed target must not use up the API server's error budget.
+        return "CONNECT";
+      }
       return switch (request.info().verb()) {
         case "watch" -> "WATCH";
         case "list" -> "LIST";
