@@ -370,9 +370,9 @@ class CsiManagerTest {
         .contains("\"name\":\"measured\"");
     String labels = "{namespace=\"default\",persistentvolumeclaim=\"measured\"} ";
     assertThat(kubelet.text("/metrics"))
-        .contains("\nkubelet_volume_stats_capacity_bytes" + labels + "1000.0\n")
-        .contains("\nkubelet_volume_stats_available_bytes" + labels + "700.0\n")
-        .contains("\nkubelet_volume_stats_used_bytes" + labels + "300.0\n");
+        .contains("\nkubelet_volume_stats_capacity_bytes" + labels + "1000\n")
+        .contains("\nkubelet_volume_stats_available_bytes" + labels + "700\n")
+        .contains("\nkubelet_volume_stats_used_bytes" + labels + "300\n");
     pods.delete("measuring");
   }
 }

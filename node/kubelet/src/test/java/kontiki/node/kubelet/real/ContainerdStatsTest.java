@@ -91,8 +91,8 @@ class ContainerdStatsTest {
   @Test
   void eachMetricsEndpointServesItsOwnMetrics() throws Exception {
     assertThat(kubelet.text("/metrics"))
-        .contains("kubelet_running_pods 1.0\n")
-        .contains("kubelet_running_containers{container_state=\"running\"} 1.0\n");
+        .contains("kubelet_running_pods 1\n")
+        .contains("kubelet_running_containers{container_state=\"running\"} 1\n");
     assertThat(kubelet.text("/metrics/resource"))
         .containsPattern("(?m)^node_cpu_usage_seconds_total [1-9]\\S* \\d{13}$")
         .containsPattern(
