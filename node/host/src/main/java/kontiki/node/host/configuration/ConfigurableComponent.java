@@ -41,6 +41,7 @@ public enum ConfigurableComponent {
               "kubelet-(client-.*|certificate-authority)|proxy-client-.*|encryption-provider-.*",
               "service-cluster-ip-range|cluster-(cidr|domain)|load-balancer-pool|event-archive-dir",
               "metrics-(target|service|proxy-port|client-.*|certificate-authority)",
+              "certificate-metrics-dir",
               "leader-elect-identity|node-(name|ip)|hostname-override|container-runtime-.*",
               "cgroup-root|pod-infra-container-image|proxy-mode|pod-network|cni-.*"));
 
