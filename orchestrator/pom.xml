@@ -13,6 +13,7 @@
     <module>controllers</module>
     <module>scheduler</module>
     <module>cli</module>
+    <module>dashboard</module>
   </modules>
   <profiles>
     <!-- The JUnit extension is not part of the executable, so the quick build skips it. -->

@@ -163,6 +163,11 @@ public final class CommandTable {
               "ctl",
               "Work with the cluster's objects.",
               "kontiki.orchestrator.cli.CtlCommand"),
+          new Entry(
+              TOOLS,
+              "dashboard",
+              "Show problems, objects and changes in a browser.",
+              "kontiki.orchestrator.dashboard.DashboardCommand"),
           new Entry(TOOLS, "kv", "Work with the key-value store.", "kontiki.kvstore.cli.KvCommand"),
           new Entry(TOOLS, "pki", "Create and verify certificates.", "kontiki.pki.ca.PkiCommand"),
           new Entry(

@@ -66,6 +66,9 @@ final class ModuleGraph {
           module("orchestrator/scheduler", CLIENT + "pki/transport"),
           module("orchestrator/cli", PKI + CLIENT + "orchestrator/logs"),
           module(
+              "orchestrator/dashboard",
+              PKI + CLIENT + "orchestrator/logs orchestrator/scheduler orchestrator/cli"),
+          module(
               "orchestrator/junit",
               PKI
                   + CLIENT

@@ -134,6 +134,8 @@ class StyleTest {
                         // External load balancers call health check node ports without TLS, as
                         // Kubernetes specifies.
                         && !one.startsWith("kontiki.node.proxy.ServiceHealthServer")
+                        // Loopback only: docs/decisions/0033-dashboard.md.
+                        && !one.equals("kontiki.orchestrator.dashboard.Dashboard")
                         // Enabled by --insecure-skip-tls-verify.
                         && !one.equals("kontiki.kvstore.cli.KvConnectionConfig")
                         // Enabled by --discovery-insecure-skip-tls-verify.

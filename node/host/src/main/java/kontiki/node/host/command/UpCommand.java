@@ -322,6 +322,7 @@ public final class UpCommand extends HostCommand {
               ./kontiki ctl expose deployment web --type NodePort --port 80 --target-port %d
               ./kontiki ctl get pods,services -o wide
               curl http://%s:NODEPORT/
+              ./kontiki dashboard
 
             kubectl works too. './kontiki doctor' diagnoses host and network problems.
             './kontiki status' shows the components; './kontiki down' removes the cluster.\

@@ -97,7 +97,8 @@ public final class ResourceDiscovery {
         group, "v1", kind, singular + "s", singular, List.of(), namespaced, List.of(), List.of());
   }
 
-  static ResourceDiscovery of(CtlApiConnection session) {
+  /** Reads the server's resources. The result is immutable. */
+  public static ResourceDiscovery of(CtlApiConnection session) {
     List<Resource> found = new ArrayList<>();
     for (String root : List.of("/api", "/apis")) {
       for (JsonObject group : session.get(root, AGGREGATED).objects("items")) {

@@ -1,0 +1,22 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>kontiki</groupId><artifactId>orchestrator</artifactId><version>0.1.0</version></parent>
+  <artifactId>orchestrator-dashboard</artifactId>
+  <name>Orchestrator: dashboard</name>
+  <dependencies>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-cli</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-logs</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <!-- The page's libraries. StaticFiles and package.json name the same versions. -->
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.28.0</version></dependency>
+    <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

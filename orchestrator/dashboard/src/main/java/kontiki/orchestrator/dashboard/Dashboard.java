@@ -1,0 +1,61 @@
+package kontiki.orchestrator.dashboard;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.Map;
+import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
+import kontiki.orchestrator.dashboard.server.RequestHandler;
+import kontiki.orchestrator.dashboard.server.Route;
+import kontiki.orchestrator.dashboard.server.Sessions;
+import kontiki.pki.transport.TlsServer;
+
+/** A running dashboard: its listener on loopback, and its routes. Thread-safe. */
+public final class Dashboard implements AutoCloseable {
+  private final Sessions sessions;
+  private final TlsServer server;
+
+  /**
+   * Starts listening.
+   *
+   * @param port 0 for any free port
+   */
+  public Dashboard(ClusterAccess cluster, int port) throws IOException {
+    this.sessions = new Sessions(cluster.clock());
+    this.server =
+        TlsServer.builder()
+            .listenPlain(new InetSocketAddress("127.0.0.1", port))
+            .http(new RequestHandler(sessions, routes(cluster), cluster.readOnly()))
+            .start();
+  }
+
+  /** The routes below /api/, which api.d.ts describes. */
+  private Map<String, Route> routes(ClusterAccess cluster) {
+    Map<String, Route> routes = new HashMap<>();
+    // Lists and summaries
+    routes.put("cluster", new Route.Query(_ -> Map.of("version", cluster.version())));
+
+    // One object
+
+    // Changes
+
+    // Streams
+
+    return routes;
+  }
+
+  public URI address() {
+    return URI.create("http://127.0.0.1:" + server.addresses().getFirst().getPort() + "/");
+  }
+
+  /** Returns a link that works once. Its code is in the fragment, which browsers do not send. */
+  public URI newLink() {
+    return URI.create(address() + "#code=" + sessions.newCode());
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}
