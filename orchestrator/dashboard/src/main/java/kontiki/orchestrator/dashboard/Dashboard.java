@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
+import kontiki.orchestrator.dashboard.change.ObjectHistory;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.server.RequestHandler;
 import kontiki.orchestrator.dashboard.server.Route;
@@ -33,12 +34,14 @@ public final class Dashboard implements AutoCloseable {
   /** The routes below /api/, which api.d.ts describes. */
   private Map<String, Route> routes(ClusterAccess cluster) {
     Map<String, Route> routes = new HashMap<>();
+    ObjectHistory history = new ObjectHistory(cluster);
     // Lists and summaries
     routes.put("cluster", new Route.Query(_ -> Map.of("version", cluster.version())));
 
     // One object
 
     // Changes
+    routes.put("history", new Route.Query(history::read));
 
     // Streams
 

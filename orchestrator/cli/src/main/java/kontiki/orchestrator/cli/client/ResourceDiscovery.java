@@ -39,7 +39,8 @@ public final class ResourceDiscovery {
       List<String> shortNames,
       boolean namespaced,
       List<String> categories,
-      List<String> verbs) {
+      List<String> verbs,
+      List<String> subresources) {
 
     public String apiVersion() {
       return group.isEmpty() ? version : group + "/" + version;
@@ -94,7 +95,16 @@ public final class ResourceDiscovery {
     String singular = kind.toLowerCase(Locale.ROOT);
     boolean namespaced = !kind.equals("Namespace") && !kind.equals("Node");
     return new Resource(
-        group, "v1", kind, singular + "s", singular, List.of(), namespaced, List.of(), List.of());
+        group,
+        "v1",
+        kind,
+        singular + "s",
+        singular,
+        List.of(),
+        namespaced,
+        List.of(),
+        List.of(),
+        List.of());
   }
 
   /** Reads the server's resources. The result is immutable. */
@@ -124,7 +134,8 @@ public final class ResourceDiscovery {
         one.strings("shortNames"),
         "Namespaced".equals(one.string("scope")),
         one.strings("categories"),
-        one.strings("verbs"));
+        one.strings("verbs"),
+        one.objects("subresources").stream().map(each -> each.string("subresource", "")).toList());
   }
 
   /**

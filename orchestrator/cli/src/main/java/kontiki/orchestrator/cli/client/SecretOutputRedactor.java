@@ -5,12 +5,14 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 
 /** Redacts Secret values in describe output and error messages. Pure. */
 public final class SecretOutputRedactor {
-  private static final String REDACTED = "***";
+  public static final String REDACTED = "***";
 
   /** Shorter values would match parts of any word. */
   private static final int MIN_SEARCHED_LENGTH = 4;
@@ -38,8 +40,31 @@ public final class SecretOutputRedactor {
     return copy;
   }
 
+  /**
+   * Copies an object. If it is a Secret, replaces each value and each annotation: tools keep the
+   * applied object in annotations, some of them compressed.
+   */
+  public static JsonObject mask(JsonObject object) {
+    JsonObject copy = object.deepCopy();
+    if (isSecret(copy)) {
+      sensitiveMaps(copy)
+          .forEach(map -> List.copyOf(map.keys()).forEach(key -> map.put(key, REDACTED)));
+    }
+    return copy;
+  }
+
+  /** Returns those of a Secret's data, stringData and annotations that it has. */
+  public static List<JsonObject> sensitiveMaps(JsonObject secret) {
+    return Stream.of(
+            secret.object("data"),
+            secret.object("stringData"),
+            secret.objectAt("metadata", "annotations"))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
   /** Redacts the values of the submitted Secret in an API error message. */
-  static ApiException redactError(ApiException error, JsonObject sent) {
+  public static ApiException redactError(ApiException error, JsonObject sent) {
     String message = String.valueOf(error.getMessage());
     String redacted = isSecret(sent) ? redact(message, values(sent)) : message;
     return redacted.equals(message)

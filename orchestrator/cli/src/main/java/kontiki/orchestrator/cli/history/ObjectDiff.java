@@ -10,13 +10,14 @@ import java.util.TreeSet;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.SecretOutputRedactor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the field-level differences between two versions of an object. List items are matched by
- * name if all of them have one. Secret values are redacted. Pure.
+ * name if all of them have one. Pure.
  */
-final class ObjectDiff {
+public final class ObjectDiff {
   /** Server-managed fields that change on most writes. */
   private static final Set<String> IGNORED_FIELDS =
       Set.of("metadata.managedFields", "metadata.resourceVersion", "metadata.generation");
@@ -30,7 +31,7 @@ final class ObjectDiff {
    * @param before null if the field was added
    * @param after null if the field was removed
    */
-  record Change(String path, @Nullable Object before, @Nullable Object after) {
+  public record Change(String path, @Nullable Object before, @Nullable Object after) {
     @Override
     public String toString() {
       if (before == null) {
@@ -42,14 +43,23 @@ final class ObjectDiff {
     }
   }
 
-  private static final String HIDDEN = "***";
-
   private final List<Change> found = new ArrayList<>();
+  private final boolean reportsOrder;
 
-  private ObjectDiff() {}
+  private ObjectDiff(boolean reportsOrder) {
+    this.reportsOrder = reportsOrder;
+  }
 
+  /** Returns the changes with Secret values. A list whose items were reordered is one change. */
+  public static List<Change> unredacted(JsonObject before, JsonObject after) {
+    ObjectDiff changes = new ObjectDiff(true);
+    changes.diffObjects("", before, after);
+    return changes.found;
+  }
+
+  /** Returns the changes without Secret values, and ignores the order of named list items. */
   static List<Change> between(JsonObject before, JsonObject after) {
-    ObjectDiff changes = new ObjectDiff();
+    ObjectDiff changes = new ObjectDiff(false);
     changes.diffObjects("", before, after);
     boolean secret =
         "Secret".equals(after.string("kind")) || "Secret".equals(before.string("kind"));
@@ -64,17 +74,23 @@ final class ObjectDiff {
     return list;
   }
 
-  /** Also redacts annotations, because last-applied-configuration can contain the whole Secret. */
+  /**
+   * Returns whether a field of a Secret can contain its values. Annotations can, because
+   * last-applied-configuration holds the whole Secret.
+   */
+  public static boolean isSensitive(String path) {
+    return path.startsWith("data")
+        || path.startsWith("stringData")
+        || path.equals("metadata")
+        || path.startsWith("metadata.annotations");
+  }
+
   private static Change redact(Change change) {
-    boolean sensitive =
-        change.path().startsWith("data")
-            || change.path().equals("metadata")
-            || change.path().startsWith("metadata.annotations");
-    return sensitive
+    return isSensitive(change.path())
         ? new Change(
             change.path(),
-            change.before() == null ? null : HIDDEN,
-            change.after() == null ? null : HIDDEN)
+            change.before() == null ? null : SecretOutputRedactor.REDACTED,
+            change.after() == null ? null : SecretOutputRedactor.REDACTED)
         : change;
   }
 
@@ -103,7 +119,9 @@ final class ObjectDiff {
   private void diffLists(String path, JsonArray before, JsonArray after) {
     Map<String, Object> old = indexByName(before);
     Map<String, Object> updated = indexByName(after);
-    if (old.size() != before.size() || updated.size() != after.size()) {
+    if (old.size() != before.size()
+        || updated.size() != after.size()
+        || (reportsOrder && isReordered(old.keySet(), updated.keySet()))) {
       found.add(new Change(path, before, after));
       return;
     }
@@ -112,6 +130,13 @@ final class ObjectDiff {
     for (String name : names) {
       diffValues(path + "[" + name + "]", old.get(name), updated.get(name));
     }
+  }
+
+  private static boolean isReordered(Set<String> before, Set<String> after) {
+    return !before.stream()
+        .filter(after::contains)
+        .toList()
+        .equals(after.stream().filter(before::contains).toList());
   }
 
   /** Indexes the items by name, omitting those without one. */

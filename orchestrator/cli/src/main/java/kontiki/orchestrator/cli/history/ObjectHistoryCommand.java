@@ -3,7 +3,6 @@ package kontiki.orchestrator.cli.history;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.tree.Json;
@@ -83,7 +82,7 @@ public final class ObjectHistoryCommand extends AbstractCtlCommand {
     Optional<JsonObject> current = versions.current();
     JsonObject version =
         current
-            .or(versions::lastBeforeDeletion)
+            .or(() -> versions.lastDeletion().map(PastObjectVersionReader.Deletion::lastVersion))
             .orElseThrow(() ->
                 new IllegalArgumentException(
                     versions.title() + " not found, now or in any retained revision"));
@@ -126,37 +125,12 @@ public final class ObjectHistoryCommand extends AbstractCtlCommand {
             : ObjectDiff.between(before, version).stream()
                 .filter(change -> status || !change.path().startsWith("status"))
                 .toList();
-    Optional<JsonObject> writer = writer(before, version);
+    Optional<JsonObject> writer = FieldManagers.writer(before, version);
     return new Entry(
         PastObjectVersionReader.revision(version),
         writer.map(one -> one.string("time", "")).orElse(""),
         writer.map(one -> one.string("manager", "")).orElse(""),
         changes);
-  }
-
-  /**
-   * Returns the most recent managedFields entry that differs from the previous version. Timestamps
-   * have a resolution of one second, and a manager that only loses a field keeps its timestamp.
-   */
-  static Optional<JsonObject> writer(JsonObject before, JsonObject version) {
-    List<JsonObject> old = managers(before);
-    return managers(version).stream()
-        .filter(one -> !old.contains(one))
-        .max(
-            Comparator.comparing((JsonObject one) -> one.string("time", ""))
-                .thenComparing(one ->
-                    old.stream()
-                        .map(ObjectHistoryCommand::managerAndTime)
-                        .noneMatch(managerAndTime(one)::equals)));
-  }
-
-  private static List<String> managerAndTime(JsonObject fieldsEntry) {
-    return List.of(fieldsEntry.string("manager", ""), fieldsEntry.string("time", ""));
-  }
-
-  private static List<JsonObject> managers(JsonObject object) {
-    JsonObject metadata = object.object("metadata");
-    return metadata == null ? List.of() : metadata.objects("managedFields");
   }
 
   private static void print(PrintWriter out, Entry entry) {

@@ -17,21 +17,45 @@ import kontiki.orchestrator.client.ApiTransport;
 /**
  * Reads past versions of an object by listing at an exact resourceVersion, which any user with list
  * permission can do. The API server's {@code --etcd-compaction-interval} determines how much
- * history is available. Not thread-safe.
+ * history is available. Thread-safe.
  */
-final class PastObjectVersionReader {
+public final class PastObjectVersionReader {
+  /** The metadata fields that the API server sets. */
+  private static final List<String> SERVER_MANAGED_FIELDS =
+      List.of(
+          "creationTimestamp",
+          "deletionGracePeriodSeconds",
+          "deletionTimestamp",
+          "generation",
+          "managedFields",
+          "resourceVersion",
+          "uid");
+
   private final CtlApiConnection session;
   private final ResourceDiscovery.Resource resource;
+  private final String namespace;
   private final String name;
 
+  /** The revision at which an object was deleted, and the object just before that. */
+  public record Deletion(long revision, JsonObject lastVersion) {}
+
   PastObjectVersionReader(CtlApiConnection session, ResourceArgument target) {
+    this(session, target.resource(), session.namespace(), target.requireName());
+  }
+
+  public PastObjectVersionReader(
+      CtlApiConnection session,
+      ResourceDiscovery.Resource resource,
+      String namespace,
+      String name) {
     this.session = session;
-    this.resource = target.resource();
-    this.name = target.requireName();
+    this.resource = resource;
+    this.namespace = namespace;
+    this.name = name;
   }
 
   String path() {
-    return resource.path(session.namespace(), name);
+    return resource.path(namespace, name);
   }
 
   /** Returns the object's type and name, for messages. */
@@ -53,23 +77,48 @@ final class PastObjectVersionReader {
    *
    * @throws ApiException with {@link ApiException#isGone} if the revision has been compacted
    */
-  Optional<JsonObject> at(long revision) {
+  public Optional<JsonObject> at(long revision) {
     String query = "?resourceVersionMatch=Exact&resourceVersion=" + revision + selector();
-    List<JsonObject> items =
-        session.get(resource.path(session.namespace()) + query).objects("items");
+    List<JsonObject> items = session.get(resource.path(namespace) + query).objects("items");
     items.forEach(
         item -> item.put("apiVersion", resource.apiVersion()).put("kind", resource.kind()));
     return items.stream().findFirst();
   }
 
-  /** Returns the last version of a deleted object, or empty if it has been compacted. */
-  Optional<JsonObject> lastBeforeDeletion() {
-    long currentRevision = revision(session.get(resource.path(session.namespace()) + "?limit=1"));
+  /**
+   * Returns the object at a past revision, without its status and the metadata that the server
+   * sets.
+   *
+   * @throws IllegalArgumentException if it did not exist then, or the revision has been compacted
+   */
+  public JsonObject objectToRestore(long revision) {
+    JsonObject object;
+    try {
+      object =
+          at(revision)
+              .orElseThrow(() ->
+                  new IllegalArgumentException(title() + " did not exist at revision " + revision));
+    } catch (ApiException e) {
+      if (e.isGone()) {
+        throw new IllegalArgumentException(
+            "revision " + revision + " has been compacted: see 'kontiki ctl history'", e);
+      }
+      throw e;
+    }
+    object.remove("status");
+    JsonObject metadata = object.ensureObject("metadata");
+    SERVER_MANAGED_FIELDS.forEach(metadata::remove);
+    return object;
+  }
+
+  /** Returns the last deletion of an absent object, or empty if it has been compacted. */
+  public Optional<Deletion> lastDeletion() {
+    long currentRevision = revision(session.get(resource.path(namespace) + "?limit=1"));
     return findLastByWatch(currentRevision).or(() -> findLastByList(currentRevision));
   }
 
   /** Searches the watch events that the API server still retains, which include every deletion. */
-  private Optional<JsonObject> findLastByWatch(long currentRevision) {
+  private Optional<Deletion> findLastByWatch(long currentRevision) {
     for (long distance = Long.highestOneBit(currentRevision); distance > 0; distance /= 2) {
       Optional<Long> deleted;
       try {
@@ -80,7 +129,8 @@ final class PastObjectVersionReader {
         }
         throw e;
       }
-      return deleted.flatMap(revision -> at(revision - 1));
+      return deleted.flatMap(
+          revision -> at(revision - 1).map(last -> new Deletion(revision, last)));
     }
     return Optional.empty();
   }
@@ -93,7 +143,7 @@ final class PastObjectVersionReader {
     String query = "?watch=true&timeoutSeconds=1&resourceVersion=" + revision + selector();
     Optional<Long> found = Optional.empty();
     try (ApiTransport.Answer response =
-            session.stream(resource.path(session.namespace()) + query, "application/json");
+            session.stream(resource.path(namespace) + query, "application/json");
         BufferedReader lines =
             new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -117,8 +167,11 @@ final class PastObjectVersionReader {
     return found;
   }
 
-  /** Finds a revision at which the object existed, then bisects. May miss a short-lived object. */
-  private Optional<JsonObject> findLastByList(long currentRevision) {
+  /**
+   * Returns the last deletion before a revision at which the object was absent. Finds a revision at
+   * which it existed, then bisects, and so may miss a short-lived object.
+   */
+  public Optional<Deletion> findLastByList(long currentRevision) {
     long absentAt = currentRevision;
     for (long distance = 1; currentRevision - distance > 0; distance *= 2) {
       Optional<JsonObject> found;
@@ -138,7 +191,7 @@ final class PastObjectVersionReader {
     return Optional.empty();
   }
 
-  private JsonObject bisect(long presentAt, long absentAt, JsonObject found) {
+  private Deletion bisect(long presentAt, long absentAt, JsonObject found) {
     JsonObject last = found;
     long low = presentAt;
     long high = absentAt;
@@ -152,10 +205,10 @@ final class PastObjectVersionReader {
         high = middle;
       }
     }
-    return last;
+    return new Deletion(high, last);
   }
 
-  static long revision(JsonObject object) {
+  public static long revision(JsonObject object) {
     return Long.parseLong(
         Objects.requireNonNullElse(object.stringAt("metadata", "resourceVersion"), "0"));
   }

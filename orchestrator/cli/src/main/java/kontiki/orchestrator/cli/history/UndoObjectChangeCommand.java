@@ -8,7 +8,6 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceArgument;
-import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,17 +27,6 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl undo deployment/web --to=1234 --dry-run -o json"
     })
 public final class UndoObjectChangeCommand extends AbstractCtlCommand {
-  /** The metadata fields that the API server sets. */
-  private static final List<String> SERVER_MANAGED_FIELDS =
-      List.of(
-          "creationTimestamp",
-          "deletionGracePeriodSeconds",
-          "deletionTimestamp",
-          "generation",
-          "managedFields",
-          "resourceVersion",
-          "uid");
-
   @Parameters(arity = "1..2", paramLabel = "TYPE/NAME", description = "The object to restore.")
   private List<String> arguments = List.of();
 
@@ -66,7 +54,7 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
     try (CtlApiConnection session = cluster.open()) {
       ResourceArgument target = ResourceArgument.parse(session.discovery(), arguments).getFirst();
       PastObjectVersionReader versions = new PastObjectVersionReader(session, target);
-      JsonObject desired = objectToRestore(versions);
+      JsonObject desired = versions.objectToRestore(revision);
       Optional<JsonObject> current = versions.current();
       String query = dryRun ? "?dryRun=All" : "";
       JsonObject restored;
@@ -82,28 +70,6 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
       report(versions, current.orElseGet(JsonObject::new), restored);
       return 0;
     }
-  }
-
-  private JsonObject objectToRestore(PastObjectVersionReader versions) {
-    JsonObject object;
-    try {
-      object =
-          versions
-              .at(revision)
-              .orElseThrow(() ->
-                  new IllegalArgumentException(
-                      versions.title() + " did not exist at revision " + revision));
-    } catch (ApiException e) {
-      if (e.isGone()) {
-        throw new IllegalArgumentException(
-            "revision " + revision + " has been compacted: see 'kontiki ctl history'", e);
-      }
-      throw e;
-    }
-    object.remove("status");
-    JsonObject metadata = object.ensureObject("metadata");
-    SERVER_MANAGED_FIELDS.forEach(metadata::remove);
-    return object;
   }
 
   private void report(PastObjectVersionReader versions, JsonObject before, JsonObject restored) {

@@ -6,7 +6,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 
-class ObjectHistoryCommandTest {
+class FieldManagersTest {
   private static final String MANAGER =
       "{'manager':'%s','time':'2026-01-01T00:00:00Z','fieldsV1':{%s}}";
 
@@ -20,7 +20,6 @@ class ObjectHistoryCommandTest {
     JsonObject before = managedBy(MANAGER.formatted("create", "'f:a':{},'f:b':{}"));
     JsonObject now =
         managedBy(MANAGER.formatted("create", "'f:a':{}"), MANAGER.formatted("set", "'f:b':{}"));
-    assertThat(ObjectHistoryCommand.writer(before, now).orElseThrow().string("manager"))
-        .isEqualTo("set");
+    assertThat(FieldManagers.writer(before, now).orElseThrow().string("manager")).isEqualTo("set");
   }
 }

@@ -1,0 +1,40 @@
+package kontiki.orchestrator.cli.history;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import kontiki.orchestrator.api.tree.JsonObject;
+
+/** Finds the field manager of a write in {@code metadata.managedFields}. Pure. */
+public final class FieldManagers {
+  private FieldManagers() {}
+
+  /**
+   * Returns the most recent managedFields entry that differs from the previous version. Timestamps
+   * have a resolution of one second, and a manager that only loses a field keeps its timestamp.
+   */
+  public static Optional<JsonObject> writer(JsonObject before, JsonObject version) {
+    List<JsonObject> old = managers(before);
+    return managers(version).stream()
+        .filter(one -> !old.contains(one))
+        .max(
+            Comparator.comparing((JsonObject one) -> one.string("time", ""))
+                .thenComparing(one -> !hadEntry(before, one)));
+  }
+
+  /** Returns whether an object already had a managedFields entry with this manager and time. */
+  public static boolean hadEntry(JsonObject object, JsonObject fieldsEntry) {
+    return managers(object).stream()
+        .map(FieldManagers::managerAndTime)
+        .anyMatch(managerAndTime(fieldsEntry)::equals);
+  }
+
+  private static List<String> managerAndTime(JsonObject fieldsEntry) {
+    return List.of(fieldsEntry.string("manager", ""), fieldsEntry.string("time", ""));
+  }
+
+  private static List<JsonObject> managers(JsonObject object) {
+    JsonObject metadata = object.object("metadata");
+    return metadata == null ? List.of() : metadata.objects("managedFields");
+  }
+}
