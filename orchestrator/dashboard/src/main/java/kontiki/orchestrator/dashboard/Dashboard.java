@@ -10,6 +10,8 @@ import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.server.RequestHandler;
 import kontiki.orchestrator.dashboard.server.Route;
 import kontiki.orchestrator.dashboard.server.Sessions;
+import kontiki.orchestrator.dashboard.stream.LogsRoute;
+import kontiki.orchestrator.dashboard.stream.TerminalRoute;
 import kontiki.pki.transport.TlsServer;
 
 /** A running dashboard: its listener on loopback, and its routes. Thread-safe. */
@@ -44,6 +46,8 @@ public final class Dashboard implements AutoCloseable {
     routes.put("history", new Route.Query(history::read));
 
     // Streams
+    routes.put("logs", new Route.Socket(false, new LogsRoute(cluster)));
+    routes.put("terminal", new Route.Socket(true, new TerminalRoute(cluster)));
 
     return routes;
   }

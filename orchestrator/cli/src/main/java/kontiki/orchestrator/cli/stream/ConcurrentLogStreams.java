@@ -1,11 +1,13 @@
 package kontiki.orchestrator.cli.stream;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Future;
 
 /** Follows several logs at once, each on its own thread. */
 final class ConcurrentLogStreams {
@@ -24,16 +26,17 @@ final class ConcurrentLogStreams {
     }
   }
 
-  /** Returns when all logs are complete, or fails as soon as one of them does. */
+  /** Returns when all logs are complete. A failure of one, or an interrupt, cancels them all. */
   static <T> void run(List<T> logs, Follower<T> follower) throws IOException, InterruptedException {
     CompletionService<Boolean> streams =
         new ExecutorCompletionService<>(Thread::startVirtualThread);
+    List<Future<Boolean>> running = new ArrayList<>();
     for (T log : logs) {
-      var _ =
+      running.add(
           streams.submit(() -> {
             follower.follow(log);
             return true;
-          });
+          }));
     }
     try {
       for (int i = 0; i < logs.size(); i++) {
@@ -42,6 +45,8 @@ final class ConcurrentLogStreams {
     } catch (ExecutionException failed) {
       throw new IOException(
           Objects.requireNonNullElse(failed.getCause(), failed).getMessage(), failed);
+    } finally {
+      running.forEach(stream -> stream.cancel(true));
     }
   }
 }

@@ -61,16 +61,11 @@ public final class ExecCommand extends AbstractCtlCommand {
     try (CtlApiConnection session = cluster.open()) {
       CtlFetchedObject pod =
           PodFinder.pod(session, PodFinder.object(session, arguments.getFirst()));
-      if (PodFinder.isCompleted(pod)) {
-        throw new IllegalStateException(
-            "cannot exec into a container in a completed pod; current phase is "
-                + PodFinder.phase(pod));
-      }
+      PodFinder.requireNotCompleted(pod);
       String name = container == null ? PodFinder.defaultContainer(pod, this::notice) : container;
-      StringBuilder path = new StringBuilder(pod.path());
-      path.append("/exec?container=").append(CtlApiConnection.urlEncode(name));
-      command.forEach(word -> path.append("&command=").append(CtlApiConnection.urlEncode(word)));
-      int code = new RemoteCommand(stdin, tty, this::notice).run(session, path.toString());
+      int code =
+          new RemoteCommand(stdin, tty, this::notice)
+              .run(session, RemoteProcess.execPath(pod, name, command));
       if (code != 0) {
         notice("command terminated with exit code " + code);
       }

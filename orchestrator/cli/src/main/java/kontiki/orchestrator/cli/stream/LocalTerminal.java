@@ -7,7 +7,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.util.Objects;
-import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /** The terminal on stdin. Raw mode lasts until it is closed or the process exits. Linux only. */
@@ -52,12 +51,14 @@ final class LocalTerminal implements AutoCloseable {
     call(TCSETATTR, STDIN, TCSANOW, raw);
   }
 
-  /** Returns the window size as a message for the resize stream. Not thread-safe. */
-  JsonObject size() {
+  record Size(int columns, int rows) {}
+
+  /** Returns the window size. Not thread-safe. */
+  Size size() {
     call(IOCTL, STDIN, TIOCGWINSZ, window);
-    return JsonObject.of(
-        "Width", Short.toUnsignedInt(window.getAtIndex(ValueLayout.JAVA_SHORT, 1)),
-        "Height", Short.toUnsignedInt(window.getAtIndex(ValueLayout.JAVA_SHORT, 0)));
+    return new Size(
+        Short.toUnsignedInt(window.getAtIndex(ValueLayout.JAVA_SHORT, 1)),
+        Short.toUnsignedInt(window.getAtIndex(ValueLayout.JAVA_SHORT, 0)));
   }
 
   @Override

@@ -12,14 +12,13 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.Locale;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
-import kontiki.orchestrator.logs.LogItem;
 import kontiki.orchestrator.logs.LogOrigin;
 import kontiki.orchestrator.logs.LogRecord;
 import kontiki.orchestrator.logs.LogWireFormat;
 import kontiki.pki.ca.TerminalWriter;
 
 /** Prints the records of a search to stdout, and what is missing to stderr. Thread-safe. */
-final class LogPrinter {
+final class LogPrinter implements LogSink {
   /** The exit code of a search or purge whose result is incomplete. */
   static final int INCOMPLETE = 3;
 
@@ -62,7 +61,8 @@ final class LogPrinter {
     }
   }
 
-  synchronized void print(LogRecord line) throws IOException {
+  @Override
+  public synchronized void print(LogRecord line) throws IOException {
     hasPrinted = true;
     String text = format.json() ? new String(LogWireFormat.encode(line), UTF_8) : text(line);
     buffer.writeBytes((format.escape() ? TerminalWriter.escape(text) : text).getBytes(UTF_8));
@@ -88,23 +88,21 @@ final class LogPrinter {
     return start + line.message().replace("\n", "\n" + start) + "\n";
   }
 
-  void warn(LogItem.Warning warning) throws IOException {
-    warn((warning.node().isEmpty() ? "" : "node " + warning.node() + ": ") + warning.message());
-  }
-
-  /** Reports that the result is incomplete. */
-  synchronized void warn(String message) throws IOException {
+  @Override
+  public synchronized void warn(String message) throws IOException {
     flush();
     incomplete = true;
     err.println("Warning: " + message.replace('\n', ' '));
   }
 
-  synchronized void flush() throws IOException {
+  @Override
+  public synchronized void flush() throws IOException {
     CtlApiConnection.write(out, buffer.toByteArray(), buffer.size());
     buffer.reset();
   }
 
-  synchronized boolean hasPrinted() {
+  @Override
+  public synchronized boolean hasPrinted() {
     return hasPrinted;
   }
 

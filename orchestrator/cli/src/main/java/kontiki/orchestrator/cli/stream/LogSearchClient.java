@@ -22,7 +22,7 @@ import kontiki.orchestrator.logs.LogRecord;
  * @param nodes empty for all nodes
  * @param since how far back to search by the server's clock, or zero
  */
-record LogSearchClient(
+public record LogSearchClient(
     CtlApiConnection session, String namespace, List<String> nodes, Duration since) {
 
   /**
@@ -31,7 +31,7 @@ record LogSearchClient(
    * @param needsAllNodes whether a kubelet without log search makes the search unsupported
    * @return false if the cluster does not support it, in which case no line was printed
    */
-  boolean search(LogQuery query, LogPrinter printer, boolean needsAllNodes) throws IOException {
+  public boolean search(LogQuery query, LogSink printer, boolean needsAllNodes) throws IOException {
     try (ApiTransport.Answer response = session.stream(path(query), "*/*");
         InputStream body = response.body()) {
       LogItemReader reader = new LogItemReader(body);

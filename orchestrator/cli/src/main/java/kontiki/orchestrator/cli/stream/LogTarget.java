@@ -7,8 +7,8 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.logs.LogQuery;
 
-/** The {@code POD} or {@code TYPE/NAME} of {@code kontiki ctl logs}. The object need not exist. */
-record LogTarget(ResourceDiscovery.Resource resource, String name) {
+/** A pod, or an object that has pods. The object need not exist. */
+public record LogTarget(ResourceDiscovery.Resource resource, String namespace, String name) {
   /** Workloads with interchangeable pods, where the log of one pod is rarely what is wanted. */
   private static final Set<String> SEARCHED_BY_DEFAULT =
       Set.of(
@@ -26,8 +26,9 @@ record LogTarget(ResourceDiscovery.Resource resource, String name) {
       throw new IllegalArgumentException("the name of the pod or workload is empty");
     }
     return parts.length == 1 || parts[0].equals("pod")
-        ? new LogTarget(ResourceDiscovery.PODS, name)
-        : new LogTarget(session.discovery().resolve(parts[0]).getFirst(), name);
+        ? new LogTarget(ResourceDiscovery.PODS, session.namespace(), name)
+        : new LogTarget(
+            session.discovery().resolve(parts[0]).getFirst(), session.namespace(), name);
   }
 
   boolean isPod() {
@@ -44,19 +45,24 @@ record LogTarget(ResourceDiscovery.Resource resource, String name) {
   }
 
   /** Restricts a query to this object's pods. */
-  LogQuery restrict(CtlApiConnection session, LogQuery query) {
+  public LogQuery restrict(CtlApiConnection session, LogQuery query) {
     if (isPod()) {
       return query.with("pod", name);
     }
     return isFoundByName()
         ? query.with("owner", resource.kind() + "/" + name)
-        : query.with("labelSelector", CtlFetchedObject.get(session, resource, name).selector());
+        : query.with("labelSelector", get(session).selector());
+  }
+
+  /** Gets the object, or throws ApiException. */
+  public CtlFetchedObject get(CtlApiConnection session) {
+    return new CtlFetchedObject(resource, session.get(resource.path(namespace, name)));
   }
 
   /** Throws the server's error if the object does not exist, as far as the user may know. */
   void requireExists(CtlApiConnection session) {
     try {
-      var _ = CtlFetchedObject.get(session, resource, name);
+      var _ = get(session);
     } catch (ApiException failed) {
       if (!failed.isForbidden()) {
         throw failed;

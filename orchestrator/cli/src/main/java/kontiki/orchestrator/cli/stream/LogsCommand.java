@@ -18,6 +18,7 @@ import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.logs.LogOrigin;
 import kontiki.orchestrator.logs.LogQuery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -209,11 +210,13 @@ public final class LogsCommand extends AbstractCtlCommand {
       notice(
           "Log search is not available on all of this cluster. Reading pods/log instead:"
               + " deleted pods and previous containers are missing.");
-      new PodLogSearch(session, withSince(query), printer)
-          .run(
-              namespace,
-              search.nodes,
-              Objects.requireNonNullElse(maxRequests, MAX_FOLLOWED_IN_SEARCH));
+      PodLogSearch fallback = new PodLogSearch(session, withSince(query), false, printer);
+      List<LogOrigin> containers = fallback.containers(namespace, search.nodes);
+      if (follow) {
+        ConcurrentLogStreams.checkLimit(
+            containers.size(), Objects.requireNonNullElse(maxRequests, MAX_FOLLOWED_IN_SEARCH));
+      }
+      fallback.run(containers);
     }
     if (plain && named != null && !printer.hasPrinted() && printer.exitCode() == 0) {
       named.requireExists(session);

@@ -12,7 +12,7 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 
 /** Chooses the pod and container that {@code POD} or {@code TYPE/NAME} refers to. */
-final class PodFinder {
+public final class PodFinder {
   /** How long to wait for a workload's first pod. */
   private static final Duration POD_TIMEOUT = Duration.ofSeconds(20);
 
@@ -29,7 +29,7 @@ final class PodFinder {
   }
 
   /** Returns the object if it is a pod, or else one of its pods, preferring ready, newer ones. */
-  static CtlFetchedObject pod(CtlApiConnection session, CtlFetchedObject object)
+  public static CtlFetchedObject pod(CtlApiConnection session, CtlFetchedObject object)
       throws InterruptedException {
     if (object.kind().equals("Pod")) {
       return object;
@@ -63,13 +63,21 @@ final class PodFinder {
     return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
   }
 
+  /** Throws IllegalStateException if the pod has completed, so that exec cannot work. */
+  public static void requireNotCompleted(CtlFetchedObject pod) {
+    if (isCompleted(pod)) {
+      throw new IllegalStateException(
+          "cannot exec into a container in a completed pod; current phase is " + phase(pod));
+    }
+  }
+
   /** Returns the names in one of a pod's container lists, such as {@code initContainers}. */
   static List<String> containers(CtlFetchedObject pod, String list) {
     return pod.object("spec").objects(list).stream().map(one -> one.string("name", "")).toList();
   }
 
   /** Returns the annotated default, or else the first, with a notice if there are several. */
-  static String defaultContainer(CtlFetchedObject pod, Consumer<String> notices) {
+  public static String defaultContainer(CtlFetchedObject pod, Consumer<String> notices) {
     List<String> names = containers(pod, "containers");
     String annotated =
         pod.string("metadata", "annotations", "kubectl.kubernetes.io/default-container");

@@ -25,12 +25,13 @@ import org.jspecify.annotations.Nullable;
  * A search on the client, for clusters without log search: reads {@code pods/log} of the existing
  * pods, and filters and sorts the lines in bounded memory.
  */
-final class PodLogSearch {
+public final class PodLogSearch {
   private static final long MAX_BUFFERED_BYTES = 64 << 20;
 
   private final CtlApiConnection session;
   private final LogQuery query;
-  private final LogPrinter printer;
+  private final boolean previous;
+  private final LogSink printer;
 
   private record Numbered(LogRecord line, long sequence) {}
 
@@ -42,28 +43,33 @@ final class PodLogSearch {
   private long bufferedBytes;
   private boolean overflowed;
 
-  PodLogSearch(CtlApiConnection session, LogQuery query, LogPrinter printer) {
+  /**
+   * @param previous whether to read the previous instance of each container
+   */
+  public PodLogSearch(CtlApiConnection session, LogQuery query, boolean previous, LogSink printer) {
     this.session = session;
     this.query = query;
+    this.previous = previous;
     this.printer = printer;
   }
 
   /**
+   * Returns the selected containers that have a log.
+   *
    * @param namespace empty for all namespaces
    * @param nodes empty for all nodes
    */
-  void run(String namespace, List<String> nodes, int maxFollowed)
-      throws IOException, InterruptedException {
-    List<LogOrigin> origins =
-        pods(namespace).stream()
-            .filter(this::isSelected)
-            .flatMap(PodLogSearch::startedContainers)
-            .filter(origin -> query.selectsContainer(origin.container()))
-            .filter(origin -> nodes.isEmpty() || nodes.contains(origin.node()))
-            .toList();
-    if (query.follow()) {
-      ConcurrentLogStreams.checkLimit(origins.size(), maxFollowed);
-    }
+  public List<LogOrigin> containers(String namespace, List<String> nodes) {
+    return pods(namespace).stream()
+        .filter(this::isSelected)
+        .flatMap(this::containersWithLog)
+        .filter(origin -> query.selectsContainer(origin.container()))
+        .filter(origin -> nodes.isEmpty() || nodes.contains(origin.node()))
+        .toList();
+  }
+
+  /** Searches these containers. To follow them takes one request for each. */
+  public void run(List<LogOrigin> origins) throws IOException, InterruptedException {
     Map<LogOrigin, Instant> reached = new HashMap<>();
     LogQuery history = query.with("follow", null);
     for (LogOrigin origin : origins) {
@@ -83,7 +89,7 @@ final class PodLogSearch {
 
   private List<CtlFetchedObject> pods(String namespace) {
     if (!query.pod().isEmpty() && !namespace.isEmpty()) {
-      return List.of(CtlFetchedObject.get(session, ResourceDiscovery.PODS, query.pod()));
+      return List.of(new LogTarget(ResourceDiscovery.PODS, namespace, query.pod()).get(session));
     }
     List<String> selector = query.parameters().get("labelSelector");
     return CtlFetchedObject.list(
@@ -103,11 +109,12 @@ final class PodLogSearch {
         controller.string("name", ""));
   }
 
-  private static Stream<LogOrigin> startedContainers(CtlFetchedObject pod) {
+  private Stream<LogOrigin> containersWithLog(CtlFetchedObject pod) {
     return Stream.of("initContainerStatuses", "containerStatuses", "ephemeralContainerStatuses")
         .flatMap(list -> pod.object("status").objects(list).stream())
-        .filter(
-            one -> one.at("state", "waiting") == null || one.at("lastState", "terminated") != null)
+        .filter(one ->
+            (!previous && one.at("state", "waiting") == null)
+                || one.at("lastState", "terminated") != null)
         .map(status ->
             new LogOrigin(
                 pod.namespace(),
@@ -166,6 +173,7 @@ final class PodLogSearch {
         new StringBuilder(ResourceDiscovery.PODS.path(origin.namespace(), origin.pod()))
             .append("/log?timestamps=true&container=")
             .append(CtlApiConnection.urlEncode(origin.container()))
+            .append(previous ? "&previous=true" : "")
             .append(part.follow() ? "&follow=true" : "");
     if (part.since().isAfter(Instant.EPOCH)) {
       path.append("&sinceTime=").append(Timestamps.seconds(part.since()));

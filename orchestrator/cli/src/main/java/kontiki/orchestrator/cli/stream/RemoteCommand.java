@@ -1,37 +1,22 @@
 package kontiki.orchestrator.cli.stream;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
-import kontiki.pki.transport.streams.SpdyConnection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Connects the standard streams to a process in a container, for exec and attach (protocol
- * v4.channel.k8s.io over SPDY). There is no buffering, so a slow reader slows the writer. Single
- * use.
- */
+/** Connects the standard streams to a process in a container. Single use. */
 final class RemoteCommand {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteCommand.class);
   private static final int BUFFER_BYTES = 32 << 10;
-  private static final int MAX_STATUS_BYTES = 1 << 20;
   private static final Duration RESIZE_POLL = Duration.ofMillis(200);
 
   private final boolean stdin;
   private final @Nullable LocalTerminal terminal;
-  private final Map<Integer, PrintStream> outputs = new HashMap<>();
   private volatile @Nullable IOException inputFailure;
   private boolean printed;
 
@@ -59,79 +44,36 @@ final class RemoteCommand {
    * @throws IOException if the process cannot be started or the connection is lost
    */
   int run(CtlApiConnection session, String path) throws IOException {
-    boolean tty = terminal != null;
-    String streams = "&stdin=" + stdin + "&stdout=true&stderr=" + !tty + "&tty=" + tty;
-    try (SpdyConnection connection = session.upgrade(path + streams, "v4.channel.k8s.io");
+    try (RemoteProcess process = RemoteProcess.open(session, path, stdin, terminal != null);
         LocalTerminal local = terminal) {
-      int status = connection.open("streamtype", "error");
-      int input = stdin ? connection.open("streamtype", "stdin") : 0;
-      outputs.put(connection.open("streamtype", "stdout"), System.out);
-      if (local == null) {
-        outputs.put(connection.open("streamtype", "stderr"), System.err);
-      } else {
-        int resize = connection.open("streamtype", "resize");
+      if (local != null) {
         local.enterRawMode();
-        Thread.startVirtualThread(() -> sendSizes(connection, resize, local));
+        Thread.startVirtualThread(() -> sendSizes(process, local));
       }
       if (stdin) {
-        Thread.ofPlatform().daemon().start(() -> sendInput(connection, input));
+        Thread.ofPlatform().daemon().start(() -> sendInput(process));
       }
-      return exitCode(receive(connection, status));
+      int code = process.waitFor(this::print);
+      IOException inputError = inputFailure;
+      if (inputError != null) {
+        throw new IOException("cannot read standard input: " + inputError.getMessage(), inputError);
+      }
+      return code;
     }
   }
 
-  /** Copies the output, and returns the Status that says how the process exited. */
-  private byte[] receive(SpdyConnection connection, int statusStream) throws IOException {
-    ByteArrayOutputStream status = new ByteArrayOutputStream();
-    Set<Integer> open = new TreeSet<>(outputs.keySet());
-    open.add(statusStream);
-    while (!open.isEmpty()) {
-      SpdyConnection.Data data = connection.read();
-      if (data == null) {
-        break;
-      }
-      PrintStream output = outputs.get(data.stream());
-      if (output != null) {
-        printed |= data.content().length > 0;
-        CtlApiConnection.write(output, data.content(), data.content().length);
-      } else if (data.stream() == statusStream && status.size() < MAX_STATUS_BYTES) {
-        status.writeBytes(data.content());
-      }
-      if (data.last()) {
-        open.remove(data.stream());
-      }
-    }
-    return status.toByteArray();
+  private void print(byte[] content, boolean isStandardError) throws IOException {
+    printed = true;
+    CtlApiConnection.write(isStandardError ? System.err : System.out, content, content.length);
   }
 
-  private int exitCode(byte[] message) throws IOException {
-    IOException inputError = inputFailure;
-    if (inputError != null) {
-      throw new IOException("cannot read standard input: " + inputError.getMessage(), inputError);
-    }
-    if (message.length == 0) {
-      throw new IOException("lost the connection to the container before its command exited");
-    }
-    JsonObject status = Json.parseObject(message);
-    if ("Success".equals(status.string("status"))) {
-      return 0;
-    }
-    for (JsonObject cause : status.ensureObject("details").objects("causes")) {
-      String code = cause.string("message", "");
-      if ("ExitCode".equals(cause.string("reason")) && code.matches("\\d{1,3}")) {
-        return Integer.parseInt(code);
-      }
-    }
-    throw new IOException(status.string("message", "the command failed"));
-  }
-
-  private void sendInput(SpdyConnection connection, int stream) {
+  private void sendInput(RemoteProcess process) {
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
       for (int n = readInput(buffer); n >= 0; n = readInput(buffer)) {
-        connection.send(stream, Arrays.copyOf(buffer, n), false);
+        process.write(Arrays.copyOf(buffer, n));
       }
-      connection.send(stream, new byte[0], true);
+      process.closeInput();
     } catch (IOException closed) {
       // The process may exit without reading its input; the receiving thread reports the outcome.
       LOG.debug("stopped sending input cause={}", closed.getMessage());
@@ -148,13 +90,13 @@ final class RemoteCommand {
   }
 
   /** Polls, because Java has no supported way to handle SIGWINCH. */
-  private static void sendSizes(SpdyConnection connection, int stream, LocalTerminal terminal) {
+  private static void sendSizes(RemoteProcess process, LocalTerminal terminal) {
     try {
-      JsonObject sent = new JsonObject();
+      LocalTerminal.Size sent = null;
       while (true) {
-        JsonObject size = terminal.size();
+        LocalTerminal.Size size = terminal.size();
         if (!size.equals(sent)) {
-          connection.send(stream, Json.write(size), false);
+          process.resize(size.columns(), size.rows());
           sent = size;
         }
         Thread.sleep(RESIZE_POLL);

@@ -3,6 +3,7 @@ package kontiki.orchestrator.dashboard.server;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Json;
@@ -31,8 +32,10 @@ public final class RequestHandler implements HttpHandler {
   private static final String SUBPROTOCOL = "dashboard";
   private static final int MAX_BODY_BYTES = 3 << 20;
   private static final int MAX_CODE_BYTES = 1 << 10;
+  private static final int MAX_SOCKETS = 32;
 
   private final StaticFiles files = new StaticFiles();
+  private final Semaphore sockets = new Semaphore(MAX_SOCKETS);
   private final Sessions sessions;
   private final Map<String, Route> routes;
   private final boolean readOnly;
@@ -109,7 +112,7 @@ public final class RequestHandler implements HttpHandler {
     return route;
   }
 
-  private static void dispatch(HttpExchange exchange, Route route)
+  private void dispatch(HttpExchange exchange, Route route)
       throws IOException, InterruptedException {
     requireMethod(exchange, route instanceof Route.Action ? "POST" : "GET");
     Parameters parameters = new Parameters(exchange.query());
@@ -121,7 +124,7 @@ public final class RequestHandler implements HttpHandler {
     }
   }
 
-  private static void serveSocket(
+  private void serveSocket(
       HttpExchange exchange, Route.SocketHandler handler, Parameters parameters)
       throws InterruptedException {
     if (!WebSocketConnection.offered(exchange.headers()).contains(SUBPROTOCOL)) {
@@ -131,7 +134,7 @@ public final class RequestHandler implements HttpHandler {
         new WebSocketConnection(
             exchange.upgrade(WebSocketConnection.accept(exchange.headers(), SUBPROTOCOL)))) {
       try {
-        handler.serve(parameters, page);
+        serveWithinLimit(handler, parameters, page);
       } catch (RuntimeException e) {
         Failure failure = Failure.of(e);
         page.sendText(
@@ -140,6 +143,22 @@ public final class RequestHandler implements HttpHandler {
       }
     } catch (IOException e) {
       LOG.debug("a dashboard WebSocket closed cause={}", e.toString());
+    }
+  }
+
+  private void serveWithinLimit(
+      Route.SocketHandler handler, Parameters parameters, WebSocketConnection page)
+      throws IOException, InterruptedException {
+    if (!sockets.tryAcquire()) {
+      throw new ApiException(
+          429,
+          "TooManyRequests",
+          MAX_SOCKETS + " logs and terminals are open: close one and try again");
+    }
+    try {
+      handler.serve(parameters, page);
+    } finally {
+      sockets.release();
     }
   }
 

@@ -43,6 +43,7 @@ public final class WebSocketConnection implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(WebSocketConnection.class);
 
   private final BlockingFrameCodec frames;
+  private boolean readingText;
 
   public WebSocketConnection(Duplex client) {
     WebSocketDecoderConfig config =
@@ -119,6 +120,7 @@ public final class WebSocketConnection implements Closeable {
             return new Part(false, ByteBufUtil.getBytes(more.content()));
           }
           case WebSocketFrame message -> {
+            readingText = message instanceof TextWebSocketFrame;
             return new Part(true, ByteBufUtil.getBytes(message.content()));
           }
           default -> throw new IOException("unexpected: " + frame);
@@ -128,6 +130,11 @@ public final class WebSocketConnection implements Closeable {
       }
     }
     return null;
+  }
+
+  /** Returns whether the part that {@link #read} last returned belongs to a text message. */
+  public boolean lastPartWasText() {
+    return readingText;
   }
 
   /** Reads until the client closes or disconnects, only to reply to its pings. */
