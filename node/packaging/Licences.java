@@ -12,6 +12,7 @@ import java.util.zip.ZipFile;
 /**
  * Collects the licences of libraries: {@code Licences COPYRIGHT JARS TEXTS}. Texts in a jar go into
  * a folder of its name; a jar without any must be named in a line of {@code Files:} of COPYRIGHT.
+ * Kontiki's own jars need none, but the dashboard's holds those of xterm.js.
  */
 class Licences {
   private static final Pattern OURS = Pattern.compile("(kvstore|pki|orchestrator|node)-.*|chaos");
@@ -30,8 +31,8 @@ class Licences {
     try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(arguments[1]), "*.jar")) {
       for (Path jar : jars) {
         String name = jar.getFileName().toString().replaceFirst("(-[0-9].*)?[.]jar$", "");
-        if (!OURS.matcher(name).matches()
-            && !extract(jar, Path.of(arguments[2], name))
+        if (!extract(jar, Path.of(arguments[2], name))
+            && !OURS.matcher(name).matches()
             && named.stream().noneMatch(pattern -> pattern.matcher(name).matches())) {
           throw new IOException(
               jar + " holds no licence: add it to " + arguments[0] + ", with what its pom says");

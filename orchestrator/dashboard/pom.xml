@@ -19,4 +19,11 @@
     <dependency><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- Written by .ci/xterm. Without it, the page has no terminal. -->
+      <resource><directory>${project.build.directory}/xterm</directory></resource>
+    </resources>
+  </build>
 </project>
