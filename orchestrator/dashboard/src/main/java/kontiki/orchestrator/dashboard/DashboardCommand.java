@@ -2,7 +2,6 @@ package kontiki.orchestrator.dashboard;
 
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.concurrent.CountDownLatch;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
@@ -42,7 +41,7 @@ public final class DashboardCommand extends AbstractCtlCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (port < 0 || port > 65535) {
-      throw new ParameterException(spec.commandLine(), "--port must be from 1 to 65535: " + port);
+      throw new ParameterException(spec.commandLine(), "--port must be from 0 to 65535: " + port);
     }
     KubeConfig config = cluster.load();
     try (ClusterAccess access =
@@ -62,9 +61,10 @@ public final class DashboardCommand extends AbstractCtlCommand {
                     .formatted(Sessions.CODE_LIFETIME.toMinutes()));
         out().flush();
         openBrowser(dashboard);
-        printLinksOnEnter(dashboard);
-        new CountDownLatch(1).await();
-        return 0;
+        while (true) {
+          EnterKey.await();
+          printLink(dashboard);
+        }
       }
     }
   }
@@ -87,19 +87,14 @@ public final class DashboardCommand extends AbstractCtlCommand {
       return;
     }
     try {
-      BrowserLauncher.open(dashboard.newLink());
+      BrowserLauncher.open(dashboard.newLink(), this::reportNoBrowser);
     } catch (IOException e) {
-      err().println("Cannot start a browser, so open the link yourself: " + e.getMessage());
-      err().flush();
+      reportNoBrowser(String.valueOf(e.getMessage()));
     }
   }
 
-  /** Returns at the end of the input. */
-  private void printLinksOnEnter(Dashboard dashboard) throws IOException {
-    for (int next = System.in.read(); next >= 0; next = System.in.read()) {
-      if (next == '\n') {
-        printLink(dashboard);
-      }
-    }
+  private void reportNoBrowser(String cause) {
+    err().println("Cannot start a browser, so open the link yourself: " + cause);
+    err().flush();
   }
 }
