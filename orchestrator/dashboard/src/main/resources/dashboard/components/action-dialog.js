@@ -1,0 +1,102 @@
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { failureOf, sendAction } from "../core/api.js";
+import { html } from "../core/html.js";
+import { Store } from "../core/store.js";
+import { t } from "../core/translate.js";
+import { CopyButton } from "./basics.js";
+import { Diff } from "./diff.js";
+import { Icon } from "./icon.js";
+import { Loading, Notice } from "./states.js";
+
+/** @import { ActionRequest, ActionResult, Failure, Ref } from "../api.js" */
+
+/**
+ * @typedef {object} Proposal
+ * @property {string} verb the label of the button that confirms the action
+ * @property {Ref} object
+ * @property {Omit<ActionRequest, "resource" | "namespace" | "name" | "dryRun">} request
+ * @property {() => void} [onDone]
+ */
+
+const TOAST_MILLIS = 5_000;
+const proposed = new Store(/** @type {Proposal | undefined} */ (undefined));
+
+/**
+ * Shows the dry run of an action, and performs it if the user confirms.
+ * @param {Proposal} proposal
+ */
+export function propose(proposal) {
+  proposed.set(proposal);
+}
+
+/** Holds the dialog of the proposed action, and reports the last one that succeeded. */
+export function Actions() {
+  const proposal = proposed.use();
+  const [done, setDone] = useState(/** @type {Proposal | undefined} */ (undefined));
+  useEffect(() => {
+    const timer = setTimeout(() => setDone(undefined), TOAST_MILLIS);
+    return () => clearTimeout(timer);
+  }, [done]);
+  return html`${proposal && html`<${ActionDialog} proposal=${proposal} onDone=${() => setDone(proposal)} />`}
+    <div role="status">${done && html`<div class="toast"><${Icon} name="ok" />${t("Done: {action}", { action: title(done) })}</div>`}</div>`;
+}
+
+/** @param {Proposal} proposal */
+function title({ verb, object }) {
+  return `${verb} ${object.kind} ${object.name}`;
+}
+
+/** @param {{proposal: Proposal, onDone: () => void}} props */
+function ActionDialog({ proposal, onDone }) {
+  const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
+  const { resource, namespace, name } = proposal.object;
+  const [request, setRequest] = useState({ resource, namespace, name, ...proposal.request });
+  const [state, setState] = useState(/** @type {{preview?: ActionResult, failure?: Failure, busy?: boolean}} */ ({}));
+  const { preview, failure, busy } = state;
+
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  useLayoutEffect(() => {
+    let current = true;
+    setState((old) => ({ preview: old.preview, busy: true }));
+    sendAction({ ...request, dryRun: true }).then(
+      (result) => current && setState({ preview: result }),
+      (/** @type {unknown} */ error) => current && setState({ failure: failureOf(error) }),
+    );
+    return () => (current = false);
+  }, [request]);
+
+  async function confirm() {
+    setState({ preview, busy: true });
+    try {
+      await sendAction({ ...request, fingerprint: preview?.fingerprint, dryRun: false });
+      dialog.current?.close();
+      proposal.onDone?.();
+      onDone();
+    } catch (error) {
+      setState({ failure: failureOf(error) });
+    }
+  }
+  const onReplicas = (/** @type {{currentTarget: HTMLInputElement}} */ { currentTarget: field }) =>
+    setRequest({ ...request, replicas: field.validity.valid ? field.valueAsNumber : undefined });
+
+  return html`<dialog ref=${dialog} aria-labelledby="action-title" onClose=${() => proposed.set(undefined)}>
+    <h2 id="action-title">${title(proposal)}</h2>
+    <p class="muted">${namespace && `${t("Namespace")} ${namespace} · `}${t("This is a dry run. Nothing has changed yet.")}</p>
+    ${request.action === "scale" &&
+    html`<label class="row">${t("Replicas")}<input type="number" min="0" required autofocus defaultValue=${proposal.request.replicas} onInput=${onReplicas} /></label>`}
+    ${failure && html`<${Notice} icon="error">${failure.message}<//>`}
+    ${preview ? html`<${Preview} preview=${preview} />` : !failure && html`<${Loading} />`}
+    <div class="row end">
+      <button autofocus onClick=${() => dialog.current?.close()}>${t("Cancel")}</button>
+      ${failure && !request.fingerprint && html`<button onClick=${() => setRequest({ ...request })}>${t("Repeat the dry run")}</button>`}
+      <button class=${request.action === "delete" ? "danger" : "primary"} disabled=${busy || !preview?.fields.length} onClick=${confirm}>${proposal.verb}</button>
+    </div>
+  </dialog>`;
+}
+
+/** @param {{preview: ActionResult}} props */
+function Preview({ preview: { fields, command } }) {
+  return html`${fields.length ? html`<${Diff} fields=${fields} />` : html`<${Notice}>${t("This would change nothing.")}<//>`}
+    <h3>${t("Equivalent command")}</h3>
+    <div class="command"><code>${command}</code><${CopyButton} text=${command} /></div>`;
+}

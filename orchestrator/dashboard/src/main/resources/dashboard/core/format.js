@@ -1,0 +1,57 @@
+import { locale } from "./preferences.js";
+
+/** @type {[Intl.RelativeTimeFormatUnit, number][]} */
+const UNITS = [
+  ["day", 86_400],
+  ["hour", 3_600],
+  ["minute", 60],
+];
+
+/**
+ * Returns a text such as "5 minutes ago" or "in 364 days".
+ * @param {string} time
+ */
+export function relativeTime(time) {
+  const seconds = (Date.parse(time) - Date.now()) / 1000;
+  if (Number.isNaN(seconds)) return time;
+  const [unit, size] = UNITS.find(([, length]) => Math.abs(seconds) >= 2 * length) ?? ["second", 1];
+  const amount = Math.trunc(seconds / size);
+  return new Intl.RelativeTimeFormat(locale(), { numeric: amount ? "always" : "auto" }).format(amount, unit);
+}
+
+/** @param {string | number} time */
+export function clockTime(time) {
+  return new Date(time).toTimeString().slice(0, 8);
+}
+
+/** @param {string} time */
+export function dateAndTime(time) {
+  return new Date(time).toLocaleString(locale(), { dateStyle: "medium", timeStyle: "medium", hourCycle: "h23" });
+}
+
+/** @param {number} value */
+export function number(value) {
+  return value.toLocaleString("en", value < 100 ? { maximumSignificantDigits: 3 } : { maximumFractionDigits: 0 });
+}
+
+/** @param {number} value */
+export function bytes(value) {
+  const power = Math.min(Math.floor(Math.log2(Math.max(value, 1)) / 10), 5);
+  return `${number(value / 1024 ** power)} ${["B", "KiB", "MiB", "GiB", "TiB", "PiB"][power] ?? ""}`;
+}
+
+/** @param {number} value */
+export function cores(value) {
+  return value > 0 && value < 1 ? `${number(value * 1000)}m` : number(value);
+}
+
+/**
+ * Returns the plural of a kind with its capitals, such as NetworkPolicies.
+ * @param {{resource: string, kind: string}} type
+ */
+export function pluralKind({ resource, kind }) {
+  const plural = resource.split(".")[0] ?? "";
+  let shared = 0;
+  while (shared < kind.length && kind[shared]?.toLowerCase() === plural[shared]) shared++;
+  return kind.slice(0, shared) + plural.slice(shared);
+}
