@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.http;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import kontiki.orchestrator.api.catalog.ResourceType;
@@ -232,6 +233,7 @@ public final class ResourceRoutes {
       }
       return new ListOptions(
           !labels.isEverything() || !fields.isEverything(),
+          Objects.requireNonNullElse(fields.required("metadata.name"), ""),
           limit == null ? 0 : Math.clamp(limit, 0, Integer.MAX_VALUE),
           query.get("continue"),
           query.get("resourceVersion"),

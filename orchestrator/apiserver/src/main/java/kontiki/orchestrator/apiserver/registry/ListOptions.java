@@ -7,11 +7,17 @@ import kontiki.orchestrator.apiserver.status.ApiErrors;
  * The pagination and resource version options of a list.
  *
  * @param hasSelector whether a selector filters the objects
+ * @param name the name that the field selector requires; empty if it requires none
  * @param limit the maximum number of objects; 0 for no limit
  * @param match the resourceVersionMatch parameter; empty if absent
  */
 public record ListOptions(
-    boolean hasSelector, int limit, String continueToken, String resourceVersion, String match) {
+    boolean hasSelector,
+    String name,
+    int limit,
+    String continueToken,
+    String resourceVersion,
+    String match) {
 
   public boolean isExact() {
     return match.equals("Exact");

@@ -121,17 +121,22 @@ public final class ObjectReader {
     boolean exact =
         options.isExact() || (options.limit() > 0 && options.match().isEmpty() && requested > 0);
     if (exact) {
-      return readAtRevision(resource, call.namespace(), requested);
+      return readAtRevision(call, options.name(), requested);
     }
     awaitRevision(requested);
     return resource.cache().snapshot(namespacePrefix(call));
   }
 
-  private WatchCache.Snapshot readAtRevision(
-      StoredResource resource, String namespace, long revision) {
-    String prefix = resource.prefix() + (namespace.isEmpty() ? "" : namespace + "/");
+  /** Reads only one key if the name, which may be empty, identifies one object. */
+  private WatchCache.Snapshot readAtRevision(ResourceCall call, String name, long revision) {
+    StoredResource resource = call.resource();
+    String prefix = resource.prefix() + namespacePrefix(call);
+    boolean single = !name.isEmpty() && !(call.type().namespaced() && call.namespace().isEmpty());
     try {
-      Storage.Page page = storage.list(prefix, "", 0, revision);
+      Storage.Page page =
+          single
+              ? storage.list(prefix + name, "", prefix + name, 0, revision)
+              : storage.list(prefix, "", 0, revision);
       return new WatchCache.Snapshot(parse(resource, page.entries()), revision);
     } catch (RevisionCompactedException e) {
       throw ApiErrors.expired("The resourceVersion for the provided list is too old.");
