@@ -5,7 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
+import kontiki.orchestrator.dashboard.change.ActionRunner;
 import kontiki.orchestrator.dashboard.change.ObjectHistory;
+import kontiki.orchestrator.dashboard.change.Timeline;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.server.RequestHandler;
 import kontiki.orchestrator.dashboard.server.Route;
@@ -44,6 +46,8 @@ public final class Dashboard implements AutoCloseable {
 
     // Changes
     routes.put("history", new Route.Query(history::read));
+    routes.put("timeline", new Route.Query(new Timeline(cluster)::read));
+    routes.put("action", new Route.Action(new ActionRunner(cluster)::run));
 
     // Streams
     routes.put("logs", new Route.Socket(false, new LogsRoute(cluster)));

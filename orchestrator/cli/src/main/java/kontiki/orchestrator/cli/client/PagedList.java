@@ -18,19 +18,36 @@ public final class PagedList {
    */
   public static String read(
       CtlApiConnection session, String path, String fieldSelector, Predicate<JsonObject> consumer) {
-    String query =
-        "?limit="
-            + PAGE_SIZE
-            + (fieldSelector.isEmpty()
-                ? ""
-                : "&fieldSelector=" + CtlApiConnection.urlEncode(fieldSelector));
+    String selector =
+        fieldSelector.isEmpty()
+            ? ""
+            : "&fieldSelector=" + CtlApiConnection.urlEncode(fieldSelector);
+    return readPages(session, path + "?limit=" + PAGE_SIZE + selector, "", consumer);
+  }
+
+  /** Like {@link #read}, for the objects as they were at a past revision. */
+  public static void readAt(
+      CtlApiConnection session, String path, long revision, Predicate<JsonObject> consumer) {
+    readPages(
+        session,
+        path + "?limit=" + PAGE_SIZE,
+        "&resourceVersionMatch=Exact&resourceVersion=" + revision,
+        consumer);
+  }
+
+  private static String readPages(
+      CtlApiConnection session,
+      String request,
+      String firstPageOptions,
+      Predicate<JsonObject> consumer) {
     String next = "";
     while (true) {
       JsonObject page =
           session.get(
-              path
-                  + query
-                  + (next.isEmpty() ? "" : "&continue=" + CtlApiConnection.urlEncode(next)));
+              request
+                  + (next.isEmpty()
+                      ? firstPageOptions
+                      : "&continue=" + CtlApiConnection.urlEncode(next)));
       JsonObject metadata = page.ensureObject("metadata");
       next = metadata.string("continue", "");
       if (!page.objects("items").stream().allMatch(consumer) || next.isEmpty()) {

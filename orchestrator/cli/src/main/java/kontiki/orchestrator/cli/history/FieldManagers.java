@@ -2,8 +2,10 @@ package kontiki.orchestrator.cli.history;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import kontiki.orchestrator.api.tree.JsonObject;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the field manager of a write in {@code metadata.managedFields}. Pure. */
 public final class FieldManagers {
@@ -18,12 +20,29 @@ public final class FieldManagers {
     return managers(version).stream()
         .filter(one -> !old.contains(one))
         .max(
-            Comparator.comparing((JsonObject one) -> one.string("time", ""))
+            Comparator.comparing((JsonObject one) -> !onlyLostFields(before, one))
+                .thenComparing(one -> one.string("time", ""))
                 .thenComparing(one -> !hadEntry(before, one)));
   }
 
-  /** Returns whether an object already had a managedFields entry with this manager and time. */
-  public static boolean hadEntry(JsonObject object, JsonObject fieldsEntry) {
+  /**
+   * Returns whether a managedFields entry changed only because another manager took or removed
+   * fields.
+   */
+  public static boolean onlyLostFields(JsonObject before, JsonObject fieldsEntry) {
+    return managers(before).stream()
+        .filter(old -> managerAndTime(old).equals(managerAndTime(fieldsEntry)))
+        .filter(old -> Objects.equals(old.get("subresource"), fieldsEntry.get("subresource")))
+        .anyMatch(old -> contains(old.get("fieldsV1"), fieldsEntry.get("fieldsV1")));
+  }
+
+  private static boolean contains(@Nullable Object all, @Nullable Object some) {
+    return !(some instanceof JsonObject part)
+        || (all instanceof JsonObject whole
+            && part.keys().stream().allMatch(key -> contains(whole.get(key), part.get(key))));
+  }
+
+  private static boolean hadEntry(JsonObject object, JsonObject fieldsEntry) {
     return managers(object).stream()
         .map(FieldManagers::managerAndTime)
         .anyMatch(managerAndTime(fieldsEntry)::equals);

@@ -1,18 +1,15 @@
 package kontiki.orchestrator.cli.history;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ApiTransport;
 
 /**
  * Reads past versions of an object by listing at an exact resourceVersion, which any user with list
@@ -30,6 +27,8 @@ public final class PastObjectVersionReader {
           "managedFields",
           "resourceVersion",
           "uid");
+
+  private static final int MAX_WATCH_ATTEMPTS = 8;
 
   private final CtlApiConnection session;
   private final ResourceDiscovery.Resource resource;
@@ -119,52 +118,33 @@ public final class PastObjectVersionReader {
 
   /** Searches the watch events that the API server still retains, which include every deletion. */
   private Optional<Deletion> findLastByWatch(long currentRevision) {
-    for (long distance = Long.highestOneBit(currentRevision); distance > 0; distance /= 2) {
-      Optional<Long> deleted;
+    long from = 1;
+    for (int attempt = 0; attempt < MAX_WATCH_ATTEMPTS; attempt++) {
+      List<Long> deletions = new ArrayList<>();
       try {
-        deleted = lastDeletionSince(currentRevision - distance);
+        WatchReplay.read(
+            session,
+            resource.path(namespace) + "?timeoutSeconds=1" + selector(),
+            from,
+            (type, object) -> {
+              if (type.equals("DELETED")) {
+                deletions.add(revision(object));
+              }
+            });
       } catch (ApiException e) {
-        if (e.isGone()) {
-          continue;
+        if (!e.isGone()) {
+          throw e;
         }
-        throw e;
+        from = WatchReplay.nextStart(e, attempt, from, currentRevision);
+        continue;
       }
-      return deleted.flatMap(
-          revision -> at(revision - 1).map(last -> new Deletion(revision, last)));
+      return deletions.isEmpty() ? Optional.empty() : deletionAt(deletions.getLast());
     }
     return Optional.empty();
   }
 
-  /**
-   * @return the revision of the last deletion
-   * @throws ApiException with {@link ApiException#isGone} if the revision is too old to watch from
-   */
-  private Optional<Long> lastDeletionSince(long revision) {
-    String query = "?watch=true&timeoutSeconds=1&resourceVersion=" + revision + selector();
-    Optional<Long> found = Optional.empty();
-    try (ApiTransport.Answer response =
-            session.stream(resource.path(namespace) + query, "application/json");
-        BufferedReader lines =
-            new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject event = CtlApiConnection.parseWatchEvent(line);
-        JsonObject object = event.ensureObject("object");
-        switch (event.string("type", "")) {
-          case "DELETED" -> found = Optional.of(revision(object));
-          case "ERROR" ->
-              throw new ApiException(
-                  (int) object.integer("code", 500),
-                  object.string("reason", ""),
-                  object.string("message", ""));
-          default -> {
-            // The object still existed.
-          }
-        }
-      }
-    } catch (IOException e) {
-      throw new ApiException(0, ApiException.UNREACHABLE, "error reading the response: " + e);
-    }
-    return found;
+  private Optional<Deletion> deletionAt(long revision) {
+    return at(revision - 1).map(last -> new Deletion(revision, last));
   }
 
   /**
@@ -184,28 +164,34 @@ public final class PastObjectVersionReader {
         throw e;
       }
       if (found.isPresent()) {
-        return Optional.of(bisect(currentRevision - distance, absentAt, found.get()));
+        return deletionAt(bisect(currentRevision - distance, absentAt, _ -> true));
       }
       absentAt = currentRevision - distance;
     }
     return Optional.empty();
   }
 
-  private Deletion bisect(long presentAt, long absentAt, JsonObject found) {
-    JsonObject last = found;
+  /**
+   * Returns the revision at which the object with a UID was deleted, given one before and one
+   * after.
+   */
+  public long deletionBetween(String uid, long presentAt, long absentAt) {
+    return bisect(presentAt, absentAt, object -> uid.equals(object.stringAt("metadata", "uid")));
+  }
+
+  /** Returns a revision at which a matching object has just ceased to exist. */
+  private long bisect(long presentAt, long absentAt, Predicate<JsonObject> matches) {
     long low = presentAt;
     long high = absentAt;
     while (high - low > 1) {
       long middle = low + (high - low) / 2;
-      Optional<JsonObject> object = at(middle);
-      if (object.isPresent()) {
-        last = object.get();
+      if (at(middle).filter(matches).isPresent()) {
         low = middle;
       } else {
         high = middle;
       }
     }
-    return new Deletion(high, last);
+    return high;
   }
 
   public static long revision(JsonObject object) {

@@ -174,15 +174,7 @@ public final class RolloutCommand {
     @Override
     void run(CtlApiConnection session, CtlFetchedObject workload) {
       requireResumed(workload, "restart");
-      JsonObject patch = new JsonObject();
-      patch
-          .ensureObject("spec")
-          .ensureObject("template")
-          .ensureObject("metadata")
-          .ensureObject("annotations")
-          .put(
-              "kubectl.kubernetes.io/restartedAt",
-              Instant.now().truncatedTo(ChronoUnit.MILLIS).toString());
+      JsonObject patch = restartPatch(Instant.now());
       write.report(write.patch(session, workload, patch), "restarted");
     }
   }
@@ -247,6 +239,18 @@ public final class RolloutCommand {
     void run(CtlApiConnection session, CtlFetchedObject workload) {
       write.report(write.patch(session, workload, pausePatch(workload, false)), "resumed");
     }
+  }
+
+  /** Returns the merge patch that makes a workload replace its pods, as kubectl's does. */
+  public static JsonObject restartPatch(Instant now) {
+    JsonObject patch = new JsonObject();
+    patch
+        .ensureObject("spec")
+        .ensureObject("template")
+        .ensureObject("metadata")
+        .ensureObject("annotations")
+        .put("kubectl.kubernetes.io/restartedAt", now.truncatedTo(ChronoUnit.MILLIS).toString());
+    return patch;
   }
 
   private static JsonObject pausePatch(CtlFetchedObject workload, boolean paused) {

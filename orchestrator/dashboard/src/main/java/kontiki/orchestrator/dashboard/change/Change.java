@@ -60,10 +60,9 @@ public record Change(
               null));
     }
     // A write that only removes fields changes the entries of their former managers, not its own.
-    boolean sets = fields.stream().anyMatch(field -> field.after() != null);
     JsonObject writer =
         FieldManagers.writer(before, after)
-            .filter(entry -> sets || !FieldManagers.hadEntry(before, entry))
+            .filter(entry -> !FieldManagers.onlyLostFields(before, entry))
             .orElseGet(JsonObject::new);
     String deleting = deletionTime(after);
     String time =

@@ -4,6 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -14,42 +15,69 @@ public final class ObjectContent {
   /** The fingerprint of an object that does not exist. */
   public static final String ABSENT = "absent";
 
-  private static final List<String> VOLATILE_METADATA =
-      List.of("managedFields", "resourceVersion", "generation");
-
-  /** The annotations that controllers rewrite. */
-  static final List<String> CONTROLLER_ANNOTATIONS =
+  /** The fields of any kind that the API server or controllers rewrite. */
+  private static final List<List<String>> VOLATILE_FIELDS =
       List.of(
-          "deployment.kubernetes.io/revision",
-          "deprecated.daemonset.template.generation",
-          "endpoints.kubernetes.io/last-change-trigger-time",
-          "control-plane.alpha.kubernetes.io/leader");
+          List.of("status"),
+          List.of("metadata", "managedFields"),
+          List.of("metadata", "resourceVersion"),
+          List.of("metadata", "generation"),
+          annotation("deployment.kubernetes.io/revision"),
+          annotation("deprecated.daemonset.template.generation"),
+          annotation("endpoints.kubernetes.io/last-change-trigger-time"),
+          annotation("control-plane.alpha.kubernetes.io/leader"));
 
-  /** The fields that change each time an Event repeats. */
-  private static final List<String> EVENT_COUNTERS =
-      List.of("count", "lastTimestamp", "series", "deprecatedCount", "deprecatedLastTimestamp");
+  /** The fields that change with each heartbeat or repetition, by apiVersion and kind. */
+  private static final Map<String, List<List<String>>> VOLATILE_FIELDS_OF_KIND =
+      Map.of(
+          "coordination.k8s.io/v1 Lease", List.of(List.of("spec", "renewTime")),
+          "v1 Event", List.of(List.of("count"), List.of("lastTimestamp"), List.of("series")),
+          "events.k8s.io/v1 Event",
+              List.of(
+                  List.of("deprecatedCount"),
+                  List.of("deprecatedLastTimestamp"),
+                  List.of("series")));
 
   private ObjectContent() {}
 
+  private static List<String> annotation(String key) {
+    return List.of("metadata", "annotations", key);
+  }
+
   /** Copies an object without its status, and without what the server and controllers rewrite. */
   static JsonObject of(JsonObject object) {
-    JsonObject content = object.deepCopy();
-    content.remove("status");
-    JsonObject metadata = content.ensureObject("metadata");
-    VOLATILE_METADATA.forEach(metadata::remove);
-    JsonObject annotations = metadata.ensureObject("annotations");
-    CONTROLLER_ANNOTATIONS.forEach(annotations::remove);
-    if (annotations.isEmpty()) {
-      metadata.remove("annotations");
-    }
-    switch (content.string("apiVersion", "") + " " + content.string("kind", "")) {
-      case "coordination.k8s.io/v1 Lease" -> content.ensureObject("spec").remove("renewTime");
-      case "v1 Event", "events.k8s.io/v1 Event" -> EVENT_COUNTERS.forEach(content::remove);
-      default -> {
-        // Other kinds report progress in their status.
+    return withVolatileFieldsOf(new JsonObject(), object);
+  }
+
+  /** Copies an object, but takes the fields that are not content from another version of it. */
+  static JsonObject withVolatileFieldsOf(JsonObject source, JsonObject object) {
+    JsonObject copy = object.deepCopy();
+    String type = copy.string("apiVersion", "") + " " + copy.string("kind", "");
+    VOLATILE_FIELDS.forEach(path -> copyField(source, copy, path));
+    VOLATILE_FIELDS_OF_KIND
+        .getOrDefault(type, List.of())
+        .forEach(path -> copyField(source, copy, path));
+    return copy;
+  }
+
+  /** Also removes the maps on the path that are left empty. */
+  private static void copyField(@Nullable JsonObject source, JsonObject target, List<String> path) {
+    String key = path.getFirst();
+    Object value = source == null ? null : source.get(key);
+    if (path.size() > 1) {
+      Object existing = target.get(key);
+      if (existing != null && !(existing instanceof JsonObject)) {
+        return; // The API server rejects it, with a message that names the field.
       }
+      JsonObject child = target.ensureObject(key);
+      copyField(source == null ? null : source.object(key), child, path.subList(1, path.size()));
+      value = child.isEmpty() ? null : child;
     }
-    return content;
+    if (value == null) {
+      target.remove(key);
+    } else {
+      target.put(key, value);
+    }
   }
 
   /**

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ObjectHistory {
   /** The most versions that one call reads, including those that differ only in their status. */
-  private static final int MAX_READS = 500;
+  private static final int MAX_READS = 300;
 
   private static final int MAX_DIFF_CHARACTERS = 16 << 10;
   private static final int MAX_CACHED_HISTORIES = 32;
@@ -69,10 +69,7 @@ public final class ObjectHistory {
             new ApiException(
                 404,
                 "NotFound",
-                target.resource().qualified()
-                    + "/"
-                    + target.name()
-                    + " not found, now or in any retained revision"));
+                ObjectWriter.title(target) + " not found, now or in any retained revision"));
   }
 
   /**

@@ -1,0 +1,277 @@
+package kontiki.orchestrator.dashboard.change;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.ResourceDiscovery.Resource;
+import kontiki.orchestrator.cli.history.PastObjectVersionReader;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.dashboard.change.ResourceWrites.Write;
+import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
+import kontiki.orchestrator.dashboard.cluster.ExpiringCache;
+import kontiki.orchestrator.dashboard.cluster.ServedResources;
+import kontiki.orchestrator.dashboard.cluster.Target;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The recent changes in one namespace, or in the whole cluster. It watches each resource on a
+ * virtual thread for as long as the page polls, and reads the versions of each change once.
+ * Thread-safe.
+ */
+final class NamespaceTimeline {
+  private static final Logger LOG = LoggerFactory.getLogger(NamespaceTimeline.class);
+
+  /** Resources that only components write. */
+  private static final Set<String> IGNORED_RESOURCES =
+      Set.of(
+          "events",
+          "events.events.k8s.io",
+          "leases.coordination.k8s.io",
+          "endpoints",
+          "endpointslices.discovery.k8s.io",
+          "ipaddresses.networking.k8s.io");
+
+  /** The most writes that are examined, including those that turn out to change only the status. */
+  private static final int MAX_EXAMINED_WRITES = 400;
+
+  private static final int MAX_DIFF_CHARACTERS = 2 << 10;
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
+
+  private final ClusterAccess cluster;
+  private final String namespace;
+  private final ExpiringCache<String, Retained> retained;
+  private final Map<Resource, Follower> followers = new ConcurrentHashMap<>();
+  private volatile Map<Write, Examined> examined = Map.of();
+  private volatile Instant polled;
+
+  /** The range of revisions that can be read. */
+  private record Retained(long oldest, long current) {}
+
+  /** The thread that follows one resource. {@code caughtUp} fails if it cannot be read. */
+  private record Follower(
+      ResourceWrites writes, Thread thread, CompletableFuture<Boolean> caughtUp, Instant started) {}
+
+  /** What a write changed, and the revision of the version before it, or 0 if there was none. */
+  private record Examined(Optional<Change> change, long previousRevision) {}
+
+  NamespaceTimeline(ClusterAccess cluster, String namespace) {
+    this.cluster = cluster;
+    this.namespace = namespace;
+    this.retained = new ExpiringCache<>(cluster.clock(), RETRY_INTERVAL, 1);
+    this.polled = cluster.clock().instant();
+  }
+
+  History read() {
+    polled = cluster.clock().instant();
+    List<Resource> resources =
+        cluster.resources().discovery().listableResources().stream().filter(this::isShown).toList();
+    Retained range = retained.get("", () -> findRetained(resources));
+    List<Follower> all =
+        resources.stream()
+            .map(resource ->
+                followers.compute(
+                    resource, (_, old) -> isUsable(old) ? old : start(resource, range)))
+            .toList();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+    Queue<Write> writes = new PriorityQueue<>(Comparator.comparingLong(Write::revision).reversed());
+    boolean complete = true;
+    for (Follower follower : all) {
+      complete &= await(follower, deadline) && !follower.writes().isIncomplete();
+      writes.addAll(follower.writes().writes());
+    }
+    writes.removeIf(write -> write.revision() <= range.oldest());
+    return examine(
+        writes,
+        !complete ? History.LIMIT : range.oldest() > 1 ? History.COMPACTED : History.CREATED);
+  }
+
+  /** Returns false if writes that the user may see are missing. One resource fails alone. */
+  private static boolean await(Follower follower, long deadlineNanos) {
+    try {
+      return follower.caughtUp().get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof ApiException failure && failure.code() == 0) {
+        throw failure;
+      }
+      return e.getCause() instanceof ApiException failure && failure.isForbidden();
+    } catch (TimeoutException _) {
+      return false;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Closes the watches. */
+  void stop() {
+    followers.values().forEach(follower -> follower.thread().interrupt());
+  }
+
+  private boolean isShown(Resource resource) {
+    return resource.verbs().contains("watch")
+        && (namespace.isEmpty() || resource.namespaced())
+        && !IGNORED_RESOURCES.contains(ServedResources.id(resource));
+  }
+
+  /** A resource that the server refused is not asked for again at once. */
+  private boolean isUsable(@Nullable Follower follower) {
+    return follower != null
+        && (follower.thread().isAlive()
+            || (wasRefused(follower) && polled.isBefore(follower.started().plus(RETRY_INTERVAL))));
+  }
+
+  private Follower start(Resource resource, Retained range) {
+    ResourceWrites writes = new ResourceWrites(cluster, resource, namespace);
+    CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
+    Thread thread =
+        Thread.ofVirtual()
+            .name("timeline-" + resource.plural())
+            .start(() -> follow(range, writes, caughtUp));
+    return new Follower(writes, thread, caughtUp, polled);
+  }
+
+  private static boolean wasRefused(Follower follower) {
+    return follower.caughtUp().isCompletedExceptionally()
+        && !(follower.caughtUp().exceptionNow() instanceof ApiException e && e.code() == 0);
+  }
+
+  private void follow(Retained range, ResourceWrites writes, CompletableFuture<Boolean> caughtUp) {
+    try {
+      writes.readPast(range.oldest(), range.current());
+      caughtUp.complete(true);
+      while (cluster.clock().instant().isBefore(polled.plus(IDLE_TIMEOUT))) {
+        writes.follow();
+      }
+    } catch (RuntimeException e) {
+      // The next poll starts again.
+      LOG.debug("a watch of the timeline failed", e);
+      caughtUp.completeExceptionally(e);
+    }
+  }
+
+  /** Uses the first resource that the user may list. Built-in resources come first. */
+  private Retained findRetained(List<Resource> resources) {
+    return findRetained(
+        resources.stream()
+            .filter(resource -> cluster.permissions().allows("list", resource, namespace, "", ""))
+            .findFirst()
+            .orElseThrow(() ->
+                new ApiException(
+                    403,
+                    "Forbidden",
+                    "you may not list any resource in "
+                        + (namespace.isEmpty()
+                            ? "all namespaces: choose one"
+                            : "the namespace " + namespace))));
+  }
+
+  /** Bisects with lists of a name that no object can have. */
+  private Retained findRetained(Resource resource) {
+    long current =
+        PastObjectVersionReader.revision(cluster.api().get(resource.path(namespace) + "?limit=1"));
+    PastObjectVersionReader nothing =
+        new PastObjectVersionReader(cluster.api(), resource, namespace, ".");
+    long compacted = 0;
+    long readable = current;
+    for (long next = 1; readable - compacted > 1; next = compacted + (readable - compacted) / 2) {
+      try {
+        nothing.at(next);
+        readable = next;
+      } catch (ApiException e) {
+        if (!e.isGone()) {
+          throw e;
+        }
+        compacted = next;
+      }
+    }
+    return new Retained(readable, current);
+  }
+
+  /** Turns writes into changes, newest first. */
+  private History examine(Queue<Write> writes, String end) {
+    Map<Write, Examined> known = examined;
+    Map<Write, Examined> used = new HashMap<>();
+    Map<Target, Boolean> exists = new HashMap<>();
+    List<Change> changes = new ArrayList<>();
+    try {
+      while (!writes.isEmpty()
+          && changes.size() < History.MAX_CHANGES
+          && used.size() < MAX_EXAMINED_WRITES) {
+        Write write = writes.remove();
+        Target target = write.target();
+        if (used.containsKey(write)) {
+          continue;
+        }
+        Examined result = known.containsKey(write) ? known.get(write) : examine(write);
+        used.put(write, result);
+        boolean present =
+            exists.computeIfAbsent(
+                target, _ -> result.change().filter(one -> one.type().equals("deleted")).isEmpty());
+        result
+            .change()
+            .map(one -> allowsUndo(target, present) ? one : one.withoutUndo())
+            .ifPresent(changes::add);
+        if (write.searchBack() && result.previousRevision() > 0) {
+          writes.add(new Write(result.previousRevision(), target, true));
+        }
+      }
+      return new History(changes, writes.isEmpty() ? end : History.LIMIT);
+    } catch (ApiException e) {
+      if (e.isGone()) {
+        return new History(changes, History.COMPACTED);
+      }
+      throw e;
+    } finally {
+      examined = used;
+    }
+  }
+
+  private Examined examine(Write write) {
+    PastObjectVersionReader versions = ObjectHistory.versions(cluster, write.target());
+    JsonObject before;
+    JsonObject after;
+    try {
+      before = versions.at(write.revision() - 1).orElse(null);
+      after = versions.at(write.revision()).orElse(null);
+    } catch (ApiException e) {
+      if (e.isForbidden() || e.isNotFound()) {
+        return new Examined(Optional.empty(), 0); // The user's rights or the CRD have been removed.
+      }
+      throw e;
+    }
+    return new Examined(
+        Change.of(
+            write.target().ref(),
+            write.revision(),
+            before,
+            after,
+            new DiffFormat(false, MAX_DIFF_CHARACTERS)),
+        before == null ? 0 : PastObjectVersionReader.revision(before));
+  }
+
+  /** Asks about the whole resource, because a review for each object would be too many requests. */
+  private boolean allowsUndo(Target target, boolean exists) {
+    return !cluster.readOnly()
+        && cluster
+            .permissions()
+            .allows(exists ? "update" : "create", target.resource(), target.namespace(), "", "");
+  }
+}

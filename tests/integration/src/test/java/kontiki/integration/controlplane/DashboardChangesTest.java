@@ -1,0 +1,430 @@
+package kontiki.integration.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import kontiki.node.host.Main;
+import kontiki.node.host.machine.ConditionPoller;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.apiserver.EtcdProcess;
+import kontiki.orchestrator.apiserver.TestApiServer;
+import kontiki.orchestrator.apiserver.storage.MemoryStorage;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.dashboard.change.AllowedActions;
+import kontiki.orchestrator.dashboard.change.ObjectContent;
+import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
+import kontiki.orchestrator.dashboard.cluster.Target;
+import kontiki.pki.ca.CertificateSet;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the dashboard's routes action, history and timeline against a real API server. */
+class DashboardChangesTest {
+  private static final String DEPLOYMENT =
+      """
+      metadata: {name: %s}
+      spec:
+        replicas: 1
+        selector: {matchLabels: {app: web}}
+        template: {metadata: {labels: {app: web}}, spec: {containers: [{name: a, image: old}]}}
+      """;
+
+  @TempDir static Path directory;
+  private static TestApiServer server;
+  private static Path kubeconfig;
+  private static ClusterAccess admin;
+  private static DashboardClient page;
+
+  @BeforeAll
+  static void start() throws IOException {
+    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
+    kubeconfig = server.kubeconfig(CertificateSet.API_SERVER, "admin");
+    admin = access(KubeConfig.load(kubeconfig), false);
+    page = new DashboardClient(kubeconfig);
+  }
+
+  @AfterAll
+  static void stop() {
+    page.close();
+    admin.close();
+    server.close();
+  }
+
+  private static ClusterAccess access(KubeConfig config, boolean readOnly) {
+    return new ClusterAccess(config, "default", readOnly, InstantSource.system());
+  }
+
+  private static void await(BooleanSupplier condition) {
+    assertThat(ConditionPoller.until(Duration.ofMinutes(1), condition)).isTrue();
+  }
+
+  private static JsonObject yaml(String text) {
+    return Yaml.parseObject(text.getBytes(StandardCharsets.UTF_8), JsonLimits.TRUSTED, _ -> {});
+  }
+
+  private static Target create(
+      ClusterAccess cluster, String resource, String namespace, String text) {
+    var type = cluster.resources().resource(resource);
+    JsonObject object =
+        cluster
+            .api()
+            .send(
+                "POST", type.path(namespace), CtlApiConnection.JSON, type.withTypeMeta(yaml(text)));
+    return new Target(type, namespace, object.ensureObject("metadata").string("name", ""));
+  }
+
+  private static Target create(String resource, String namespace, String text) {
+    return create(admin, resource, namespace, text);
+  }
+
+  private static void patch(String path, String text) {
+    admin
+        .api()
+        .send("PATCH", path + "?fieldManager=test", "application/merge-patch+json", yaml(text));
+  }
+
+  private static void delete(ClusterAccess cluster, Target target) {
+    cluster.api().send("DELETE", target.path(), CtlApiConnection.JSON, new JsonObject());
+  }
+
+  private static JsonObject request(Target target, String action) {
+    return JsonObject.of(
+        "resource",
+        target.ref().resource(),
+        "namespace",
+        target.namespace(),
+        "name",
+        target.name(),
+        "action",
+        action,
+        "dryRun",
+        true);
+  }
+
+  private static JsonObject confirmed(JsonObject request, JsonObject preview) {
+    return request.deepCopy().put("dryRun", false).put("fingerprint", preview.get("fingerprint"));
+  }
+
+  /** Previews an action, checks that this wrote nothing, runs it, and returns the preview. */
+  private static JsonObject run(Target target, JsonObject request) {
+    Optional<JsonObject> before = admin.api().find(target.path());
+    JsonObject preview = page.post("action", request);
+    assertThat(admin.api().find(target.path())).isEqualTo(before);
+    assertThat(paths(page.post("action", confirmed(request, preview)))).isEqualTo(paths(preview));
+    return preview;
+  }
+
+  private static List<String> paths(JsonObject diff) {
+    return diff.objects("fields").stream().map(field -> field.string("path", "")).toList();
+  }
+
+  private static List<String> fields(JsonObject diff) {
+    return diff.objects("fields").stream()
+        .map(one -> one.get("path") + ": " + one.get("before") + " -> " + one.get("after"))
+        .toList();
+  }
+
+  private static String history(Target target) {
+    return "history?resource="
+        + target.ref().resource()
+        + "&namespace="
+        + target.namespace()
+        + "&name="
+        + target.name();
+  }
+
+  private static List<String> summaries(JsonObject history) {
+    return history.objects("changes").stream()
+        .map(one -> one.get("type") + " " + one.at("ref", "name"))
+        .toList();
+  }
+
+  private static String editedYaml(Target target, String from, String to) {
+    JsonObject object = admin.api().get(target.path());
+    object.ensureObject("metadata").remove("managedFields");
+    return Yaml.write(object).replace(from, to);
+  }
+
+  @Test
+  void eachActionDoesWhatItsDryRunShowed() {
+    Target web = create("deployments.apps", "default", DEPLOYMENT.formatted("web"));
+    JsonObject scale = run(web, request(web, "scale").put("replicas", 0L));
+    assertThat(fields(scale)).containsExactly("spec.replicas: 1 -> 0");
+    assertThat(scale.string("command"))
+        .isEqualTo("kontiki ctl scale deployment.apps/web --replicas=0 -n default --context test");
+    JsonObject restart = run(web, request(web, "restart"));
+    assertThat(fields(restart)).singleElement().asString().contains("restartedAt");
+    patch(web.path() + "/status", "status: {replicas: 1}");
+    JsonObject edit =
+        run(web, request(web, "edit").put("yaml", editedYaml(web, "image: old", "image: new")));
+    assertThat(fields(edit)).containsExactly("spec.template.spec.containers[a].image: old -> new");
+
+    JsonObject history = page.get(history(web));
+    List<JsonObject> changes = history.objects("changes");
+    assertThat(changes)
+        .map(DashboardChangesTest::paths)
+        .containsExactly(paths(edit), paths(restart), paths(scale), List.of(""));
+    assertThat(changes.subList(0, 3))
+        .map(one -> one.string("manager"))
+        .containsOnly("kontiki-dashboard");
+    assertThat(history.string("end")).isEqualTo("created");
+
+    JsonObject undo =
+        run(web, request(web, "undo").put("revision", changes.getFirst().get("undoRevision")));
+    assertThat(fields(page.get(history(web)).objects("changes").getFirst()))
+        .isEqualTo(fields(undo))
+        .containsExactly("spec.template.spec.containers[a].image: new -> old");
+    JsonObject delete = page.post("action", request(web, "delete"));
+    for (JsonObject preview : List.of(scale, restart, undo, delete)) {
+      StringWriter text = new StringWriter();
+      String line =
+          preview.string("command", "").replace("kontiki ", "") + " --kubeconfig=" + kubeconfig;
+      assertThat(Main.run(new PrintWriter(text), new PrintWriter(text), line.split(" ")))
+          .as("%s: %s", line, text)
+          .isZero();
+    }
+    assertThat(admin.api().find(web.path())).isEmpty();
+  }
+
+  @Test
+  void cordonsANodeAndScalesACustomResource() {
+    Target node = create("nodes", "", "metadata: {name: one}");
+    assertThat(fields(run(node, request(node, "cordon"))))
+        .singleElement()
+        .asString()
+        .contains("unschedulable", "true");
+    assertThat(AllowedActions.of(admin, node, admin.api().get(node.path())))
+        .containsExactly("uncordon", "edit", "delete");
+    run(node, request(node, "uncordon"));
+    assertThat(admin.api().get(node.path()).at("spec", "unschedulable")).isNull();
+
+    create(
+        "customresourcedefinitions.apiextensions.k8s.io",
+        "",
+        """
+        metadata: {name: pools.example.com}
+        spec:
+          group: example.com
+          scope: Namespaced
+          names: {plural: pools, kind: Pool}
+          versions:
+          - {name: v1, served: true, storage: true,
+             schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}},
+             subresources: {scale: {specReplicasPath: .spec.size, statusReplicasPath: .status.size}}}
+        """);
+    await(() -> admin.api().find("/apis/example.com/v1/pools").isPresent());
+    Target pool = create("pools.example.com", "default", "{metadata: {name: p}, spec: {size: 1}}");
+    run(pool, request(pool, "scale").put("replicas", 4L));
+    assertThat(admin.api().get(pool.path()).integerAt("spec", "size")).isEqualTo(4);
+  }
+
+  @Test
+  void aConcurrentChangeIsAConflictButAStatusChangeIsNot() throws Exception {
+    Target busy = create("deployments.apps", "default", DEPLOYMENT.formatted("busy"));
+    JsonObject edit =
+        request(busy, "edit").put("yaml", editedYaml(busy, "image: old", "image: new"));
+    JsonObject preview = page.post("action", edit);
+    patch(busy.path() + "/status", "status: {replicas: 1}");
+    page.post("action", confirmed(edit, preview));
+    assertThatThrownBy(() -> page.post("action", confirmed(request(busy, "delete"), preview)))
+        .hasMessageContaining("has changed");
+    assertThatThrownBy(() -> page.post("action", request(busy, "delete").put("dryRun", false)))
+        .hasMessageContaining("fingerprint is missing");
+
+    JsonObject seen = page.post("action", request(busy, "delete"));
+    List<Callable<String>> rivals = new ArrayList<>();
+    for (long replicas = 2; replicas < 10; replicas++) {
+      JsonObject scale = confirmed(request(busy, "scale").put("replicas", replicas), seen);
+      rivals.add(() -> {
+        try {
+          page.post("action", scale);
+          return "written";
+        } catch (ApiException e) {
+          return e.reason();
+        }
+      });
+    }
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      assertThat(threads.invokeAll(rivals))
+          .map(Future::resultNow)
+          .containsOnlyOnce("written")
+          .containsOnly("written", "Conflict");
+    }
+  }
+
+  @Test
+  void editRefusesUnknownFieldsAndSecretsStayMasked() {
+    Target secret =
+        create("secrets", "default", "{metadata: {name: s}, data: {key: b2xkLXZhbHVl}}");
+    JsonObject edit =
+        request(secret, "edit").put("yaml", editedYaml(secret, "b2xkLXZhbHVl", "bmV3LXZhbHVl"));
+    assertThat(fields(run(secret, edit))).containsExactly("data.key: *** -> ***");
+    assertThat(page.get(history(secret) + "&reveal=true").toString())
+        .contains("b2xkLXZhbHVl", "bmV3LXZhbHVl");
+    assertThat(page.get(history(secret)).toString()).doesNotContain("LXZhbHVl");
+    assertThatThrownBy(
+            () -> page.post("action", edit.put("yaml", editedYaml(secret, "\ntype:", "\ntypo:"))))
+        .hasMessageContaining("unknown field");
+  }
+
+  @Test
+  void aDeletedConfigMapAppearsInTheTimelineAndIsRestored() {
+    create("namespaces", "", "metadata: {name: shop}");
+    Target settings =
+        create("configmaps", "shop", "{metadata: {name: settings}, data: {color: blue}}");
+    Target web = create("deployments.apps", "shop", DEPLOYMENT.formatted("web"));
+    patch(web.path() + "/status", "status: {replicas: 1}");
+    patch(web.path(), "metadata: {annotations: {deployment.kubernetes.io/revision: '1'}}");
+    create("leases.coordination.k8s.io", "shop", "metadata: {name: lease}");
+    create(
+        "configmaps",
+        "shop",
+        "metadata: {name: owned, ownerReferences: [{apiVersion: v1, kind: Pod, name: a, uid: b,"
+            + " controller: true}]}");
+    assertThat(fields(run(settings, request(settings, "delete"))))
+        .singleElement()
+        .asString()
+        .contains("color: blue")
+        .endsWith("-> null");
+
+    JsonObject timeline = page.get("timeline?namespace=shop");
+    assertThat(summaries(timeline))
+        .containsExactly("deleted settings", "created web", "created settings");
+    JsonObject undo =
+        request(settings, "undo")
+            .put("revision", timeline.objects("changes").getFirst().get("undoRevision"));
+    assertThat(run(settings, undo).string("fingerprint")).isEqualTo(ObjectContent.ABSENT);
+    assertThat(admin.api().get(settings.path()).stringAt("data", "color")).isEqualTo("blue");
+    await(
+        () -> summaries(page.get("timeline?namespace=shop")).getFirst().equals("created settings"));
+    assertThat(summaries(page.get(history(settings))))
+        .containsExactly("created settings", "deleted settings", "created settings");
+  }
+
+  @Test
+  void aListAtAPastRevisionFindsAnObjectByItsExactName() {
+    create("configmaps", "default", "metadata: {name: twin}");
+    create("configmaps", "default", "metadata: {name: twin-2}");
+    Target last = create("configmaps", "kube-system", "metadata: {name: twin}");
+    String query =
+        "/configmaps?resourceVersionMatch=Exact&resourceVersion="
+            + admin.api().get(last.path()).at("metadata", "resourceVersion")
+            + "&fieldSelector=metadata.name%3D";
+    assertThat(admin.api().get("/api/v1/namespaces/default" + query + "twin").objects("items"))
+        .hasSize(1);
+    assertThat(admin.api().get("/api/v1/namespaces/default" + query + "twi").objects("items"))
+        .isEmpty();
+    assertThat(admin.api().get("/api/v1" + query + "twin").objects("items")).hasSize(2);
+  }
+
+  @Test
+  @Tag("long")
+  void theTimelineReachesBackPastARestartToTheCompaction(@TempDir Path own) throws IOException {
+    MemoryStorage storage = new MemoryStorage();
+    try (TestApiServer first = TestApiServer.start(own, server.pki(), storage);
+        ClusterAccess cluster =
+            access(KubeConfig.load(first.kubeconfig(CertificateSet.API_SERVER, "admin")), false)) {
+      Target old = create(cluster, "configmaps", "default", "metadata: {name: old}");
+      create(cluster, "configmaps", "default", "metadata: {name: compacted}");
+      storage.compact(storage.currentRevision());
+      create(cluster, "configmaps", "default", "metadata: {name: kept}");
+      delete(cluster, old);
+    }
+    try (TestApiServer second = TestApiServer.start(own, server.pki(), storage);
+        DashboardClient later =
+            new DashboardClient(second.kubeconfig(CertificateSet.API_SERVER, "admin"))) {
+      JsonObject timeline = later.get("timeline?namespace=default");
+      assertThat(summaries(timeline)).containsExactly("deleted old", "created kept");
+      assertThat(timeline.string("end")).isEqualTo("compacted");
+      JsonObject history = later.get("history?resource=configmaps&namespace=default&name=old");
+      assertThat(summaries(history)).containsExactly("deleted old");
+      assertThat(history.string("end")).isEqualTo("compacted");
+    }
+  }
+
+  @Test
+  void aViewerAndAReadOnlyDashboardAreOfferedNothing() throws IOException {
+    create("namespaces", "", "metadata: {name: team}");
+    Target account = create("serviceaccounts", "team", "metadata: {name: viewer}");
+    create(
+        "rolebindings.rbac.authorization.k8s.io",
+        "team",
+        "{metadata: {name: view}, subjects: [{kind: ServiceAccount, name: viewer}], roleRef:"
+            + " {apiGroup: rbac.authorization.k8s.io, kind: Role, name: view}}");
+    create(
+        "roles.rbac.authorization.k8s.io",
+        "team",
+        "{metadata: {name: view}, rules: [{apiGroups: [apps], resources: [deployments], verbs:"
+            + " [get, list, watch]}]}");
+    Target web = create("deployments.apps", "team", DEPLOYMENT.formatted("web"));
+    patch(web.path(), "spec: {replicas: 2}");
+    String token =
+        admin
+            .api()
+            .send(
+                "POST",
+                account.path() + "/token",
+                CtlApiConnection.JSON,
+                yaml("{apiVersion: authentication.k8s.io/v1, kind: TokenRequest, spec: {}}"))
+            .stringAt("status", "token");
+    KubeConfig config =
+        KubeConfig.parse(
+            Files.readString(kubeconfig)
+                .replaceFirst("client-certificate: .*\\s+client-key: .*", "token: " + token),
+            directory);
+    JsonObject object = admin.api().get(web.path());
+    try (ClusterAccess viewer = access(config, false);
+        ClusterAccess readOnly = access(admin.config(), true);
+        DashboardClient viewerPage = new DashboardClient(config, false, InstantSource.system())) {
+      JsonObject review =
+          yaml(
+              "spec: {resourceAttributes: {verb: get, group: apps, resource: deployments,"
+                  + " namespace: team}}");
+      await(() ->
+          viewer
+              .api()
+              .send(
+                  "POST",
+                  "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
+                  CtlApiConnection.JSON,
+                  review)
+              .ensureObject("status")
+              .bool("allowed"));
+      assertThat(AllowedActions.of(admin, web, object))
+          .containsExactly("scale", "restart", "edit", "delete");
+      for (ClusterAccess limited : List.of(viewer, readOnly)) {
+        assertThat(AllowedActions.of(limited, web, object)).isEmpty();
+        assertThat(AllowedActions.ofDeleted(limited, web)).isEmpty();
+      }
+      for (String route : List.of(history(web), "timeline?namespace=team")) {
+        JsonObject history = viewerPage.get(route);
+        assertThat(summaries(history)).containsExactly("changed web", "created web");
+        assertThat(history.toString()).doesNotContain("undoRevision");
+      }
+      assertThatThrownBy(() -> viewerPage.get("timeline?namespace="))
+          .hasMessageContaining("may not list");
+    }
+  }
+}
