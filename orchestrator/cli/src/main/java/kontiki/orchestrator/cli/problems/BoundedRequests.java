@@ -16,16 +16,16 @@ import kontiki.orchestrator.client.ApiTransport;
 import org.jspecify.annotations.Nullable;
 
 /** Runs API requests in parallel, each with a deadline that includes reading the response. */
-final class BoundedRequests {
+public final class BoundedRequests {
   private static final int PARALLEL_REQUESTS = 8;
 
   /** The result of a request: a value, or why it failed. */
-  record Result<T>(@Nullable T value, @Nullable ApiException failure) {}
+  public record Result<T>(@Nullable T value, @Nullable ApiException failure) {}
 
   private BoundedRequests() {}
 
   /** Returns the results in the order of the inputs. All requests share the timeout. */
-  static <I, T> List<Result<T>> run(List<I> inputs, Function<I, T> request, Duration timeout)
+  public static <I, T> List<Result<T>> run(List<I> inputs, Function<I, T> request, Duration timeout)
       throws InterruptedException {
     ExecutorService executor =
         Executors.newFixedThreadPool(PARALLEL_REQUESTS, Thread.ofVirtual().factory());

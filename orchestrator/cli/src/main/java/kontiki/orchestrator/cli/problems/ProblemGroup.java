@@ -22,13 +22,18 @@ import kontiki.orchestrator.client.ApiException;
  * @param logLines the end of the first problem's log
  * @param logFailure why the log was not read; empty if it was, or if there is none
  */
-record ProblemGroup(List<Problem> problems, List<String> logLines, String logFailure) {
+public record ProblemGroup(List<Problem> problems, List<String> logLines, String logFailure) {
   private static final int MAX_LOG_REQUESTS = 20;
   private static final int MAX_LOG_BYTES = 64 << 10;
   private static final Duration LOG_TIMEOUT = Duration.ofSeconds(10);
 
-  Problem first() {
+  public Problem first() {
     return problems.getFirst();
+  }
+
+  /** Returns the number of objects with the problem, besides the first. */
+  public long otherObjects() {
+    return problems.stream().map(Problem::object).distinct().count() - 1;
   }
 
   /** Groups the problems, in their order. */
@@ -49,8 +54,8 @@ record ProblemGroup(List<Problem> problems, List<String> logLines, String logFai
   }
 
   /** Reads one log for each group, up to a limit. Critical problems come first. */
-  static List<ProblemGroup> withLogs(List<ProblemGroup> groups, CtlApiConnection session, int lines)
-      throws InterruptedException {
+  public static List<ProblemGroup> withLogs(
+      List<ProblemGroup> groups, CtlApiConnection session, int lines) throws InterruptedException {
     List<Problem.LogSource> sources =
         groups.stream()
             .map(ProblemGroup::first)

@@ -81,7 +81,7 @@ record ProblemReport(
         .append(severity(problem))
         .append(since == null ? "" : ", " + age(since))
         .append(")\n");
-    long others = group.problems().stream().map(Problem::object).distinct().count() - 1;
+    long others = group.otherObjects();
     if (!problem.object().equals(problem.owner())) {
       field(
           out,

@@ -6,9 +6,6 @@ import java.util.List;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
-import kontiki.orchestrator.cli.problems.checks.ClusterSnapshot;
-import kontiki.orchestrator.cli.problems.checks.ObjectName;
-import kontiki.orchestrator.cli.problems.checks.ProblemFinder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -80,25 +77,18 @@ public final class ProblemsCommand extends AbstractCtlCommand {
   private ProblemReport check(CtlApiConnection session) throws InterruptedException {
     String namespace = allNamespaces ? "" : session.namespace();
     boolean withCluster = allNamespaces || !cluster.hasExplicitNamespace();
-    SnapshotReader reader = new SnapshotReader(session, namespace);
-    ClusterSnapshot snapshot = reader.read(withCluster, InstantSource.system());
-    ObjectName self = new ObjectName("Namespace", "", namespace);
-    List<ProblemGroup> groups =
-        ProblemGroup.of(
-            ProblemFinder.find(snapshot).stream()
-                .filter(one ->
-                    withCluster || !one.object().namespace().isEmpty() || one.object().equals(self))
-                .toList());
+    ProblemScan scan = ProblemScan.run(session, namespace, withCluster, InstantSource.system());
+    List<ProblemGroup> groups = scan.groups();
     boolean withNodes =
-        withCluster && reader.skipped().stream().noneMatch(one -> one.subject().equals("nodes"));
+        withCluster && scan.skipped().stream().noneMatch(one -> one.subject().equals("nodes"));
     String scope =
         allNamespaces
             ? "in the cluster"
             : "in namespace " + namespace + (withNodes ? ", the nodes and the control plane" : "");
     return new ProblemReport(
         tail == 0 ? groups : ProblemGroup.withLogs(groups, session, tail),
-        reader.skipped(),
+        scan.skipped(),
         scope,
-        snapshot.now());
+        scan.snapshot().now());
   }
 }

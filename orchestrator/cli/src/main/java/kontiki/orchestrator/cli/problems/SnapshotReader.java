@@ -10,12 +10,13 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.PagedList;
+import kontiki.orchestrator.cli.client.PodTemplates;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.problems.checks.ClusterSnapshot;
 import kontiki.orchestrator.client.ApiException;
 
 /** Reads what the checks need, and records what it could not read. Used once, by one thread. */
-final class SnapshotReader {
+public final class SnapshotReader {
   private static final int MAX_OBJECTS_PER_KIND = 200_000;
   private static final int MAX_NODES_FOR_VOLUME_STATS = 100;
   private static final int MAX_STATUS_BYTES = 1 << 20;
@@ -84,7 +85,7 @@ final class SnapshotReader {
    *
    * @param forbidden whether the user lacks permission, which is not a failure
    */
-  record Skipped(String subject, boolean forbidden, String reason) {}
+  public record Skipped(String subject, boolean forbidden, String reason) {}
 
   private final CtlApiConnection session;
   private final String namespace;
@@ -187,10 +188,18 @@ final class SnapshotReader {
         .objects("managedFields")
         .forEach(entry -> entry.remove("fieldsV1"));
     JsonObject spec = item.ensureObject("spec");
+    JsonObject labels = PodTemplates.of(item).objectAt("metadata", "labels");
     List.of("template", "jobTemplate", "affinity", "tolerations").forEach(spec::remove);
-    spec.objects("containers")
-        .forEach(container ->
-            List.of("env", "args", "command", "volumeMounts").forEach(container::remove));
+    if (labels != null && !source.equals(PODS)) {
+      spec.put("template", JsonObject.of("metadata", JsonObject.of("labels", labels)));
+    }
+    for (JsonObject container : spec.objects("containers")) {
+      List.of("args", "command", "volumeMounts").forEach(container::remove);
+      // The references to ConfigMaps and Secrets are kept.
+      container
+          .ensureList("env")
+          .removeIf(one -> one instanceof JsonObject env && !env.has("valueFrom"));
+    }
     item.ensureObject("status").remove("images");
     if (!source.kind().equals("Node")) {
       item.ensureObject("metadata").remove("annotations");

@@ -17,6 +17,7 @@ public final class ProblemFinder {
     List<Problem> ofPods = new PodChecks(index).run();
     List<Problem> all = new ArrayList<>(new WorkloadChecks(index, ofPods).run());
     all.addAll(ofPods);
+    all.addAll(new ServiceChecks(index, all).run());
     all.addAll(new ClusterChecks(index).run());
     all.addAll(new ResourceChecks(index).run(snapshot.volumeStats()));
     all.sort(

@@ -121,7 +121,7 @@ final class WorkloadChecks {
   }
 
   /** Only managedFields records when an object was changed. */
-  private static Instant lastSpecChange(ObjectView workload) {
+  static Instant lastSpecChange(ObjectView workload) {
     return workload.list("metadata", "managedFields").stream()
         .filter(entry -> !entry.text("subresource").equals("status"))
         .flatMap(entry -> Stream.ofNullable(entry.time("time")))

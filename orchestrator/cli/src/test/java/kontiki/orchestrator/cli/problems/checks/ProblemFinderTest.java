@@ -155,6 +155,55 @@ class ProblemFinderTest {
     assertThat(find(jobs.formatted(50))).isEmpty();
   }
 
+  private static final String SERVICE =
+      "- {kind: Service, metadata: {name: s, creationTimestamp: @40}, spec: {selector: {app:"
+          + " x}}}\n";
+
+  @Test
+  void reportsASelectorThatMatchesNoPod() {
+    String elsewhere =
+        """
+        - {kind: Pod, metadata: {name: p, namespace: other, labels: {app: x}}, status: {conditions: [{type: Ready, status: 'True'}]}}
+        - {kind: Pod, metadata: {name: done, labels: {app: x}}, status: {phase: Succeeded}}
+        - {kind: ReplicaSet, metadata: {name: old, ownerReferences: [{kind: Deployment, name: d}]}, spec: {template: {metadata: {labels: {app: x}}}}}
+        """;
+    assertThat(find(SERVICE + elsewhere))
+        .containsExactly(
+            "KubeServiceWithoutEndpoints service/s: the selector app=x matches no pod");
+    assertThat(find(SERVICE + elsewhere.replace("namespace: other, ", ""))).isEmpty();
+    assertThat(find(SERVICE.replace("@40", "@5"))).isEmpty();
+    assertThat(find(SERVICE.replace("name: s", "namespace: kube-system, name: kube-dns")))
+        .isEmpty();
+    assertThat(find(SERVICE.replace("selector:", "type: ExternalName, selector:"))).isEmpty();
+  }
+
+  @Test
+  void aServiceOfAWorkloadWithoutPodsIsAProblemOnlyIfTheWorkloadIs() {
+    String workload =
+        "- {kind: Deployment, metadata: {name: d, creationTimestamp: @%d},"
+            + " spec: {replicas: %d, template: {metadata: {labels: {app: x}}}}}";
+    assertThat(find(SERVICE + workload.formatted(9000, 0))).isEmpty();
+    assertThat(find(SERVICE + workload.formatted(5, 1))).isEmpty();
+    assertThat(find(SERVICE + workload.formatted(9000, 1)))
+        .contains(
+            "KubeServiceWithoutEndpoints service/s: the selector app=x matches deployment/d, which"
+                + " has no pods");
+  }
+
+  @Test
+  void reportsAServiceWhosePodsFailButNotWhileTheyStart() {
+    String pod =
+        """
+        - {kind: Pod, metadata: {name: p, labels: {app: x}, creationTimestamp: @60},
+           status: {phase: Pending, containerStatuses: [{name: a, state: {waiting: {reason: %s}}}]}}
+        """;
+    assertThat(find(SERVICE + pod.formatted("ContainerCreating"))).isEmpty();
+    assertThat(find(SERVICE + pod.formatted("ErrImagePull")))
+        .contains(
+            "KubeServiceWithoutEndpoints service/s: its pods are not ready: 0 of 1 with the labels"
+                + " app=x");
+  }
+
   /** Each object is healthy once the second text is replaced with the third. */
   @ParameterizedTest
   @CsvSource(
