@@ -24,6 +24,7 @@ import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.client.ResourceArgument;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiException;
@@ -139,7 +140,9 @@ final class EventsCommand extends AbstractCtlCommand {
         version =
             watch(
                 session,
-                livePath(namespace) + "?fieldSelector=" + CtlApiConnection.urlEncode(selector),
+                ResourceDiscovery.EVENTS.path(namespace)
+                    + "?fieldSelector="
+                    + CtlApiConnection.urlEncode(selector),
                 version,
                 query);
         Thread.sleep(RECONNECT_DELAY);
@@ -172,12 +175,6 @@ final class EventsCommand extends AbstractCtlCommand {
     return parameters;
   }
 
-  private static String livePath(String namespace) {
-    return "/api/v1"
-        + (namespace.isEmpty() ? "" : "/namespaces/" + CtlApiConnection.urlEncode(namespace))
-        + "/events";
-  }
-
   /** Prints the archived and the live events, and returns the resource version of the live ones. */
   private String list(CtlApiConnection session, String namespace, String selector, EventQuery query)
       throws IOException {
@@ -189,7 +186,7 @@ final class EventsCommand extends AbstractCtlCommand {
       version =
           PagedList.read(
               session,
-              livePath(namespace),
+              ResourceDiscovery.EVENTS.path(namespace),
               selector,
               event -> {
                 if (query.matches(event)) {

@@ -42,7 +42,6 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl get --raw /readyz"
     })
 final class GetCommand extends AbstractCtlCommand {
-  static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
   @Parameters(
       arity = "0..*",
@@ -149,7 +148,8 @@ final class GetCommand extends AbstractCtlCommand {
       for (ResourceArgument target : ofKind) {
         table =
             session.get(
-                path(session, target, sortBy == null ? "" : "includeObject=Object&"), TABLE);
+                path(session, target, sortBy == null ? "" : "includeObject=Object&"),
+                CtlApiConnection.TABLE);
         rows.addAll(table.objects("rows"));
       }
       version = version(table);
@@ -225,7 +225,7 @@ final class GetCommand extends AbstractCtlCommand {
     List<JsonObject> columns = List.of();
     String path = path(session, target, "watch=1&resourceVersion=" + initial.version() + "&");
     try (ApiTransport.Answer response =
-            session.stream(path, printer == null ? TABLE : CtlApiConnection.JSON);
+            session.stream(path, printer == null ? CtlApiConnection.TABLE : CtlApiConnection.JSON);
         BufferedReader lines =
             new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {

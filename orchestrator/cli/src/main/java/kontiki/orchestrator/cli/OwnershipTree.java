@@ -1,24 +1,21 @@
 package kontiki.orchestrator.cli;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.output.RowStatus;
 import kontiki.orchestrator.client.ApiException;
-import org.jspecify.annotations.Nullable;
 
-/** The ownerReference graph of a namespace or of cluster-scoped objects. Immutable once read. */
-final class OwnershipTree {
-  /** The table columns that summarize an object's status. */
-  private static final Set<String> STATUS_COLUMNS =
-      Set.of("Ready", "Status", "Completions", "Desired");
-
+/** The ownerReference graph of a namespace or of cluster-scoped objects. Immutable. */
+public final class OwnershipTree {
   /** Events are skipped, because they are short-lived and have no owners. */
   private static final String EVENTS = "events";
 
@@ -26,61 +23,62 @@ final class OwnershipTree {
    * @param title the type and name, such as {@code pod/web-0}
    * @param state the values of its status columns; may be empty
    */
-  record Node(String uid, String title, String state, List<String> owners) {}
+  public record Node(String uid, String title, String state, List<String> owners) {
+    public static Node of(ResourceDiscovery.Resource resource, JsonObject metadata, String state) {
+      return new Node(
+          metadata.string("uid", ""),
+          resource.qualified() + "/" + metadata.string("name", ""),
+          state,
+          metadata.objects("ownerReferences").stream().map(one -> one.string("uid", "")).toList());
+    }
+  }
 
   private final Map<String, Node> nodes = new LinkedHashMap<>();
+  private final Map<String, List<Node>> dependents = new HashMap<>();
 
-  private OwnershipTree() {}
+  /** Of several objects with one UID, the first is kept. */
+  public OwnershipTree(List<Node> objects) {
+    objects.forEach(node -> nodes.putIfAbsent(node.uid(), node));
+    for (Node node : nodes.values()) {
+      node.owners().stream()
+          .distinct()
+          .filter(owner -> !owner.equals(node.uid()))
+          .forEach(owner -> dependents.computeIfAbsent(owner, _ -> new ArrayList<>()).add(node));
+    }
+  }
+
+  /** Returns the resources that may be in the graph. An empty namespace means cluster scope. */
+  public static List<ResourceDiscovery.Resource> resources(
+      ResourceDiscovery discovery, String namespace) {
+    return discovery.listableResources().stream()
+        .filter(one -> one.namespaced() == !namespace.isEmpty() && !one.plural().equals(EVENTS))
+        .toList();
+  }
 
   /** Lists all listable resources, skipping those that the user is not allowed to list. */
   static OwnershipTree read(CtlApiConnection session, String namespace) {
-    OwnershipTree graph = new OwnershipTree();
-    for (ResourceDiscovery.Resource resource : session.discovery().listableResources()) {
-      if (resource.namespaced() == !namespace.isEmpty() && !resource.plural().equals(EVENTS)) {
-        try {
-          graph.add(resource, session.get(resource.path(namespace), GetCommand.TABLE));
-        } catch (ApiException e) {
-          if (!e.isForbidden() && !e.isNotFound()) {
-            throw e;
+    List<Node> objects = new ArrayList<>();
+    for (ResourceDiscovery.Resource resource : resources(session.discovery(), namespace)) {
+      try {
+        JsonObject table = session.get(resource.path(namespace), CtlApiConnection.TABLE);
+        List<JsonObject> columns = table.objects("columnDefinitions");
+        for (JsonObject row : table.objects("rows")) {
+          JsonObject metadata = row.objectAt("object", "metadata");
+          if (metadata != null) {
+            objects.add(Node.of(resource, metadata, RowStatus.text(columns, row.list("cells"))));
           }
+        }
+      } catch (ApiException e) {
+        if (!e.isForbidden() && !e.isNotFound()) {
+          throw e;
         }
       }
     }
-    return graph;
-  }
-
-  private void add(ResourceDiscovery.Resource resource, JsonObject table) {
-    List<JsonObject> columns = table.objects("columnDefinitions");
-    for (JsonObject row : table.objects("rows")) {
-      JsonObject metadata = row.objectAt("object", "metadata");
-      if (metadata != null) {
-        List<String> owners =
-            metadata.objects("ownerReferences").stream().map(one -> one.string("uid", "")).toList();
-        String uid = metadata.string("uid", "");
-        String title = resource.qualified() + "/" + metadata.string("name", "");
-        nodes.putIfAbsent(uid, new Node(uid, title, state(columns, row.list("cells")), owners));
-      }
-    }
-  }
-
-  private static String state(List<JsonObject> columns, @Nullable JsonArray cells) {
-    Map<String, String> values = new LinkedHashMap<>();
-    for (int i = 0; cells != null && i < Math.min(columns.size(), cells.size()); i++) {
-      String column = columns.get(i).string("name", "");
-      if (STATUS_COLUMNS.contains(column) && cells.get(i) != null) {
-        values.put(column, String.valueOf(cells.get(i)));
-      }
-    }
-    String desired = values.remove("Desired");
-    if (desired != null) {
-      // Combine the two as ready/desired, like the Ready column of other kinds.
-      values.computeIfPresent("Ready", (column, ready) -> ready + "/" + desired);
-    }
-    return String.join(" ", values.values());
+    return new OwnershipTree(objects);
   }
 
   /** Follows ownerReferences to the top. Returns the object itself if it has no owner. */
-  Node rootOwner(String uid) {
+  public Node rootOwner(String uid) {
     Node node = nodes.get(uid);
     if (node == null) {
       throw new IllegalArgumentException(
@@ -102,9 +100,8 @@ final class OwnershipTree {
     return node;
   }
 
-  List<Node> ownedBy(Node owner) {
-    return nodes.values().stream()
-        .filter(one -> one.owners().contains(owner.uid()) && !one.uid().equals(owner.uid()))
+  public List<Node> ownedBy(Node owner) {
+    return dependents.getOrDefault(owner.uid(), List.of()).stream()
         .sorted(Comparator.comparing(Node::title))
         .toList();
   }

@@ -9,6 +9,12 @@ import kontiki.orchestrator.dashboard.change.ActionRunner;
 import kontiki.orchestrator.dashboard.change.ObjectHistory;
 import kontiki.orchestrator.dashboard.change.Timeline;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
+import kontiki.orchestrator.dashboard.object.EventsRoute;
+import kontiki.orchestrator.dashboard.object.ObjectGraphReader;
+import kontiki.orchestrator.dashboard.object.ObjectRoute;
+import kontiki.orchestrator.dashboard.object.TreeRoute;
+import kontiki.orchestrator.dashboard.object.WhyRoute;
+import kontiki.orchestrator.dashboard.problems.ProblemsRoute;
 import kontiki.orchestrator.dashboard.server.RequestHandler;
 import kontiki.orchestrator.dashboard.server.Route;
 import kontiki.orchestrator.dashboard.server.Sessions;
@@ -43,6 +49,12 @@ public final class Dashboard implements AutoCloseable {
     routes.put("cluster", new Route.Query(_ -> Map.of("version", cluster.version())));
 
     // One object
+    ObjectGraphReader graphs = new ObjectGraphReader(cluster);
+    routes.put("problems", new Route.Query(new ProblemsRoute(cluster, history)::read));
+    routes.put("object", new Route.Query(new ObjectRoute(cluster, history)::read));
+    routes.put("events", new Route.Query(new EventsRoute(cluster, graphs)::read));
+    routes.put("tree", new Route.Query(new TreeRoute(cluster, graphs)::read));
+    routes.put("why", new Route.Query(new WhyRoute(cluster)::read));
 
     // Changes
     routes.put("history", new Route.Query(history::read));

@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CtlApiConnection implements AutoCloseable {
   public static final String JSON = "application/json";
+
+  /** Accepts a server-side Table, or JSON from a server that has none. */
+  public static final String TABLE =
+      "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
+
   private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
   private final ApiClient client;

@@ -22,7 +22,12 @@ public final class PagedList {
         fieldSelector.isEmpty()
             ? ""
             : "&fieldSelector=" + CtlApiConnection.urlEncode(fieldSelector);
-    return readPages(session, path + "?limit=" + PAGE_SIZE + selector, "", consumer);
+    return readPages(
+        session,
+        path + "?limit=" + PAGE_SIZE + selector,
+        "",
+        CtlApiConnection.JSON,
+        items(consumer));
   }
 
   /** Like {@link #read}, for the objects as they were at a past revision. */
@@ -32,13 +37,30 @@ public final class PagedList {
         session,
         path + "?limit=" + PAGE_SIZE,
         "&resourceVersionMatch=Exact&resourceVersion=" + revision,
-        consumer);
+        CtlApiConnection.JSON,
+        items(consumer));
+  }
+
+  /**
+   * Like {@link #read}, but passes each page as a server-side Table.
+   *
+   * @param query encoded query parameters
+   */
+  public static void readTables(
+      CtlApiConnection session, String path, String query, Predicate<JsonObject> consumer) {
+    readPages(
+        session, path + "?limit=" + PAGE_SIZE + "&" + query, "", CtlApiConnection.TABLE, consumer);
+  }
+
+  private static Predicate<JsonObject> items(Predicate<JsonObject> consumer) {
+    return page -> page.objects("items").stream().allMatch(consumer);
   }
 
   private static String readPages(
       CtlApiConnection session,
       String request,
       String firstPageOptions,
+      String accept,
       Predicate<JsonObject> consumer) {
     String next = "";
     while (true) {
@@ -47,10 +69,11 @@ public final class PagedList {
               request
                   + (next.isEmpty()
                       ? firstPageOptions
-                      : "&continue=" + CtlApiConnection.urlEncode(next)));
+                      : "&continue=" + CtlApiConnection.urlEncode(next)),
+              accept);
       JsonObject metadata = page.ensureObject("metadata");
       next = metadata.string("continue", "");
-      if (!page.objects("items").stream().allMatch(consumer) || next.isEmpty()) {
+      if (!consumer.test(page) || next.isEmpty()) {
         return metadata.string("resourceVersion", "");
       }
     }

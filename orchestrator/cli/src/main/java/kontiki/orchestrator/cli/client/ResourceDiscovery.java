@@ -22,6 +22,7 @@ public final class ResourceDiscovery {
   public static final Resource SECRETS = builtIn("", "Secret");
   public static final Resource NAMESPACES = builtIn("", "Namespace");
   public static final Resource SERVICE_ACCOUNTS = builtIn("", "ServiceAccount");
+  public static final Resource EVENTS = builtIn("", "Event");
   public static final Resource NODES = builtIn("", "Node");
   public static final Resource DEPLOYMENTS = builtIn("apps", "Deployment");
 
