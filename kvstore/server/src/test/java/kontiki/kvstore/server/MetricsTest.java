@@ -219,7 +219,9 @@ class MetricsTest {
             .build());
     kv.txn(TxnRequest.newBuilder().addCompare(exists).addSuccess(read).build());
     kv.deleteRange(DeleteRangeRequest.newBuilder().setKey(key).build());
-    long lease = leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).getID();
+    // An ID that the server picks is random, and so is its length in the later requests.
+    long lease = 7;
+    leases.leaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(60).build());
     kv.put(put("c").toBuilder().setLease(lease).build());
     leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
   }
