@@ -127,7 +127,7 @@ public final class ClusterReconfigurer {
           || restarts(reports, plan) - restartsBefore >= MAX_RESTARTS) {
         throw new IOException(
             "%s does not start: %s (log: %s)"
-                .formatted(plan.name(), pending.get().problem(), plan.log()));
+                .formatted(plan.name(), pending.get().problemOrPhase(), plan.log()));
       }
       Thread.sleep(POLL_INTERVAL);
     }

@@ -42,7 +42,12 @@ import kontiki.pki.ca.PkiDirectory;
  */
 final class ReadinessWaiter {
 
+  /** How long to wait for the next component to become healthy, or the next node Ready. */
   private static final Duration TIMEOUT = Duration.ofSeconds(150);
+
+  /** Shorter than the start timeout of the systemd unit. */
+  private static final Duration TOTAL_TIMEOUT = Duration.ofMinutes(8);
+
   private static final long INTERVAL_MILLIS = 50;
   private static final int MAX_RESTARTS = 4;
   private static final Duration NODE_CHECK_INTERVAL = Duration.ofMillis(200);
@@ -58,6 +63,7 @@ final class ReadinessWaiter {
   private final Map<String, Integer> restartsBefore = new HashMap<>();
   private long nextSupervisorCheck = System.nanoTime();
   private long nextNodeCheck = System.nanoTime();
+  private long lastProgress = System.nanoTime();
   private int supervisorMissed;
   private boolean apiServerResponded;
 
@@ -70,7 +76,7 @@ final class ReadinessWaiter {
 
   /** Returns when every component is healthy and every node is ready. */
   void await(Future<?> images) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    long deadline = System.nanoTime() + TOTAL_TIMEOUT.toNanos();
     CompletableFuture<Void> imports = new CompletableFuture<>();
     boolean importing = false;
     try (ApiClient api = ApiClient.connect(kubeconfig())) {
@@ -89,7 +95,7 @@ final class ReadinessWaiter {
           imports.join();
           return;
         }
-        if (System.nanoTime() > deadline) {
+        if (System.nanoTime() > Math.min(deadline, lastProgress + TIMEOUT.toNanos())) {
           throw isWaitingForOtherHosts()
               ? new ControlPlaneWaitException(
                   "no API server has responded within %d s; the components keep trying, and '%s doctor' looks for the cause"
@@ -128,9 +134,14 @@ final class ReadinessWaiter {
   private void reportHealthy(List<ComponentReport> reports) {
     for (ComponentReport report : reports) {
       if (report.phase() == ComponentPhase.RUNNING && healthyComponents.add(report.name())) {
-        printer.step(report.name() + " is healthy");
+        reportProgress(report.name() + " is healthy");
       }
     }
+  }
+
+  private void reportProgress(String step) {
+    lastProgress = System.nanoTime();
+    printer.step(step);
   }
 
   private void checkFailures(List<ComponentReport> reports) throws IOException {
@@ -138,7 +149,7 @@ final class ReadinessWaiter {
     for (ComponentReport report : reports) {
       int restarts = report.restarts() - restartsBefore.getOrDefault(report.name(), 0);
       if (restarts >= MAX_RESTARTS && !healthyComponents.contains(report.name())) {
-        throw new IOException(failureMessage(report));
+        throw new IOException(failureMessage(report, "failed to start"));
       }
     }
   }
@@ -157,12 +168,14 @@ final class ReadinessWaiter {
     }
   }
 
-  private String failureMessage(ComponentReport report) {
+  private String failureMessage(ComponentReport report, String outcome) {
     Path log = layout.log(report.processName());
     String line = ComponentLogFile.lastRelevantLine(log);
     return report.name()
-        + " failed to start ("
-        + report.problem()
+        + " "
+        + outcome
+        + " ("
+        + report.problemOrPhase()
         + ")"
         + (line.isEmpty() ? "" : "; " + line)
         + "; its log is "
@@ -175,7 +188,7 @@ final class ReadinessWaiter {
   private String timeoutMessage(List<ComponentReport> reports) {
     for (ComponentReport report : reports) {
       if (report.phase() != ComponentPhase.RUNNING) {
-        return failureMessage(report);
+        return failureMessage(report, "did not become healthy in time");
       }
     }
     List<String> missing =
@@ -231,7 +244,7 @@ final class ReadinessWaiter {
         if (!readyNodes.contains(name)
             && api.resource(Node.class).find(name).filter(ReadinessWaiter::isReady).isPresent()) {
           readyNodes.add(name);
-          printer.step("node " + name + " is Ready");
+          reportProgress("node " + name + " is Ready");
         }
       }
       apiServerResponded = true;

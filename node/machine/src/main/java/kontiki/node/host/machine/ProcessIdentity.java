@@ -40,6 +40,14 @@ public record ProcessIdentity(long pid, long startTicks) {
     return stat(pid).filter(stat -> stat.session() == pid).isPresent();
   }
 
+  /** Returns the CPU time that the process has used, or zero if it has exited. */
+  public Duration cpuTime() {
+    return ProcessHandle.of(pid)
+        .filter(_ -> isAlive())
+        .flatMap(process -> process.info().totalCpuDuration())
+        .orElse(Duration.ZERO);
+  }
+
   /** Returns the process name ({@code comm}), or an empty string if the process has exited. */
   public String name() {
     return readProcFile(pid, "comm").strip();

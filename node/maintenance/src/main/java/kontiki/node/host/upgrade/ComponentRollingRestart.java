@@ -234,7 +234,7 @@ public final class ComponentRollingRestart {
         + " did not become healthy with "
         + Release.current()
         + " ("
-        + report.problem()
+        + report.problemOrPhase()
         + ")"
         + (line.isEmpty() ? "" : "; " + line)
         + "; its log is "

@@ -23,6 +23,11 @@ public record ComponentReport(
     String problem,
     String lastExitReason) {
 
+  /** Returns the problem, or else the phase: a component has no problem before its first probe. */
+  public String problemOrPhase() {
+    return problem.isEmpty() ? "it is still " + phase.label() : problem;
+  }
+
   JsonObject toJson() {
     JsonObject json =
         JsonObject.of(

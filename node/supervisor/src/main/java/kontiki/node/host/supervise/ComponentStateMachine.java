@@ -110,7 +110,7 @@ final class ComponentStateMachine {
   /** Records a probe that found the component unresponsive. */
   void onUnresponsive(String reason, Instant now) {
     if (unresponsiveSince == null) {
-      unresponsiveSince = phase == ComponentPhase.STARTING ? since : now;
+      unresponsiveSince = now;
     }
     unresponsiveProbes++;
     recordFailure(reason, now);

@@ -57,38 +57,6 @@ public final class Supervisor {
       ProcessIdentity process,
       Outcome outcome) {}
 
-  /** A supervised process and its state. */
-  private static final class ManagedProcess {
-    ProcessSpec processSpec;
-    final List<ComponentMonitor> monitored;
-    Instant started = Instant.EPOCH;
-
-    /** Why this supervisor stopped the process; empty if it did not. */
-    String stopReason = "";
-
-    /** The process whose exit triggers a postponed restart of this one. */
-    Optional<ProcessIdentity> restartAfter = Optional.empty();
-
-    ManagedProcess(ProcessSpec processSpec, Instant now) {
-      this.processSpec = processSpec;
-      this.monitored =
-          processSpec.components().stream().map(entry -> new ComponentMonitor(entry, now)).toList();
-    }
-
-    /** All components of a process start and stop together, so the first one is representative. */
-    Optional<ProcessIdentity> process() {
-      return monitored.getFirst().tracker.process();
-    }
-
-    void onStarted(ProcessIdentity process, Instant now) {
-      monitored.forEach(entry -> entry.onStarted(process, now));
-    }
-
-    void onExited(String reason, Instant now) {
-      monitored.forEach(entry -> entry.tracker.onExited(reason, now));
-    }
-  }
-
   private final ClusterSpec spec;
   private final CertificateRenewer renewer;
   private final InstantSource clock;
@@ -329,9 +297,12 @@ public final class Supervisor {
   }
 
   private void handleProbeResponse(ProbeResponse response) {
+    Instant now = clock.instant();
+    boolean progressing = response.managed().checkStartupProgress(now);
     response
         .monitored()
-        .onProbeResult(response.process(), response.outcome(), clock.instant())
+        .onProbeResult(response.process(), response.outcome(), now)
+        .filter(_ -> !progressing)
         .ifPresent(unresponsiveFor -> killHungProcess(response, unresponsiveFor));
   }
 

@@ -131,6 +131,25 @@ class ComponentStateMachineTest {
   }
 
   @Test
+  void startupTimeoutExcludesTimeBeforeFirstProbeAndWhileResponding() {
+    tracker.onStarted(PROCESS, now);
+    now = now.plus(ComponentStateMachine.STARTUP_TIMEOUT);
+    unresponsiveFor(Duration.ofSeconds(20));
+    assertThat(tracker.hungFor(now)).isEmpty();
+    tracker.onUnready("/readyz returned 500", now);
+    unresponsiveFor(ComponentStateMachine.STARTUP_TIMEOUT.minusSeconds(5));
+    assertThat(tracker.hungFor(now)).isEmpty();
+  }
+
+  @Test
+  void componentWithoutProbeResultReportsItsPhase() {
+    tracker.onStarted(PROCESS, now);
+    assertThat(tracker.report("x", "x").problemOrPhase()).isEqualTo("it is still starting");
+    tracker.onUnready("/readyz returned 500", now);
+    assertThat(tracker.report("x", "x").problemOrPhase()).isEqualTo("/readyz returned 500");
+  }
+
+  @Test
   void startupHasLongerTimeout() {
     tracker.onStarted(PROCESS, now);
     unresponsiveFor(ComponentStateMachine.HANG_TIMEOUT.multipliedBy(2));
