@@ -19,7 +19,7 @@ public final class EventSearchRoute implements RequestDispatcher.PathRoute {
 
   private final @Nullable EventArchiver archiver;
   private final LogScopeAuthorizer scopes;
-  private final LogSearchLimiter limiter = new LogSearchLimiter(MAX_SEARCHES);
+  private final LogSearchLimiter limiter = new LogSearchLimiter("event", MAX_SEARCHES);
 
   /** Without an archiver, a search gets a 404 error. */
   public EventSearchRoute(

@@ -18,14 +18,19 @@ final class LogSearchLimiter {
   private static final int SHARES = 8;
 
   private final Map<String, Integer> running = new HashMap<>();
+  private final String subject;
   private final int maxSearches;
   private int total;
 
   LogSearchLimiter() {
-    this(MAX_SEARCHES);
+    this("log", MAX_SEARCHES);
   }
 
-  LogSearchLimiter(int maxSearches) {
+  /**
+   * @param subject what is searched, for error messages
+   */
+  LogSearchLimiter(String subject, int maxSearches) {
+    this.subject = subject;
     this.maxSearches = maxSearches;
   }
 
@@ -43,14 +48,15 @@ final class LogSearchLimiter {
     int own = running.getOrDefault(key(user), 0);
     if (own >= limit / SHARES) {
       throw ApiErrors.tooManyRequests(
-          "too many concurrent log searches (at most %d for each user): stop one and try again"
-              .formatted(limit / SHARES),
+          "too many concurrent %s searches (at most %d for each user): stop one and try again"
+              .formatted(subject, limit / SHARES),
           1);
     }
     // Half of the capacity is kept for users who have no search yet.
     if (total >= (own == 0 ? limit : limit / 2)
         && !user.groups().contains(ApiUserInfo.MASTERS_GROUP)) {
-      throw ApiErrors.tooManyRequests("too many concurrent log searches: try again later", 5);
+      throw ApiErrors.tooManyRequests(
+          "too many concurrent %s searches: try again later".formatted(subject), 5);
     }
     running.put(key(user), own + 1);
     total++;

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.logs;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.stream.IntStream;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import org.junit.jupiter.api.Test;
@@ -17,9 +18,19 @@ class LogSearchLimiterTest {
   void serviceAccountsOfANamespaceShareOneLimit() {
     IntStream.range(0, 8).forEach(i -> limiter.acquire(account("shop", i), 1));
     assertThatThrownBy(() -> limiter.acquire(account("shop", 8), 1))
-        .hasMessageContaining("at most 8");
+        .hasMessageContaining("log searches (at most 8");
     limiter.release(account("shop", 0));
     limiter.acquire(account("shop", 8), 1);
+  }
+
+  @Test
+  void errorsNameWhatIsSearched() {
+    LogSearchLimiter events = new LogSearchLimiter("event", 8);
+    IntStream.range(0, 8).forEach(i -> events.acquire(ApiUserInfo.of("user-" + i), 1));
+    for (String user : List.of("user-0", "late")) {
+      assertThatThrownBy(() -> events.acquire(ApiUserInfo.of(user), 1))
+          .hasMessageContaining("too many concurrent event searches");
+    }
   }
 
   @Test
