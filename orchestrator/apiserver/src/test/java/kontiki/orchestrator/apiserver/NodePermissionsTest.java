@@ -129,6 +129,13 @@ class NodePermissionsTest {
     String byName = "?fieldSelector=metadata.name%3Dkontiki-log-export";
     assertThat(node.get(secrets + byName).ok().objects("items")).hasSize(1);
     node.patch(secrets + "/kontiki-log-export", "merge-patch", "{}").rejected(403);
+    node.delete(secrets + "/kontiki-log-export").rejected(403);
+    node.delete(secrets + byName).rejected(403);
+    node.get(secrets + byName.replace("%3D", "!%3D")).rejected(403);
+    node.get(secrets + byName + "-other").rejected(403);
+    assertThat(node.get(secrets + byName + ",metadata.name%3Dother").ok().objects("items"))
+        .isEmpty();
+    node.get("/api/v1/namespaces/kube-system/configmaps/kontiki-log-export").rejected(403);
     node.get(secrets).rejected(403);
     node.get(secrets + "/other").rejected(403);
     node.get("/api/v1/secrets" + byName).rejected(403);
