@@ -6,13 +6,10 @@ import io.fabric8.kubernetes.api.model.Service;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.credential.CredentialProviderPlugins;
@@ -36,7 +33,6 @@ import kontiki.node.kubelet.pod.ImagePullManager;
 import kontiki.node.kubelet.pod.KubeletApiObjectCache;
 import kontiki.node.kubelet.pod.PodCheckpointStore;
 import kontiki.node.kubelet.pod.PodEventRecorder;
-import kontiki.node.kubelet.pod.PodKillRequest;
 import kontiki.node.kubelet.pod.PodStatusManager;
 import kontiki.node.kubelet.pod.PodWorkerDependencies;
 import kontiki.node.kubelet.pod.PodWorkers;
@@ -63,7 +59,6 @@ import kontiki.node.kubelet.volume.NodeVolumeRecycler;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.Informer;
-import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.ObjectBudget;
 import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.pki.transport.TlsIdentity;
@@ -79,18 +74,13 @@ import org.slf4j.LoggerFactory;
 public final class Kubelet implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Kubelet.class);
 
-  /** How long a starting kubelet waits for the API server before using its checkpoints. */
-  private static final Duration INITIAL_SYNC_TIMEOUT = Duration.ofSeconds(5);
-
   private final PodWorkers pods;
   private final PodStatusManager statuses;
   private final MirrorPodManager mirrors;
   private final Optional<StaticPodSource> staticPods;
   private final EventRecorder events;
-  private final PodEventRecorder podEvents;
   private final PodCheckpointStore checkpoints;
-  private final ApiPodSource podSource;
-  private final Informer<Pod> podInformer;
+  private final ApiPodWatcher podWatcher;
   private final Informer<Service> serviceInformer;
   private final CsiManager drivers;
   private final ContainerLogManager logs;
@@ -108,7 +98,6 @@ public final class Kubelet implements AutoCloseable {
   private final StatsHandler stats;
   private final KubeletServer server;
   private final List<PeriodicTask> tasks = new ArrayList<>();
-  private final Thread sources = Thread.ofVirtual().name("sources").unstarted(this::watchPods);
 
   /**
    * The kubelet's dependencies. The caller owns and closes them.
@@ -152,7 +141,7 @@ public final class Kubelet implements AutoCloseable {
     limitPods(deps.cgroups(), SandboxConfigBuilder.kubepodsCgroup(config), machineInfo);
 
     events = new EventRecorder(client, "kubelet", config.nodeName(), clock);
-    podEvents = new PodEventRecorder(events);
+    PodEventRecorder podEvents = new PodEventRecorder(events);
     serviceInformer = Informer.of(client.resource(Service.class)).within(ObjectBudget.OF_PROCESS);
     statuses = new PodStatusManager(client, podEvents);
     mirrors = new MirrorPodManager(client, statuses, this::activePods, this::registeredNode);
@@ -193,13 +182,12 @@ public final class Kubelet implements AutoCloseable {
             .settings()
             .staticPods()
             .map(manifestPath -> new StaticPodSource(manifestPath, config.nodeName(), pods));
-    podSource = new ApiPodSource(pods, mirrors, checkpoints, events);
-    podInformer =
-        Informer.of(
-                client.resource(Pod.class),
-                ListOptions.fields("spec.nodeName=" + config.nodeName()))
-            .within(ObjectBudget.OF_PROCESS)
-            .handler(podSource);
+    podWatcher =
+        new ApiPodWatcher(
+            client,
+            config.nodeName(),
+            serviceInformer,
+            new ApiPodSource(pods, mirrors, checkpoints, events));
     images =
         new ImageGarbageCollector(deps.runtime(), config.pauseImage(), limits, pods::pods, clock);
     evictor =
@@ -207,7 +195,7 @@ public final class Kubelet implements AutoCloseable {
             config.settings().pressure(),
             new EvictionStatsProvider(
                 config, deps.runtime(), pods::pods, machineInfo.memoryBytes(), clock),
-            new ResourceReclaimer(),
+            new NodeResourceReclaimer(pods, images, logStore, podEvents),
             clock);
     shutdown = new NodeShutdownManager(config.settings().shutdown(), pods, clock);
     node =
@@ -296,7 +284,7 @@ public final class Kubelet implements AutoCloseable {
     repeat("image-collection", images::sync);
     repeat("usage-history", stats::sampleUsage);
     repeat("certificates", certificates::check);
-    sources.start();
+    podWatcher.start();
     LOG.info("node={} event=started port={}", config.nodeName(), config.port());
     return this;
   }
@@ -330,36 +318,6 @@ public final class Kubelet implements AutoCloseable {
     return node.node();
   }
 
-  /** Watches the node's pods. Runs checkpointed ones if the API server is unreachable at start. */
-  private void watchPods() {
-    try {
-      // Sync Services first: containers get environment variables for them.
-      boolean servicesSynced = serviceInformer.awaitSync(INITIAL_SYNC_TIMEOUT);
-      podInformer.start();
-      if (!servicesSynced || !podInformer.awaitSync(INITIAL_SYNC_TIMEOUT)) {
-        List<Pod> checkpointed = checkpoints.pods();
-        LOG.warn("event=apiserver-unreachable knownPods={}", checkpointed.size());
-        checkpointed.forEach(pods::put);
-      }
-      while (!podInformer.awaitSync(Duration.ofMinutes(1))) {
-        LOG.warn("event=waiting-for-pods");
-      }
-      Set<String> currentUids = new LinkedHashSet<>();
-      podInformer.store().list().forEach(pod -> currentUids.add(pod.getMetadata().getUid()));
-      podInformer
-          .store()
-          .unreadable()
-          .forEach(pod -> currentUids.add(pod.metadata().getMetadata().getUid()));
-      checkpoints.pods().stream()
-          .map(pod -> pod.getMetadata().getUid())
-          .filter(uid -> !currentUids.contains(uid))
-          .forEach(podSource::forget);
-      pods.sourcesComplete();
-    } catch (InterruptedException closed) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   /** Returns the addresses that the kubelet server listens on. */
   public List<InetSocketAddress> addresses() {
     return server.addresses();
@@ -377,8 +335,7 @@ public final class Kubelet implements AutoCloseable {
   public void close() {
     server.close();
     streams.close();
-    sources.interrupt();
-    podInformer.close();
+    podWatcher.close();
     serviceInformer.close();
     tasks.forEach(PeriodicTask::close);
     logExporter.close();
@@ -405,26 +362,6 @@ public final class Kubelet implements AutoCloseable {
     } catch (IOException busy) {
       // Pods that are already running may exceed the limit.
       LOG.warn("cgroup={} event=pods-not-limited error={}", cgroup, busy.toString());
-    }
-  }
-
-  /** Reclaims node resources for the eviction manager. */
-  private final class ResourceReclaimer implements EvictionManager.ResourceReclaimer {
-    @Override
-    public boolean shrinkLogArchive() {
-      return logs.store().shrinkArchive();
-    }
-
-    @Override
-    public void removeUnused() {
-      pods.removeTerminatedContainers();
-      images.removeUnused();
-    }
-
-    @Override
-    public void evict(Pod pod, PodKillRequest end) {
-      podEvents.warning(pod, null, end.reason().reason(), end.reason().message());
-      pods.requestKill(pod.getMetadata().getUid(), end);
     }
   }
 }

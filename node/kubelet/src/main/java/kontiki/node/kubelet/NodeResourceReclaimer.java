@@ -1,0 +1,31 @@
+package kontiki.node.kubelet;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import kontiki.node.kubelet.logs.ContainerLogStore;
+import kontiki.node.kubelet.pod.ImageGarbageCollector;
+import kontiki.node.kubelet.pod.PodEventRecorder;
+import kontiki.node.kubelet.pod.PodKillRequest;
+import kontiki.node.kubelet.pod.PodWorkers;
+import kontiki.node.kubelet.pressure.EvictionManager;
+
+/** Reclaims node resources for the eviction manager. */
+record NodeResourceReclaimer(
+    PodWorkers pods, ImageGarbageCollector images, ContainerLogStore logs, PodEventRecorder events)
+    implements EvictionManager.ResourceReclaimer {
+  @Override
+  public boolean shrinkLogArchive() {
+    return logs.shrinkArchive();
+  }
+
+  @Override
+  public void removeUnused() {
+    pods.removeTerminatedContainers();
+    images.removeUnused();
+  }
+
+  @Override
+  public void evict(Pod pod, PodKillRequest request) {
+    events.warning(pod, null, request.reason().reason(), request.reason().message());
+    pods.requestKill(pod.getMetadata().getUid(), request);
+  }
+}
