@@ -25,6 +25,15 @@ class ApiServerCommandTest {
         assertThat(client.text("/readyz")).contains("[-]etcd failed");
         // envtest sends its first request as soon as /healthz succeeds.
         assertThat(client.text("/healthz")).contains("[-]poststarthook/bootstrap failed");
+        // These failures are part of startup, and do not use up the error budget.
+        assertThat(client.text("/readyz/etcd")).contains("[-]etcd failed");
+        assertThat(
+                client
+                    .text("/metrics")
+                    .lines()
+                    .filter(line -> line.startsWith("apiserver_request_total")))
+            .isNotEmpty()
+            .noneMatch(line -> line.contains("code=\"500\""));
       }
     }
   }

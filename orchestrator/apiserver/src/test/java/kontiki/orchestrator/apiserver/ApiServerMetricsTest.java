@@ -62,6 +62,12 @@ class ApiServerMetricsTest extends WebhookTestBase {
   }
 
   @Test
+  void healthEndpointsHaveTheirPathAsSubresource() throws Exception {
+    assertThat(client.text("/healthz")).isEqualTo("ok");
+    await(1, "apiserver_request_total", "subresource=/healthz", "verb=GET", "code=200");
+  }
+
+  @Test
   void failedStreamsDoNotCountAsReads() throws Exception {
     client.get("/api/v1/namespaces/default/pods/absent/log").rejected(404);
     String page = await(1, "apiserver_request_total", "subresource=log", "verb=CONNECT");

@@ -27,8 +27,12 @@ public final class RequestMetrics {
   static final int SERIES_MAX = 4_096;
 
   private static final int TOO_MANY_REQUESTS = 429;
+  private static final int INTERNAL_SERVER_ERROR = 500;
   private static final int GATEWAY_TIMEOUT = 504;
   private static final double[] BUCKETS = MeasuredStorage.requestBuckets();
+
+  /** As in Kubernetes, these paths are the value of the label {@code subresource}. */
+  private static final List<String> HEALTH_PATHS = List.of("/healthz", "/livez", "/readyz");
 
   /** The same bounds, from 0.05 s. */
   private static final double[] SLI_BUCKETS = Arrays.copyOfRange(BUCKETS, 2, BUCKETS.length);
@@ -62,10 +66,11 @@ public final class RequestMetrics {
     static Labels of(ApiRequest request) {
       RequestInfo info = request.info();
       String verb = verb(request);
+      String path = HEALTH_PATHS.contains(info.path()) ? info.path() : "";
       return info.resourceRequest()
           ? new Labels(
               info.group(), info.resource(), scope(info), info.subresource(), verb, info.version())
-          : new Labels("", "", "", "", verb, "");
+          : new Labels("", "", "", path, verb, "");
     }
 
     /** Drops the labels whose values clients control. */
@@ -223,9 +228,25 @@ public final class RequestMetrics {
         || (request.status() == TOO_MANY_REQUESTS && !request.isDispatched());
   }
 
+  /**
+   * Kubernetes does not count requests for a single check, such as {@code /readyz/etcd}. Failures
+   * before an endpoint's first success are part of startup, and must not use up the error budget.
+   */
+  private boolean isExcludedHealthCheck(ApiRequest request, Labels labels) {
+    String path = request.info().path();
+    if (HEALTH_PATHS.contains(path)) {
+      return request.status() == INTERNAL_SERVER_ERROR && !series.containsKey(labels);
+    }
+    int slash = path.indexOf('/', 1);
+    return slash > 0 && HEALTH_PATHS.contains(path.substring(0, slash));
+  }
+
   /** Records a finished request. Must be called in the scope of its {@link ExcludedLatency}. */
   void recordCompletion(ApiRequest request, long nanos) {
     Labels labels = Labels.of(request);
+    if (isExcludedHealthCheck(request, labels)) {
+      return;
+    }
     boolean known =
         succeeded(request) || series.containsKey(labels) || isForServedResource(request);
     Series entry =
