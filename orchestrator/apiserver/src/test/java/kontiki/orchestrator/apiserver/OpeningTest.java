@@ -135,7 +135,9 @@ class OpeningTest {
         TestClient client = new TestClient(server);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       try {
+        Future<Response> targets = threads.submit(() -> client.get("/metrics/targets"));
         assertThat(codes(threads.invokeAll(requests(client)))).containsExactly(429, 429, 429, 429);
+        assertThat(targets.get().code()).isEqualTo(429);
       } finally {
         readable.countDown();
       }

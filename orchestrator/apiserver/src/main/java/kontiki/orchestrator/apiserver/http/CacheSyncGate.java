@@ -16,9 +16,12 @@ public final class CacheSyncGate {
   /** The maximum number of waiting requests. Further ones get 429. */
   static final int WAITING_LIMIT = 2_000;
 
-  /** Health, version and metrics paths, which do not depend on the caches. */
+  /**
+   * Health, version and metrics paths, which do not depend on the caches. The list of metrics
+   * targets does: an incomplete one would make Prometheus drop targets.
+   */
   private static final Pattern EXEMPT_PATHS =
-      Pattern.compile("/(livez|readyz|healthz|version|metrics)(/.*)?");
+      Pattern.compile("(?!/metrics/targets$)/(livez|readyz|healthz|version|metrics)(/.*)?");
 
   private final CountDownLatch synced;
   private final Duration timeout;
