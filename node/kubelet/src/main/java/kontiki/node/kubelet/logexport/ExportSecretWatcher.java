@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Watches the Secret that configures export. Unlike an informer, it treats 403 as normal: an older
  * or an upstream API server does not let nodes read the Secret. One thread calls {@link #watch},
- * and any thread may call {@link #data}.
+ * and any thread may call the other methods.
  */
 final class ExportSecretWatcher {
   static final String NAMESPACE = "kube-system";
@@ -49,19 +49,31 @@ final class ExportSecretWatcher {
     return data;
   }
 
+  /** Waits until the Secret exists. */
+  synchronized void awaitData() throws InterruptedException {
+    while (data.isEmpty()) {
+      wait();
+    }
+  }
+
+  private synchronized void setData(Optional<Map<String, String>> latest) {
+    data = latest;
+    notifyAll();
+  }
+
   /** Lists and watches until the watch closes, and returns the delay before the next call. */
   Duration watch() {
     ListOptions byName = ListOptions.fields("metadata.name=" + NAME);
     try {
       ResourceList<Secret> list = secrets.list(byName);
-      data = list.items().stream().findFirst().map(ExportSecretWatcher::decode);
+      setData(list.items().stream().findFirst().map(ExportSecretWatcher::decode));
       int seconds = MIN_WATCH_SECONDS + random.nextInt(MIN_WATCH_SECONDS);
       try (Watch<Secret> watch = secrets.watch(byName.watchFrom(list.resourceVersion(), seconds))) {
         backoff.reset();
         for (WatchEvent<Secret> event = watch.next(); event != null; event = watch.next()) {
           switch (event.type()) {
-            case ADDED, MODIFIED -> data = Optional.of(decode(event.object()));
-            case DELETED -> data = Optional.empty();
+            case ADDED, MODIFIED -> setData(Optional.of(decode(event.object())));
+            case DELETED -> setData(Optional.empty());
             case BOOKMARK -> {}
           }
         }

@@ -85,8 +85,12 @@ public final class LogExporter implements AutoCloseable {
 
   /**
    * Applies the latest configuration, sends a batch, and returns the delay before the next call.
+   * Blocks while export is not configured.
    */
   public Duration sync() throws InterruptedException {
+    if (status == null) {
+      secret.awaitData();
+    }
     running.lockInterruptibly();
     try {
       Optional<Map<String, String>> latest = closed ? Optional.empty() : secret.data();

@@ -186,13 +186,21 @@ public final class PodWorkers implements AutoCloseable {
   }
 
   private void relistUntilClosed() {
+    RelistSchedule schedule = new RelistSchedule();
     try {
       while (!Thread.currentThread().isInterrupted()) {
         Thread.sleep(KubeletConfig.RELIST_PERIOD);
+        if (!schedule.isDue(hasWorkers())) {
+          continue;
+        }
         long startNanos = System.nanoTime();
         try {
+          boolean findsOrphans = sourcesComplete;
           relistOnce();
           qos.update(pods());
+          if (findsOrphans && states.isEmpty()) {
+            schedule.onRuntimeEmpty();
+          }
         } catch (CriException | IOException unreachable) {
           LOG.warn("event=relist-failed error={}", unreachable.getMessage());
         } catch (RuntimeException unexpected) {
@@ -230,6 +238,12 @@ public final class PodWorkers implements AutoCloseable {
   private Optional<PodWorker> worker(String uid) {
     synchronized (workers) {
       return Optional.ofNullable(workers.get(uid));
+    }
+  }
+
+  private boolean hasWorkers() {
+    synchronized (workers) {
+      return !workers.isEmpty();
     }
   }
 

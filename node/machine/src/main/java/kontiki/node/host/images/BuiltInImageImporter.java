@@ -25,6 +25,9 @@ public final class BuiltInImageImporter {
   private static final Logger LOG = LoggerFactory.getLogger(BuiltInImageImporter.class);
   private static final Duration PERIOD = Duration.ofSeconds(3);
 
+  /** The poll interval while the last check of every node succeeded. */
+  private static final Duration IDLE_PERIOD = Duration.ofSeconds(15);
+
   /** The poll interval while containerd first starts, because pods wait for the pause image. */
   private static final Duration STARTUP_PERIOD = Duration.ofMillis(100);
 
@@ -60,10 +63,15 @@ public final class BuiltInImageImporter {
             .toList();
     try {
       for (long round = 0; ; round++) {
-        nodes.forEach(NodeState::check);
+        Duration period = IDLE_PERIOD;
+        for (NodeState node : nodes) {
+          if (!node.check()) {
+            period = PERIOD;
+          }
+        }
         boolean isStarting =
             round < STARTUP_ROUNDS && nodes.stream().anyMatch(node -> node.isFirstCheck);
-        Thread.sleep(isStarting ? STARTUP_PERIOD : PERIOD);
+        Thread.sleep(isStarting ? STARTUP_PERIOD : period);
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
@@ -81,12 +89,14 @@ public final class BuiltInImageImporter {
       this.images = images;
     }
 
-    void check() {
+    /** Returns whether the node responded and has the images. */
+    boolean check() {
       try {
         if (Files.exists(layout.runtimeSocket(images.node()))) {
           importMissing();
           discardLeftovers();
           lastLoggedError = "";
+          return true;
         }
       } catch (CriException down) {
         // The supervisor reports and restarts a containerd that does not respond.
@@ -98,6 +108,7 @@ public final class BuiltInImageImporter {
         }
         lastLoggedError = String.valueOf(failed.getMessage());
       }
+      return false;
     }
 
     private void importMissing() throws IOException {

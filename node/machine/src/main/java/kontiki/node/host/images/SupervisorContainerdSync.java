@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class SupervisorContainerdSync {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisorContainerdSync.class);
-  private static final Duration PERIOD = Duration.ofSeconds(2);
+
+  /** Delays drop-ins and settings from other hosts. Local commands apply their changes at once. */
+  private static final Duration PERIOD = Duration.ofSeconds(5);
 
   private SupervisorContainerdSync() {}
 
