@@ -324,22 +324,6 @@ class DashboardChangesTest {
   }
 
   @Test
-  void aListAtAPastRevisionFindsAnObjectByItsExactName() {
-    create("configmaps", "default", "metadata: {name: twin}");
-    create("configmaps", "default", "metadata: {name: twin-2}");
-    Target last = create("configmaps", "kube-system", "metadata: {name: twin}");
-    String query =
-        "/configmaps?resourceVersionMatch=Exact&resourceVersion="
-            + admin.api().get(last.path()).at("metadata", "resourceVersion")
-            + "&fieldSelector=metadata.name%3D";
-    assertThat(admin.api().get("/api/v1/namespaces/default" + query + "twin").objects("items"))
-        .hasSize(1);
-    assertThat(admin.api().get("/api/v1/namespaces/default" + query + "twi").objects("items"))
-        .isEmpty();
-    assertThat(admin.api().get("/api/v1" + query + "twin").objects("items")).hasSize(2);
-  }
-
-  @Test
   @Tag("long")
   void theTimelineReachesBackPastARestartToTheCompaction(@TempDir Path own) throws IOException {
     MemoryStorage storage = new MemoryStorage();

@@ -52,6 +52,20 @@ class ReflectorRequestsTest {
   }
 
   @Test
+  void listsOneNameAtAPastRevision(ApiFixture api) throws Exception {
+    create(api, "twin", "twin-2");
+    String maps = api.namespacedPath("v1/configmaps");
+    String query =
+        "?resourceVersionMatch=Exact&resourceVersion="
+            + ApiFixture.version(api.get(maps))
+            + "&fieldSelector=metadata.name%3D";
+    create(api, "twi");
+    assertThat(api.get(maps + query + "twin").objects("items")).hasSize(1);
+    assertThat(api.get(maps + query + "twi").objects("items")).isEmpty();
+    assertThat(api.get("/api/v1/configmaps" + query + "twin").objects("items")).hasSize(1);
+  }
+
+  @Test
   void paginatesLongList(ApiFixture api) throws Exception {
     int count = PAGE + 3;
     for (int i = 0; i < count; i++) {

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Gatherers;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery.Resource;
 import kontiki.orchestrator.cli.history.PastObjectVersionReader;
@@ -50,6 +51,9 @@ final class NamespaceTimeline {
   /** The most writes that are examined, including those that turn out to change only the status. */
   private static final int MAX_EXAMINED_WRITES = 400;
 
+  private static final Comparator<Write> NEWEST_FIRST =
+      Comparator.comparingLong(Write::revision).reversed();
+  private static final int MAX_CONCURRENT_READS = 8;
   private static final int MAX_DIFF_CHARACTERS = 2 << 10;
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
@@ -91,7 +95,7 @@ final class NamespaceTimeline {
                     resource, (_, old) -> isUsable(old) ? old : start(resource, range)))
             .toList();
     long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-    Queue<Write> writes = new PriorityQueue<>(Comparator.comparingLong(Write::revision).reversed());
+    Queue<Write> writes = new PriorityQueue<>(NEWEST_FIRST);
     boolean complete = true;
     for (Follower follower : all) {
       complete &= await(follower, deadline) && !follower.writes().isIncomplete();
@@ -207,41 +211,51 @@ final class NamespaceTimeline {
 
   /** Turns writes into changes, newest first. */
   private History examine(Queue<Write> writes, String end) {
-    Map<Write, Examined> known = examined;
+    Map<Write, Examined> known = prefetch(writes);
     Map<Write, Examined> used = new HashMap<>();
     Map<Target, Boolean> exists = new HashMap<>();
     List<Change> changes = new ArrayList<>();
-    try {
-      while (!writes.isEmpty()
-          && changes.size() < History.MAX_CHANGES
-          && used.size() < MAX_EXAMINED_WRITES) {
-        Write write = writes.remove();
-        Target target = write.target();
-        if (used.containsKey(write)) {
-          continue;
-        }
-        Examined result = known.containsKey(write) ? known.get(write) : examine(write);
-        used.put(write, result);
-        boolean present =
-            exists.computeIfAbsent(
-                target, _ -> result.change().filter(one -> one.type().equals("deleted")).isEmpty());
-        result
-            .change()
-            .map(one -> allowsUndo(target, present) ? one : one.withoutUndo())
-            .ifPresent(changes::add);
-        if (write.searchBack() && result.previousRevision() > 0) {
-          writes.add(new Write(result.previousRevision(), target, true));
-        }
+    while (!writes.isEmpty()
+        && changes.size() < History.MAX_CHANGES
+        && used.size() < MAX_EXAMINED_WRITES) {
+      Write write = writes.remove();
+      Target target = write.target();
+      Examined result = known.computeIfAbsent(write, this::examine);
+      if (used.put(write, result) != null) {
+        continue;
       }
-      return new History(changes, writes.isEmpty() ? end : History.LIMIT);
-    } catch (ApiException e) {
-      if (e.isGone()) {
-        return new History(changes, History.COMPACTED);
+      boolean present =
+          exists.computeIfAbsent(
+              target, _ -> result.change().filter(one -> one.type().equals("deleted")).isEmpty());
+      result
+          .change()
+          .map(one -> allowsUndo(target, present) ? one : one.withoutUndo())
+          .ifPresent(changes::add);
+      if (write.searchBack() && result.previousRevision() > 0) {
+        writes.add(new Write(result.previousRevision(), target, true));
       }
-      throw e;
-    } finally {
-      examined = used;
     }
+    known.keySet().removeIf(write -> !used.containsKey(write) && !writes.contains(write));
+    examined = known;
+    return new History(changes, writes.isEmpty() ? end : History.LIMIT);
+  }
+
+  /**
+   * Returns the writes that are already examined, and the newest others, which it reads
+   * concurrently.
+   */
+  private Map<Write, Examined> prefetch(Queue<Write> writes) {
+    Map<Write, Examined> previous = examined;
+    Map<Write, Examined> known = new HashMap<>(previous);
+    writes.stream()
+        .sorted(NEWEST_FIRST)
+        .limit(History.MAX_CHANGES)
+        .filter(write -> !previous.containsKey(write))
+        .gather(
+            Gatherers.mapConcurrent(
+                MAX_CONCURRENT_READS, write -> Map.entry(write, examine(write))))
+        .forEach(entry -> known.put(entry.getKey(), entry.getValue()));
+    return known;
   }
 
   private Examined examine(Write write) {
@@ -252,8 +266,9 @@ final class NamespaceTimeline {
       before = versions.at(write.revision() - 1).orElse(null);
       after = versions.at(write.revision()).orElse(null);
     } catch (ApiException e) {
-      if (e.isForbidden() || e.isNotFound()) {
-        return new Examined(Optional.empty(), 0); // The user's rights or the CRD have been removed.
+      if (e.isGone() || e.isForbidden() || e.isNotFound()) {
+        // The revision has been compacted, or the user's rights or the CRD have been removed.
+        return new Examined(Optional.empty(), 0);
       }
       throw e;
     }
