@@ -64,6 +64,8 @@ export interface Overview {
   memory: Capacity;
   /** Pods, Deployments, StatefulSets, DaemonSets and Jobs, if the user may list them. */
   workloads: { resource: string; kind: string; total: number; healthy: number }[];
+  /** More pages are being read, so the numbers are too low. */
+  loading?: boolean;
 }
 
 export interface Capacity {
@@ -223,6 +225,8 @@ export interface Usage {
   points: { time: string; cpu: number; memory: number }[];
   cpuLimit?: number;
   memoryLimit?: number;
+  /** Nodes that did not respond. Their pods are missing from the sum. */
+  failedNodes?: string[];
 }
 
 export interface ControlPlane {

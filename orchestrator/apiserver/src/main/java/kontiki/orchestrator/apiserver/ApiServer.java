@@ -20,7 +20,6 @@ import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaultsEnsurer;
 import kontiki.orchestrator.apiserver.fairness.FlowControlLoop;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
-import kontiki.orchestrator.apiserver.health.CertificateMetrics;
 import kontiki.orchestrator.apiserver.monitoring.MetricsTargets;
 import kontiki.orchestrator.apiserver.reload.ConfigReloaderGroup;
 import kontiki.orchestrator.apiserver.status.StatusException;
@@ -137,9 +136,9 @@ public final class ApiServer implements AutoCloseable {
     return server;
   }
 
-  /** Adds the expiry times of the certificates in a PKI directory to {@code /metrics}. */
+  /** Also reports the expiry times of the certificates in a PKI directory. */
   void exportCertificates(Path directory) {
-    handlers.metrics.add(out -> CertificateMetrics.writeLocal(out, directory));
+    handlers.certificates.includeLocal(directory);
   }
 
   private ApiServerHealthChecks health() {

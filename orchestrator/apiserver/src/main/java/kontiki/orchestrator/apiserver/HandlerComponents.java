@@ -1,6 +1,8 @@
 package kontiki.orchestrator.apiserver;
 
+import io.grpc.ManagedChannel;
 import java.io.IOException;
+import java.net.URI;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
@@ -15,6 +17,7 @@ import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
 import kontiki.orchestrator.apiserver.health.BackupMetrics;
 import kontiki.orchestrator.apiserver.health.CertificateMetrics;
+import kontiki.orchestrator.apiserver.health.ControlPlaneStatusRoutes;
 import kontiki.orchestrator.apiserver.health.ServerVersion;
 import kontiki.orchestrator.apiserver.http.ApiServerAccessLog;
 import kontiki.orchestrator.apiserver.http.CacheSyncGate;
@@ -37,6 +40,7 @@ import kontiki.orchestrator.apiserver.monitoring.MetricsTargets;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.storage.DatastoreEndpointProbe;
+import kontiki.orchestrator.apiserver.storage.DatastoreMemberReader;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
 import kontiki.orchestrator.apiserver.usage.UsageHistoryRoutes;
 import kontiki.pki.transport.GrpcChannels;
@@ -59,6 +63,7 @@ final class HandlerComponents {
   final ConnectRoutes connections;
   final FlowControl flowControl;
   final MetricsRegistry metrics;
+  final CertificateMetrics certificates;
   private final RequestMetrics requests;
 
   private final ApiServerConfiguration configuration;
@@ -106,6 +111,7 @@ final class HandlerComponents {
             registry.cache("prioritylevelconfigurations.flowcontrol.apiserver.k8s.io"),
             flows);
     this.requests = new RequestMetrics(core.aggregation::catalog, clock);
+    this.certificates = new CertificateMetrics(registry.cache("nodes"));
     this.metrics =
         new MetricsRegistry()
             .add(JvmProcessMetrics::write)
@@ -116,7 +122,7 @@ final class HandlerComponents {
             .add(flowControl::writeMetrics)
             .add(audit::writeMetrics)
             .add(new BackupMetrics(registry.cache("configmaps"))::write)
-            .add(new CertificateMetrics(registry.cache("nodes"))::write);
+            .add(certificates::write);
     this.routes = new ResourceRoutes(registry, special.subresources(), responses, tables, random);
   }
 
@@ -124,6 +130,7 @@ final class HandlerComponents {
   HandlerChain handlerChain(
       ApiServerHealthChecks health, String address, MetricsTargets metricsTargets) {
     ResourceRegistry registry = core.registry;
+    List<URI> datastoreEndpoints = configuration.store().endpoints();
     String keysUri = configuration.accounts().jwksUri();
     NonResourceRoutes paths =
         new NonResourceRoutes(
@@ -145,6 +152,9 @@ final class HandlerComponents {
         new RequestDispatcher(
             List.of(
                 metricsTargets.routes(new KubeletConnector(registry, kubeletClient), paths),
+                new ControlPlaneStatusRoutes(
+                    new DatastoreMemberReader(datastoreEndpoints, this::openDatastore),
+                    certificates),
                 new UsageHistoryRoutes(registry, new KubeletConnector(registry, kubeletClient)),
                 new LogSearchRoute(
                     registry,
@@ -156,7 +166,7 @@ final class HandlerComponents {
                 new ComponentStatusRoutes(
                     registry,
                     core.feed::problem,
-                    datastoreProbe(configuration.store()),
+                    new DatastoreEndpointProbe(datastoreEndpoints, this::openDatastore),
                     responses,
                     clock),
                 new ResourceMetricsRoutes(
@@ -166,10 +176,8 @@ final class HandlerComponents {
         responses);
   }
 
-  private static DatastoreEndpointProbe datastoreProbe(ApiServerConfiguration.Store store) {
-    return new DatastoreEndpointProbe(
-        store.endpoints(),
-        endpoint -> GrpcChannels.open(List.of(endpoint), ApiServer.storeIdentity(store)));
+  private ManagedChannel openDatastore(URI endpoint) {
+    return GrpcChannels.open(List.of(endpoint), ApiServer.storeIdentity(configuration.store()));
   }
 
   private static @Nullable HttpsClient kubeletClient(

@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -34,15 +35,22 @@ class AlertMetricsTest {
   @Test
   void exportsLocalCertificatesAndSkipsAMissingDirectory() throws Exception {
     PkiDirectory pki = EtcdProcess.createPki(directory);
-    MetricsWriter out = new MetricsWriter();
+    try (TestApiServer server = TestApiServer.start(directory, pki, new MemoryStorage());
+        TestClient admin = new TestClient(server)) {
+      server.server().exportCertificates(directory.resolve("missing"));
+      assertThat(admin.text("/metrics")).doesNotContain("kontiki_certificate");
 
-    CertificateMetrics.writeLocal(out, directory.resolve("missing"));
-    assertThat(out.text()).isEmpty();
-
-    CertificateMetrics.writeLocal(out, pki.root());
-    assertThat(out.text().lines())
-        .filteredOn(line -> line.contains("machine=\"localhost\""))
-        .isNotEmpty()
-        .hasSameSizeAs(CertificateEnds.of(pki).all());
+      server.server().exportCertificates(pki.root());
+      List<CertificateEnds.End> expected = CertificateEnds.of(pki).all();
+      assertThat(admin.text("/metrics").lines())
+          .filteredOn(line -> line.contains("machine=\"localhost\""))
+          .isNotEmpty()
+          .hasSameSizeAs(expected);
+      assertThat(admin.get("/control-plane/certificates").ok().objects("items"))
+          .map(one -> one.string("set") + "/" + one.string("name") + " " + one.string("expires"))
+          .containsExactlyInAnyOrderElementsOf(expected.stream().map(end -> end + " " + end.until()).toList());
+      admin.as("alice").get("/control-plane/certificates").rejected(403);
+      admin.as("alice").get("/control-plane/members").rejected(403);
+    }
   }
 }

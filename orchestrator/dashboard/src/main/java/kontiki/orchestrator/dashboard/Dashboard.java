@@ -9,11 +9,16 @@ import kontiki.orchestrator.dashboard.change.ActionRunner;
 import kontiki.orchestrator.dashboard.change.ObjectHistory;
 import kontiki.orchestrator.dashboard.change.Timeline;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
+import kontiki.orchestrator.dashboard.list.ListRoute;
 import kontiki.orchestrator.dashboard.object.EventsRoute;
 import kontiki.orchestrator.dashboard.object.ObjectGraphReader;
 import kontiki.orchestrator.dashboard.object.ObjectRoute;
 import kontiki.orchestrator.dashboard.object.TreeRoute;
 import kontiki.orchestrator.dashboard.object.WhyRoute;
+import kontiki.orchestrator.dashboard.overview.ClusterRoute;
+import kontiki.orchestrator.dashboard.overview.ControlPlaneRoute;
+import kontiki.orchestrator.dashboard.overview.OverviewRoute;
+import kontiki.orchestrator.dashboard.overview.UsageRoute;
 import kontiki.orchestrator.dashboard.problems.ProblemsRoute;
 import kontiki.orchestrator.dashboard.server.RequestHandler;
 import kontiki.orchestrator.dashboard.server.Route;
@@ -25,6 +30,8 @@ import kontiki.pki.transport.TlsServer;
 /** A running dashboard: its listener on loopback, and its routes. Thread-safe. */
 public final class Dashboard implements AutoCloseable {
   private final Sessions sessions;
+  private final ListRoute lists;
+  private final OverviewRoute overview;
   private final TlsServer server;
 
   /**
@@ -34,6 +41,8 @@ public final class Dashboard implements AutoCloseable {
    */
   public Dashboard(ClusterAccess cluster, int port) throws IOException {
     this.sessions = new Sessions(cluster.clock());
+    this.lists = new ListRoute(cluster);
+    this.overview = new OverviewRoute(cluster);
     this.server =
         TlsServer.builder()
             .listenPlain(new InetSocketAddress("127.0.0.1", port))
@@ -46,7 +55,11 @@ public final class Dashboard implements AutoCloseable {
     Map<String, Route> routes = new HashMap<>();
     ObjectHistory history = new ObjectHistory(cluster);
     // Lists and summaries
-    routes.put("cluster", new Route.Query(_ -> Map.of("version", cluster.version())));
+    routes.put("cluster", new Route.Query(new ClusterRoute(cluster)::get));
+    routes.put("list", new Route.Query(lists::get));
+    routes.put("overview", new Route.Query(overview::get));
+    routes.put("usage", new Route.Query(new UsageRoute(cluster)::get));
+    routes.put("control-plane", new Route.Query(new ControlPlaneRoute(cluster)::get));
 
     // One object
     ObjectGraphReader graphs = new ObjectGraphReader(cluster);
@@ -80,5 +93,7 @@ public final class Dashboard implements AutoCloseable {
   @Override
   public void close() {
     server.close();
+    lists.close();
+    overview.close();
   }
 }

@@ -69,7 +69,8 @@ public final class HumanDuration {
     return then == null ? "<unknown>" : of(Duration.between(then, now));
   }
 
-  static @Nullable Instant parse(@Nullable String time) {
+  /** Parses an RFC 3339 timestamp. Returns null if it is missing or malformed. */
+  public static @Nullable Instant parse(@Nullable String time) {
     if (time == null || time.isEmpty()) {
       return null;
     }

@@ -109,9 +109,14 @@ public final class CtlApiConnection implements AutoCloseable {
     }
   }
 
+  /** Like {@link #stream}, but returns the response whatever its status is. */
+  public ApiTransport.Answer open(String path, String accept) {
+    return client.raw(ApiRequest.get(path).withHeader("Accept", accept));
+  }
+
   /** Opens a watch or log stream, or throws ApiException. Closing the response cancels it. */
   public ApiTransport.Answer stream(String path, String accept) {
-    ApiTransport.Answer response = client.raw(ApiRequest.get(path).withHeader("Accept", accept));
+    ApiTransport.Answer response = open(path, accept);
     if (response.status() < 300) {
       return response;
     }
