@@ -38,7 +38,11 @@ final class ComponentProcess implements AutoCloseable {
    */
   static ComponentProcess start(Path directory, String levels, List<String> arguments)
       throws IOException {
-    String name = arguments.getFirst();
+    return launch(directory, arguments.getFirst(), levels, command(arguments));
+  }
+
+  /** Returns the command line that runs Kontiki with these arguments. */
+  static List<String> command(List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
@@ -52,7 +56,7 @@ final class ComponentProcess implements AutoCloseable {
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
             Main.class.getName()));
     command.addAll(arguments);
-    return launch(directory, name, levels, command);
+    return command;
   }
 
   /** Runs a complete command line. Its log is NAME.log in the directory. */

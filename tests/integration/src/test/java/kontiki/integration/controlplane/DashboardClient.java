@@ -29,8 +29,17 @@ final class DashboardClient implements AutoCloseable {
   DashboardClient(KubeConfig config, boolean readOnly, InstantSource clock) throws IOException {
     cluster = new ClusterAccess(config, config.namespace(), readOnly, clock);
     dashboard = new Dashboard(cluster, 0);
-    String code = dashboard.newLink().getFragment().substring("code=".length());
-    secret = send(withBody(request("session"), JsonObject.of("code", code))).string("secret");
+    secret = send(withBody(request("session"), JsonObject.of("code", newCode()))).string("secret");
+  }
+
+  String newCode() {
+    return dashboard.newLink().getFragment().substring("code=".length());
+  }
+
+  /** Takes a route with its query. */
+  DashboardSocket socket(String route) {
+    return new DashboardSocket(
+        http, URI.create("ws://" + address().getAuthority() + "/api/" + route), secret);
   }
 
   URI address() {

@@ -106,15 +106,6 @@ final class FakeKubelet implements AutoCloseable {
     }
   }
 
-  private static SpdyPeer spdy(HttpExchange exchange, String protocol) throws IOException {
-    return new SpdyPeer(
-        exchange.upgrade(
-            Headers.of(
-                "connection", "Upgrade",
-                "upgrade", "SPDY/3.1",
-                "x-stream-protocol-version", protocol)));
-  }
-
   private void command(HttpExchange exchange) throws Exception {
     List<String> command = exchange.query().getOrDefault("command", List.of("cat"));
     if (command.getFirst().equals("gone")) {
@@ -126,7 +117,7 @@ final class FakeKubelet implements AutoCloseable {
       webSocket(exchange, offered.getFirst(), command);
       return;
     }
-    SpdyPeer peer = spdy(exchange, "v4.channel.k8s.io");
+    SpdyPeer peer = SpdyPeer.upgrade(exchange, "v4.channel.k8s.io");
     int wanted = 1;
     // A terminal merges stdout and stderr, and has a resize stream.
     String second = exchange.query("tty").isPresent() ? "tty" : "error";
@@ -196,7 +187,7 @@ final class FakeKubelet implements AutoCloseable {
       webSocket(exchange, "v4.channel.k8s.io", List.of("port", exchange.rawQuery()));
       return;
     }
-    SpdyPeer peer = spdy(exchange, "portforward.k8s.io");
+    SpdyPeer peer = SpdyPeer.upgrade(exchange, "portforward.k8s.io");
     List<SpdyPeer.Stream> pair = new ArrayList<>();
     while (!exchange.isClosed()) {
       SpdyPeer.Stream stream;

@@ -19,9 +19,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import kontiki.pki.transport.Duplex;
+import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.HttpExchange;
 
 /** The server side of SPDY/3.1 as container runtimes implement it: the client opens the streams. */
-final class SpdyPeer {
+public final class SpdyPeer {
   private static final long WITHIN_SECONDS = 30;
 
   private final Duplex pipe;
@@ -37,8 +39,21 @@ final class SpdyPeer {
     Thread.startVirtualThread(this::read);
   }
 
+  /** Accepts a request's upgrade. */
+  public static SpdyPeer upgrade(HttpExchange exchange, String protocol) throws IOException {
+    return new SpdyPeer(
+        exchange.upgrade(
+            Headers.of(
+                "connection",
+                "Upgrade",
+                "upgrade",
+                "SPDY/3.1",
+                "x-stream-protocol-version",
+                protocol)));
+  }
+
   /** One stream and its received data in order, terminated by an empty element. */
-  final class Stream {
+  public final class Stream {
     private final BlockingQueue<Optional<byte[]>> received = new LinkedBlockingQueue<>();
     private final int id;
     private final Map<String, String> headers;
@@ -48,17 +63,17 @@ final class SpdyPeer {
       this.headers = headers;
     }
 
-    String header(String name) {
+    public String header(String name) {
       return headers.getOrDefault(name, "");
     }
 
     /** Returns the next chunk, or empty if the client has closed the stream. */
-    Optional<byte[]> take() throws InterruptedException {
+    public Optional<byte[]> take() throws InterruptedException {
       Optional<byte[]> piece = received.poll(WITHIN_SECONDS, TimeUnit.SECONDS);
       return piece == null ? Optional.empty() : piece;
     }
 
-    void write(byte[] content, boolean last) throws IOException {
+    public void write(byte[] content, boolean last) throws IOException {
       DefaultSpdyDataFrame data = new DefaultSpdyDataFrame(id, Unpooled.copiedBuffer(content));
       data.setLast(last);
       send(data);
@@ -66,7 +81,7 @@ final class SpdyPeer {
   }
 
   /** Returns the next stream that the client opens. */
-  Stream accept() throws InterruptedException, IOException {
+  public Stream accept() throws InterruptedException, IOException {
     Stream stream = opened.poll(WITHIN_SECONDS, TimeUnit.SECONDS);
     if (stream == null) {
       throw new IOException("the client opens no stream");

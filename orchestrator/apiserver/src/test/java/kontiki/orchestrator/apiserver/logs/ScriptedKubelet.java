@@ -76,21 +76,21 @@ public final class ScriptedKubelet implements AutoCloseable {
   }
 
   /** Starts a response. */
-  ResponseBody open(HttpExchange exchange, LogItem... items) throws IOException {
+  public ResponseBody open(HttpExchange exchange, LogItem... items) throws IOException {
     requests.add(NodeLogRequest.parse(exchange.body().readAllBytes()));
     ResponseBody body = exchange.stream(200, Headers.empty());
     write(body, items);
     return body;
   }
 
-  static void write(ResponseBody body, LogItem... items) throws IOException {
+  public static void write(ResponseBody body, LogItem... items) throws IOException {
     for (LogItem item : items) {
       body.write(LogWireFormat.encode(item));
     }
     body.flush();
   }
 
-  static void awaitDisconnect(HttpExchange exchange) throws InterruptedException {
+  public static void awaitDisconnect(HttpExchange exchange) throws InterruptedException {
     CountDownLatch closed = new CountDownLatch(1);
     exchange.onClose(closed::countDown);
     closed.await();
