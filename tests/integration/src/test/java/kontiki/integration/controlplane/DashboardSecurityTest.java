@@ -34,6 +34,7 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.transport.internal.proxy.HttpHead;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -352,6 +353,7 @@ class DashboardSecurityTest {
   }
 
   @Test
+  @Tag("long")
   void noRandomRequestCausesAnInternalError() throws Exception {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);

@@ -30,6 +30,7 @@ import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.ResponseBody;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -239,6 +240,7 @@ class DashboardStreamsTest {
   }
 
   @Test
+  @Tag("long")
   void limitsOpenSocketsAndStopsTheirShellsWhenTheyClose() throws Exception {
     BlockingQueue<String> commands = new LinkedBlockingQueue<>();
     kubelet.handles(exchange -> {
