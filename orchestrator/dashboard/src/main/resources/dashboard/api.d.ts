@@ -153,7 +153,16 @@ export interface ObjectSummary {
   annotations: Record<string, string>;
   conditions: { type: string; status: string; reason: string; message: string; time?: string }[];
   /** Of a pod, or of a workload's template. `state` is empty for a template. */
-  containers: { name: string; image: string; init: boolean; health: Health; state: string; message: string; restarts: number; resources: string }[];
+  containers: {
+    name: string;
+    image: string;
+    init: boolean;
+    health: Health;
+    state: string;
+    message: string;
+    restarts: number;
+    resources: string;
+  }[];
   /** Of a ConfigMap or Secret, decoded. */
   data: Record<string, string>;
   /** Without managedFields. */
@@ -231,7 +240,18 @@ export interface Usage {
 
 export interface ControlPlane {
   checks: { name: string; ok: boolean }[];
-  members: { name: string; endpoint: string; version: string; leader: boolean; learner: boolean; sizeBytes?: number; inUseBytes?: number; quotaBytes?: number; alarms: string[]; error?: string }[];
+  members: {
+    name: string;
+    endpoint: string;
+    version: string;
+    leader: boolean;
+    learner: boolean;
+    sizeBytes?: number;
+    inUseBytes?: number;
+    quotaBytes?: number;
+    alarms: string[];
+    error?: string;
+  }[];
   certificates: { set: string; name: string; machine: string; expires: string }[];
   backup: { lastSuccess?: string; lastFailure?: string };
   /** The sections that could not be read. */
@@ -266,7 +286,10 @@ export interface ActionResult {
  */
 export interface Streams {
   /** Sends the last `tail` matching lines of a pod or workload, then follows. `previous` reads a pod's previous run, and ends. */
-  logs: { params: Target & { container: string; search: string; tail: number; previous: boolean }; message: LogMessage };
+  logs: {
+    params: Target & { container: string; search: string; tail: number; previous: boolean };
+    message: LogMessage;
+  };
   /** Binary messages are the terminal's input and output. The page sends its size as text: {"columns": 80, "rows": 24}. */
   terminal: { params: Target & { container: string }; message: TerminalMessage };
 }

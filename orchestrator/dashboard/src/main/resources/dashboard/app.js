@@ -31,9 +31,13 @@ export function App() {
   if (cluster && start !== undefined) return html`<${Layout} cluster=${cluster} namespace=${namespace} path=${path} />`;
   return html`<main class="alone">
     <${PageHeader} title="Kontiki" />
-    ${polled.failure?.reason === "NoSession"
-      ? html`<${Placeholder} icon="lock" title=${t("Open a new link")}>${t("A link works only once. Press Enter in the terminal where kontiki dashboard runs to get another.")}<//>`
-      : loaded(polled, () => null)}
+    ${
+      polled.failure?.reason === "NoSession"
+        ? html`<${Placeholder} icon="lock" title=${t("Open a new link")}
+            >${t("A link works only once. Press Enter in the terminal where kontiki dashboard runs to get another.")}<//
+          >`
+        : loaded(polled, () => null)
+    }
   </main>`;
 }
 
@@ -67,8 +71,8 @@ function Layout({ cluster, namespace, path }) {
 /** @param {{cluster: Cluster, namespace: string, path: string[]}} props */
 function View({ cluster, namespace, path }) {
   const [view = "", resource = "", objectNamespace = "", name = "", tab = "summary"] = path;
-  /** @type {[unknown, unknown]} */
-  const [error] = useErrorBoundary(reportError);
+  /** @type {unknown} */
+  const error = useErrorBoundary(reportError)[0];
   if (error instanceof Error) return html`<${Failed} failure=${{ reason: "InternalError", message: error.message }} />`;
   switch (view) {
     case "":
@@ -82,7 +86,10 @@ function View({ cluster, namespace, path }) {
     case "list":
       return html`<${ListView} cluster=${cluster} namespace=${namespace} resource=${resource} />`;
     case "object":
-      return html`<${ObjectView} target=${{ resource, namespace: objectNamespace === "-" ? "" : objectNamespace, name }} tab=${tab} />`;
+      return html`<${ObjectView}
+        target=${{ resource, namespace: objectNamespace === "-" ? "" : objectNamespace, name }}
+        tab=${tab}
+      />`;
     default:
       return html`<${PageHeader} title=${t("Not found")} />`;
   }
@@ -91,9 +98,13 @@ function View({ cluster, namespace, path }) {
 function OutageBanner() {
   const [first] = outages.use().toSorted((a, b) => Date.parse(a.since) - Date.parse(b.since));
   if (!first) return null;
-  const cause = first.failure.reason === "Stopped" ? t("Check that kontiki dashboard is still running.") : t("The API server does not respond.");
+  const cause =
+    first.failure.reason === "Stopped"
+      ? t("Check that kontiki dashboard is still running.")
+      : t("The API server does not respond.");
   return html`<${Notice} icon="disconnected">
-    <strong>${t("Disconnected since {time}.", { time: clockTime(first.since) })}</strong> ${cause}${" "}${t("What you see may be out of date.")}
+    <strong>${t("Disconnected since {time}.", { time: clockTime(first.since) })}</strong>
+    ${cause}${" "}${t("What you see may be out of date.")}
   <//>`;
 }
 

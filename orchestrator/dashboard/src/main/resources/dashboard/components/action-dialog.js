@@ -38,7 +38,9 @@ export function Actions() {
     return () => clearTimeout(timer);
   }, [done]);
   return html`${proposal && html`<${ActionDialog} proposal=${proposal} onDone=${() => setDone(proposal)} />`}
-    <div role="status">${done && html`<div class="toast"><${Icon} name="ok" />${t("Done: {action}", { action: title(done) })}</div>`}</div>`;
+    <div role="status">
+      ${done && html`<div class="toast"><${Icon} name="ok" />${t("Done: {action}", { action: title(done) })}</div>`}
+    </div>`;
 }
 
 /** @param {Proposal} proposal */
@@ -81,15 +83,33 @@ function ActionDialog({ proposal, onDone }) {
 
   return html`<dialog ref=${dialog} aria-labelledby="action-title" onClose=${() => proposed.set(undefined)}>
     <h2 id="action-title">${title(proposal)}</h2>
-    <p class="muted">${namespace && `${t("Namespace")} ${namespace} · `}${t("This is a dry run. Nothing has changed yet.")}</p>
-    ${request.action === "scale" &&
-    html`<label class="row">${t("Replicas")}<input type="number" min="0" required autofocus defaultValue=${proposal.request.replicas} onInput=${onReplicas} /></label>`}
+    <p class="muted">
+      ${namespace && `${t("Namespace")} ${namespace} · `}${t("This is a dry run. Nothing has changed yet.")}
+    </p>
+    ${
+      request.action === "scale" &&
+      html`<label class="row"
+        >${t("Replicas")}<input
+          type="number"
+          min="0"
+          required
+          autofocus
+          defaultValue=${proposal.request.replicas}
+          onInput=${onReplicas}
+      /></label>`
+    }
     ${failure && html`<${Notice} icon="error">${failure.message}<//>`}
     ${preview ? html`<${Preview} preview=${preview} />` : !failure && html`<${Loading} />`}
     <div class="row end">
       <button autofocus onClick=${() => dialog.current?.close()}>${t("Cancel")}</button>
       ${failure && !request.fingerprint && html`<button onClick=${() => setRequest({ ...request })}>${t("Repeat the dry run")}</button>`}
-      <button class=${request.action === "delete" ? "danger" : "primary"} disabled=${busy || !preview?.fields.length} onClick=${confirm}>${proposal.verb}</button>
+      <button
+        class=${request.action === "delete" ? "danger" : "primary"}
+        disabled=${busy || !preview?.fields.length}
+        onClick=${confirm}
+      >
+        ${proposal.verb}
+      </button>
     </div>
   </dialog>`;
 }

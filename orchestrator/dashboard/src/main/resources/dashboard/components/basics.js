@@ -21,7 +21,10 @@ export function PageHeader({ title, above, beside, children }) {
   return html`<div class="page-header">
     <div>
       ${above && html`<p class="muted">${above}</p>`}
-      <div class="row"><h1>${title}</h1>${beside}</div>
+      <div class="row">
+        <h1>${title}</h1>
+        ${beside}
+      </div>
     </div>
     <div class="row">${children}</div>
   </div>`;
@@ -30,7 +33,10 @@ export function PageHeader({ title, above, beside, children }) {
 /** @param {{title: string, tools?: Content, children: Content}} props */
 export function Card({ title, tools, children }) {
   return html`<section class="card">
-    <div class="card-header"><h2>${title}</h2>${tools}</div>
+    <div class="card-header">
+      <h2>${title}</h2>
+      ${tools}
+    </div>
     ${children}
   </section>`;
 }
@@ -61,27 +67,48 @@ export function Time({ value }) {
 export function Table({ columns, rows, label }) {
   return html`<div class="scroll" tabindex="0" role="group" aria-label=${label}>
     <table>
-      <thead><tr>${columns.map((name) => html`<th scope="col">${name}</th>`)}</tr></thead>
-      <tbody>${rows.map((cells) => html`<tr>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</tbody>
+      <thead>
+        <tr>
+          ${columns.map((name) => html`<th scope="col">${name}</th>`)}
+        </tr>
+      </thead>
+      <tbody>
+        ${rows.map(
+          (cells) =>
+            html`<tr>
+              ${cells.map((cell) => html`<td>${cell}</td>`)}
+            </tr>`,
+        )}
+      </tbody>
     </table>
   </div>`;
 }
 
 /** @param {{entries: [string, Content][]}} props */
 export function Definitions({ entries }) {
-  return html`<dl>${entries.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
+  return html`<dl>
+    ${entries.map(
+      ([name, value]) =>
+        html`<dt>${name}</dt>
+          <dd>${value}</dd>`,
+    )}
+  </dl>`;
 }
 
 /** @param {{value: number, max: number, health?: Health}} props */
 export function Meter({ value, max, health = "none" }) {
-  return html`<div class="meter ${health}"><div style=${{ width: `${Math.min(100, (100 * value) / (max || 1))}%` }} /></div>`;
+  return html`<div class="meter ${health}">
+    <div style=${{ width: `${Math.min(100, (100 * value) / (max || 1))}%` }} />
+  </div>`;
 }
 
 /** @param {{text: string}} props */
 export function CopyButton({ text }) {
   const [copied, setCopied] = useState("");
   const copy = () => navigator.clipboard.writeText(text).then(() => setCopied(text));
-  return html`<button onClick=${copy}><${Icon} name=${copied === text ? "ok" : "copy"} />${copied === text ? t("Copied") : t("Copy")}</button>`;
+  return html`<button onClick=${copy}>
+    <${Icon} name=${copied === text ? "ok" : "copy"} />${copied === text ? t("Copied") : t("Copy")}
+  </button>`;
 }
 
 /**
@@ -99,7 +126,16 @@ export function QueryField({ name, label }) {
     clearTimeout(timer.current);
     timer.current = setTimeout(() => setQuery({ [name]: text || undefined, page: undefined }), TYPING_PAUSE_MILLIS);
   };
-  return html`<input id=${name} type="search" spellcheck=${false} autocomplete="off" aria-label=${label} placeholder=${label} value=${typed} onInput=${onInput} />`;
+  return html`<input
+    id=${name}
+    type="search"
+    spellcheck=${false}
+    autocomplete="off"
+    aria-label=${label}
+    placeholder=${label}
+    value=${typed}
+    onInput=${onInput}
+  />`;
 }
 
 /**

@@ -10,25 +10,27 @@ import { Placeholder } from "./states.js";
 
 /**
  * The changes to one object, or with `linked` to many.
- * @param {{history: History, linked?: boolean, reveal?: boolean}} props
+ * @param {{history: History, linked?: boolean, withNamespace?: boolean, reveal?: boolean}} props
  */
-export function ChangeList({ history: { changes, end }, linked, reveal }) {
+export function ChangeList({ history: { changes, end }, ...options }) {
   const ends = {
     created: t("Nothing changed before this."),
     compacted: t("The datastore has compacted older revisions."),
     limit: t("Older changes are not shown."),
   };
-  if (!changes.length) return html`<div class="card"><${Placeholder} icon="history" title=${t("No changes")}>${ends[end]}<//></div>`;
+  if (!changes.length)
+    return html`<div class="card"><${Placeholder} icon="history" title=${t("No changes")}>${ends[end]}<//></div>`;
   return html`<ol class="timeline">
       ${changes.map(
-        (change) => html`<li key=${change.revision} class=${change.type}><${ChangeEntry} change=${change} linked=${linked} reveal=${reveal} /></li>`,
+        (change) =>
+          html`<li key=${change.revision} class=${change.type}><${ChangeEntry} change=${change} ...${options} /></li>`,
       )}
     </ol>
     <p class="muted">${ends[end]}</p>`;
 }
 
-/** @param {{change: Change, linked?: boolean, reveal?: boolean}} props */
-export function ChangeEntry({ change, linked, reveal }) {
+/** @param {{change: Change, linked?: boolean, withNamespace?: boolean, reveal?: boolean}} props */
+export function ChangeEntry({ change, linked, withNamespace, reveal }) {
   const { ref, type, fields, undoRevision } = change;
   const verb = type === "deleted" ? t("Restore") : t("Undo");
   const undo = () => propose({ verb, object: ref, request: { action: "undo", revision: undoRevision, reveal } });
@@ -38,13 +40,23 @@ export function ChangeEntry({ change, linked, reveal }) {
     <div class="row">
       <span class="badge ${type}">${types[type]}</span>
       ${linked && html`<${ObjectLink} to=${ref} view="history" />`}
-      <span class="muted facts">
+      ${withNamespace && ref.namespace && html`<span class="badge">${ref.namespace}</span>`}
+      <span class="muted facts push">
         <${Time} value=${change.time} />
         ${change.manager && html`<span title=${t("The field manager, not the user")}>${t("by {manager}", { manager: change.manager })}</span>`}
         <span>${t("revision {revision}", { revision: change.revision })}</span>
       </span>
-      ${undoRevision && html`<button class="small push" onClick=${undo}><${Icon} name="undo" />${verb}</button>`}
+      ${undoRevision && html`<button class="small" onClick=${undo}><${Icon} name="undo" />${verb}</button>`}
     </div>
-    ${type === "changed" ? diff : diff && !linked && html`<details><summary>${t("Show the object")}</summary>${diff}</details>`}
+    ${
+      type === "changed"
+        ? diff
+        : diff &&
+          !linked &&
+          html`<details>
+            <summary>${t("Show the object")}</summary>
+            ${diff}
+          </details>`
+    }
   </div>`;
 }

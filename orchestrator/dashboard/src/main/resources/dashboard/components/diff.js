@@ -6,8 +6,7 @@ export function Diff({ fields }) {
   return html`<div class="diff" tabindex="0" role="group" aria-label=${t("Differences")}>
     ${fields.map(
       ({ path, before, after }) => html`
-        ${path && html`<div class="path">${path}</div>`}
-        ${lines(before).map((line) => html`<del>${line}</del>`)}
+        ${path && html`<div class="path">${path}</div>`} ${lines(before).map((line) => html`<del>${line}</del>`)}
         ${lines(after).map((line) => html`<ins>${line}</ins>`)}
       `,
     )}

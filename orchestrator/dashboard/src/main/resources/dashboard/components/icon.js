@@ -19,7 +19,8 @@ const PATHS = {
   empty: "M3 13l3-8h12l3 8v6H3zM3 13h5l1.5 2.5h5L16 13h5",
   search: "M11 4a7 7 0 1 0 0 14 7 7 0 0 0 0-14zM16 16l4.5 4.5",
   menu: "M4 6h16M4 12h16M4 18h16",
-  light: "M12 8a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM12 2v2M12 20v2M2 12h2M20 12h2M5 5l1.4 1.4M17.6 17.6 19 19M5 19l1.4-1.4M17.6 6.4 19 5",
+  light:
+    "M12 8a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM12 2v2M12 20v2M2 12h2M20 12h2M5 5l1.4 1.4M17.6 17.6 19 19M5 19l1.4-1.4M17.6 6.4 19 5",
   dark: "M20 14.5A8.5 8.5 0 0 1 9.5 4 8.5 8.5 0 1 0 20 14.5z",
   copy: "M9 9h11v11H9zM5 15H4V4h11v1",
   undo: "M9 5 4 10l5 5M4 10h10a5 5 0 0 1 0 10h-3",
@@ -35,7 +36,13 @@ const PATHS = {
  * @param {{name: IconName, label?: string}} props
  */
 export function Icon({ name, label }) {
-  return html`<svg class="icon ${name}" viewBox="0 0 24 24" role=${label && "img"} aria-label=${label} aria-hidden=${!label}>
+  return html`<svg
+    class="icon ${name}"
+    viewBox="0 0 24 24"
+    role=${label && "img"}
+    aria-label=${label}
+    aria-hidden=${!label}
+  >
     <path d=${PATHS[name]} />
   </svg>`;
 }

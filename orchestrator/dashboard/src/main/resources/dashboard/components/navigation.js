@@ -10,7 +10,7 @@ import { Icon } from "./icon.js";
 const SECTIONS = [
   ["Workloads", "pods deployments.apps statefulsets.apps daemonsets.apps jobs.batch cronjobs.batch"],
   ["Network", "services ingresses.networking.k8s.io networkpolicies.networking.k8s.io"],
-  ["Configuration and storage", "configmaps secrets persistentvolumeclaims"],
+  ["Config and storage", "configmaps secrets persistentvolumeclaims"],
   ["Cluster", "nodes namespaces events"],
 ];
 
@@ -28,16 +28,17 @@ export function Navigation({ cluster }) {
     types: ids.split(" ").flatMap((id) => cluster.resources.filter((type) => type.resource === id)),
   }));
   return html`<nav id="navigation" aria-label=${t("Main")}>
-    ${viewLink("", "overview", t("Overview"))}
-    ${cluster.history && viewLink("changes", "history", t("Changes"))}
-    ${viewLink("control-plane", "server", t("Control plane"))}
-    ${viewLink("kinds", "kinds", t("All kinds"))}
+    ${viewLink("", "overview", t("Overview"))} ${cluster.history && viewLink("changes", "history", t("Changes"))}
+    ${viewLink("control-plane", "server", t("Control plane"))} ${viewLink("kinds", "kinds", t("All kinds"))}
     ${sections.map(
       ({ title, types }) =>
         types.length > 0 &&
         html`<div class="section">${t(title)}</div>
           ${types.map(
-            (type) => html`<a href=${href(["list", type.resource])} aria-current=${resource === type.resource && "page"}>${pluralKind(type)}</a>`,
+            (type) =>
+              html`<a href=${href(["list", type.resource])} aria-current=${resource === type.resource && "page"}
+                >${pluralKind(type)}</a
+              >`,
           )}`,
     )}
     <p class="muted">${cluster.user}<br />${cluster.version}</p>

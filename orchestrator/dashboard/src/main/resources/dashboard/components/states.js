@@ -19,7 +19,11 @@ export function loaded({ data, failure }, show) {
 }
 
 export function Loading() {
-  return html`<div class="loading" role="status" aria-label=${t("Loading")}><div /><div /><div /></div>`;
+  return html`<div class="loading" role="status" aria-label=${t("Loading")}>
+    <div />
+    <div />
+    <div />
+  </div>`;
 }
 
 /**
@@ -37,7 +41,9 @@ export function Placeholder({ icon = "empty", title, children }) {
 /** @param {{failure: Failure}} props */
 export function Failed({ failure }) {
   const [icon, title] = describe(failure);
-  return html`<${Placeholder} icon=${icon} title=${title}>${failure.reason === "Stopped" ? t("Check that kontiki dashboard is still running.") : failure.message}<//>`;
+  return html`<${Placeholder} icon=${icon} title=${title}
+    >${failure.reason === "Stopped" ? t("Check that kontiki dashboard is still running.") : failure.message}<//
+  >`;
 }
 
 /**
@@ -63,5 +69,8 @@ function describe(failure) {
 
 /** @param {{icon?: IconName, children: Content}} props */
 export function Notice({ icon = "info", children }) {
-  return html`<div class="notice ${icon}" role=${icon === "info" ? "note" : "alert"}><${Icon} name=${icon} /><div>${children}</div></div>`;
+  return html`<div class="notice ${icon}" role=${icon === "info" ? "note" : "alert"}>
+    <${Icon} name=${icon} />
+    <div>${children}</div>
+  </div>`;
 }

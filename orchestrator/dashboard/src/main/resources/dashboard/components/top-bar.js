@@ -12,13 +12,25 @@ export function TopBar({ cluster, namespace, menuOpen, onMenu }) {
   const english = language.value === "en";
   return html`<header>
     <button class="skip" onClick=${() => document.querySelector("main")?.focus()}>${t("Skip to the content")}</button>
-    <button class="plain menu" aria-label=${t("Menu")} aria-expanded=${menuOpen} aria-controls="navigation" onClick=${onMenu}><${Icon} name="menu" /></button>
+    <button
+      class="plain menu"
+      aria-label=${t("Menu")}
+      aria-expanded=${menuOpen}
+      aria-controls="navigation"
+      onClick=${onMenu}
+    >
+      <${Icon} name="menu" />
+    </button>
     <a class="brand" href=${href([""])} aria-label="Kontiki"><img src="/logo.svg" alt="" /><span>Kontiki</span></a>
     <span class="context" title=${cluster.server}>${cluster.context}</span>
     <${NamespaceField} namespaces=${cluster.namespaces} selected=${namespace} />
     ${cluster.readOnly && html`<span class="badge"><${Icon} name="lock" />${t("Read-only")}</span>`}
-    <button class="plain push" lang=${english ? "zh-CN" : "en"} onClick=${switchLanguage}>${english ? "中文" : "English"}</button>
-    <button class="plain" aria-label=${dark ? t("Light theme") : t("Dark theme")} onClick=${switchTheme}><${Icon} name=${dark ? "light" : "dark"} /></button>
+    <button class="plain push" lang=${english ? "zh-CN" : "en"} onClick=${switchLanguage}>
+      ${english ? "中文" : "English"}
+    </button>
+    <button class="plain" aria-label=${dark ? t("Light theme") : t("Dark theme")} onClick=${switchTheme}>
+      <${Icon} name=${dark ? "light" : "dark"} />
+    </button>
   </header>`;
 }
 
@@ -33,7 +45,13 @@ function NamespaceField({ namespaces, selected }) {
     else setQuery({ namespace: value.trim(), page: undefined });
   };
   if (!namespaces) {
-    return html`<input key=${selected} aria-label=${t("Namespace")} placeholder=${t("All namespaces")} defaultValue=${selected} onChange=${onChange} />`;
+    return html`<input
+      key=${selected}
+      aria-label=${t("Namespace")}
+      placeholder=${t("All namespaces")}
+      defaultValue=${selected}
+      onChange=${onChange}
+    />`;
   }
   return html`<select aria-label=${t("Namespace")} value=${selected} onChange=${onChange}>
     ${[...new Set(["", ...namespaces, selected])].map((name) => html`<option value=${name}>${name || t("All namespaces")}</option>`)}

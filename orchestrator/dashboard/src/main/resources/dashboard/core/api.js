@@ -153,7 +153,10 @@ export function useOutage(since, failure = { reason: "Unreachable", message: "" 
  * @param {(bytes: Uint8Array) => void} [onBytes]
  */
 export function openStream(name, params, onMessage, onBytes) {
-  const socket = new WebSocket(`ws://${location.host}/api/${name}?${encode(params)}`, ["dashboard", `secret.${secret()}`]);
+  const socket = new WebSocket(`ws://${location.host}/api/${name}?${encode(params)}`, [
+    "dashboard",
+    `secret.${secret()}`,
+  ]);
   socket.binaryType = "arraybuffer";
   socket.onclose = () => onMessage({ type: "error", reason: "Stopped", message: "" });
   socket.onmessage = (/** @type {MessageEvent<string | ArrayBuffer>} */ { data }) => {

@@ -22,7 +22,10 @@ function parse() {
  */
 export function href(path, query = {}) {
   const search = new URLSearchParams();
-  for (const [name, value] of Object.entries({ namespace: route.value.query.get("namespace") ?? undefined, ...query })) {
+  for (const [name, value] of Object.entries({
+    namespace: route.value.query.get("namespace") ?? undefined,
+    ...query,
+  })) {
     if (value !== undefined) search.set(name, String(value));
   }
   return `#/${path.map(encodeURIComponent).join("/")}${search.size ? `?${search.toString()}` : ""}`;

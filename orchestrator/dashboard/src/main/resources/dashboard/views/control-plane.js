@@ -12,8 +12,7 @@ const DAY_MILLIS = 86_400_000;
 
 export function ControlPlaneView() {
   const query = useQuery("control-plane", {}, 5);
-  return html`<${PageHeader} title=${t("Control plane")} above=${t("Cluster")} />
-    ${loaded(query, (plane) => {
+  return html`<${PageHeader} title=${t("Control plane")} above=${t("Cluster")} /> ${loaded(query, (plane) => {
       /** @type {(name: ControlPlane["unavailable"][number]["section"], title: string, content: Content) => Content} */
       const section = (name, title, content) => {
         const failure = plane.unavailable.find((one) => one.section === name);
@@ -21,7 +20,9 @@ export function ControlPlaneView() {
       };
       return html`${section("members", t("Datastore"), members(plane.members))}
         ${section("certificates", t("Certificates"), certificates(plane.certificates))}
-        <div class="halves">${section("checks", t("API server"), checks(plane.checks))}${section("backup", t("Backups"), backup(plane.backup))}</div>`;
+        <div class="halves">
+          ${section("checks", t("API server"), checks(plane.checks))}${section("backup", t("Backups"), backup(plane.backup))}
+        </div>`;
     })}`;
 }
 
@@ -33,7 +34,9 @@ function members(all) {
     return [
       member.name,
       html`<${Badge} health=${faults.length ? "error" : "ok"}>${faults.join(", ") || t("Healthy")}<//>`,
-      member.leader ? html`<strong>${t("Leader")}</strong>` : !member.error && (member.learner ? t("Learner") : t("Follower")),
+      member.leader
+        ? html`<strong>${t("Leader")}</strong>`
+        : !member.error && (member.learner ? t("Learner") : t("Follower")),
       member.endpoint,
       member.version,
       size(member.sizeBytes),
@@ -58,10 +61,16 @@ function certificates(all) {
     members[0] && html`<${Expiry} time=${members[0].expires} />`,
     html`<details>
       <summary>${t("{count} certificates", { count: members.length })}</summary>
-      <${Definitions} entries=${members.map((one) => [[one.name, one.machine].filter(Boolean).join(" · "), dateAndTime(one.expires)])} />
+      <${Definitions}
+        entries=${members.map((one) => [[one.name, one.machine].filter(Boolean).join(" · "), dateAndTime(one.expires)])}
+      />
     </details>`,
   ]);
-  return html`<${Table} label=${t("Certificates")} columns=${[t("Set"), t("First expiry"), t("Certificates")]} rows=${rows} />`;
+  return html`<${Table}
+    label=${t("Certificates")}
+    columns=${[t("Set"), t("First expiry"), t("Certificates")]}
+    rows=${rows}
+  />`;
 }
 
 /** @param {{time: string}} props */
@@ -73,7 +82,9 @@ function Expiry({ time }) {
 /** @param {ControlPlane["checks"]} all */
 function checks(all) {
   const badges = (/** @type {typeof all} */ some) =>
-    html`<div class="row">${some.map(({ name, ok }) => html`<${Badge} health=${ok ? "ok" : "error"}>${name}<//>`)}</div>`;
+    html`<div class="row">
+      ${some.map(({ name, ok }) => html`<${Badge} health=${ok ? "ok" : "error"}>${name}<//>`)}
+    </div>`;
   const passed = all.filter((check) => check.ok);
   return html`${passed.length < all.length && badges(all.filter((check) => !check.ok))}
     <details>
@@ -86,7 +97,15 @@ function checks(all) {
 function backup({ lastSuccess, lastFailure }) {
   const failedLast = lastFailure && (!lastSuccess || Date.parse(lastFailure) > Date.parse(lastSuccess));
   /** @type {[string, Content][]} */
-  const entries = [[t("Last backup"), lastSuccess ? html`<${Time} value=${lastSuccess} />` : html`${t("None yet. Create one with")} <code>sudo kontiki backup create</code>`]];
-  if (failedLast) entries.push([t("Last failure"), html`<${Badge} health="error"><${Time} value=${lastFailure} /><//>`]);
+  const entries = [
+    [
+      t("Last backup"),
+      lastSuccess
+        ? html`<${Time} value=${lastSuccess} />`
+        : html`${t("None yet. Create one with")} <code>sudo kontiki backup create</code>`,
+    ],
+  ];
+  if (failedLast)
+    entries.push([t("Last failure"), html`<${Badge} health="error"><${Time} value=${lastFailure} /><//>`]);
   return html`<${Definitions} entries=${entries} />`;
 }

@@ -11,15 +11,20 @@ import { t } from "../core/translate.js";
  */
 export function KindsView({ cluster }) {
   const search = parameter("search").toLowerCase();
-  const matches = cluster.resources.filter((type) => [type.resource, type.kind.toLowerCase(), ...type.shortNames].some((name) => name.includes(search)));
+  const matches = cluster.resources.filter((type) =>
+    [type.resource, type.kind.toLowerCase(), ...type.shortNames].some((name) => name.includes(search)),
+  );
   const groups = [...Map.groupBy(matches, (type) => type.group)].sort(([a], [b]) => a.localeCompare(b));
   return html`<${PageHeader} title=${t("All kinds")}><${QueryField} name="search" label=${t("Search")} /><//>
     ${!groups.length && html`<div class="card"><${Placeholder} title=${t("Nothing matches")} /></div>`}
     <div class="columns">
       ${groups.map(
-        ([group, types]) => html`<${Card} key=${group} title=${group || "core"}>
-          <ul>${types.map((type) => html`<li><a href=${href(["list", type.resource])}>${pluralKind(type)}</a> <span class="muted">${type.shortNames.join(", ")}</span></li>`)}</ul>
-        <//>`,
+        ([group, types]) =>
+          html`<${Card} key=${group} title=${group || "core"}>
+            <ul>
+              ${types.map((type) => html`<li><a href=${href(["list", type.resource])}>${pluralKind(type)}</a> <span class="muted">${type.shortNames.join(", ")}</span></li>`)}
+            </ul>
+          <//>`,
       )}
     </div>`;
 }

@@ -1,6 +1,6 @@
 import { HealthIcon, ObjectLink, PageHeader, QueryCheckbox, QueryField } from "../components/basics.js";
 import { Icon } from "../components/icon.js";
-import { loaded, Notice, Placeholder } from "../components/states.js";
+import { loaded, Loading, Notice, Placeholder } from "../components/states.js";
 import { useOutage, useQuery } from "../core/api.js";
 import { number, pluralKind } from "../core/format.js";
 import { html } from "../core/html.js";
@@ -50,9 +50,18 @@ export function ListView({ cluster, namespace, resource }) {
       </div>
       ${loaded(query, (data) =>
         data.matched
-          ? html`<${Rows} list=${data} resource=${resource} label=${title} withNamespace=${!namespace && type?.namespaced} />
+          ? html`<${Rows}
+                list=${data}
+                resource=${resource}
+                label=${title}
+                withNamespace=${!namespace && type?.namespaced}
+              />
               <${Pages} page=${page} matched=${data.matched} />`
-          : html`<${Placeholder} title=${data.total || parameter("labels") ? t("Nothing matches") : t("No {kinds}", { kinds: title })} />`,
+          : data.loading
+            ? html`<${Loading} />`
+            : html`<${Placeholder}
+                title=${data.total || parameter("labels") ? t("Nothing matches") : t("No {kinds}", { kinds: title })}
+              />`,
       )}
     </div>`;
 }
@@ -71,18 +80,19 @@ function Rows({ list: { columns, rows }, resource, label, withNamespace }) {
       </thead>
       <tbody>
         ${rows.map(
-          (row) => html`<tr key=${row.uid}>
-            ${shown.map((column, position) => {
-              const text = row.cells[column.index] ?? "";
-              const link = row.link
-                ? html`<${ObjectLink} to=${row.link} view="events">${text}<//>`
-                : html`<a href=${objectHref({ resource, namespace: row.namespace, name: row.name })}>${text}</a>`;
-              return html`<td class=${cellClass(column.name, text, row.health)}>
-                  ${position === 0 && withHealth && html`<${HealthIcon} health=${row.health} />`}${column === linked ? link : text}
-                </td>
-                ${position === 0 && withNamespace && html`<td>${row.namespace}</td>`}`;
-            })}
-          </tr>`,
+          (row) =>
+            html`<tr key=${row.uid}>
+              ${shown.map((column, position) => {
+                const text = row.cells[column.index] ?? "";
+                const link = row.link
+                  ? html`<${ObjectLink} to=${row.link} view="events">${text}<//>`
+                  : html`<a href=${objectHref({ resource, namespace: row.namespace, name: row.name })}>${text}</a>`;
+                return html`<td class=${cellClass(column.name, text, row.health)}>
+                    ${position === 0 && withHealth && html`<${HealthIcon} health=${row.health} />`}${column === linked ? link : text}
+                  </td>
+                  ${position === 0 && withNamespace && html`<td>${row.namespace}</td>`}`;
+              })}
+            </tr>`,
         )}
       </tbody>
     </table>
@@ -106,7 +116,9 @@ function Header({ name }) {
   const descending = sorted && parameter("descending") === "true";
   const sort = () => setQuery({ sort: name, descending: (sorted && !descending) || undefined, page: undefined });
   return html`<th scope="col" aria-sort=${sorted ? (descending ? "descending" : "ascending") : undefined}>
-    <button onClick=${sort}>${translateIfKnown(name)}${sorted && html`<${Icon} name=${descending ? "down" : "up"} />`}</button>
+    <button onClick=${sort}>
+      ${translateIfKnown(name)}${sorted && html`<${Icon} name=${descending ? "down" : "up"} />`}
+    </button>
   </th>`;
 }
 
@@ -118,7 +130,9 @@ function Pages({ page, matched }) {
   const from = Math.min((page - 1) * PAGE_SIZE + 1, to);
   return html`<div class="toolbar end">
     <span class="muted">${t("{from}–{to} of {total}", { from, to, total: matched })}</span>
-    <button disabled=${page === 1} onClick=${() => setQuery({ page: Math.min(page - 1, last) })}>${t("Previous")}</button>
+    <button disabled=${page === 1} onClick=${() => setQuery({ page: Math.min(page - 1, last) })}>
+      ${t("Previous")}
+    </button>
     <button disabled=${page >= last} onClick=${() => setQuery({ page: page + 1 })}>${t("Next")}</button>
   </div>`;
 }

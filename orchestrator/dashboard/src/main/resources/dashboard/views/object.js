@@ -48,14 +48,20 @@ export function ObjectView({ target, tab }) {
   // Not in the URL, so that no link can reveal a Secret.
   const [reveal, setReveal] = useState(false);
   const query = useQuery("object", { ...target, reveal }, 2, true);
-  if (!query.data) return html`<${PageHeader} title=${target.name} above=${target.namespace} />${loaded(query, () => null)}`;
+  if (!query.data)
+    return html`<${PageHeader} title=${target.name} above=${target.namespace} />${loaded(query, () => null)}`;
 
   const object = query.data;
   const { ref, deleted, health, status } = object;
-  const tabs = TABS.filter(({ name, always }) => (always && !(deleted && name === "related")) || object.views.some((view) => view === name));
+  const tabs = TABS.filter(
+    ({ name, always }) => (always && !(deleted && name === "related")) || object.views.some((view) => view === name),
+  );
   const Tab = tabs.find(({ name }) => name === tab)?.Tab;
-  const above = html`<a href=${href(["list", ref.resource])}>${pluralKind(ref)}</a>${ref.namespace && ` / ${ref.namespace}`}`;
-  const badge = deleted ? html`<span class="badge deleted">${t("Deleted")}</span>` : status && html`<${Badge} health=${health}>${status}<//>`;
+  const above = html`<a href=${href(["list", ref.resource])}>${pluralKind(ref)}</a
+    >${ref.namespace && ` / ${ref.namespace}`}`;
+  const badge = deleted
+    ? html`<span class="badge deleted">${t("Deleted")}</span>`
+    : status && html`<${Badge} health=${health}>${status}<//>`;
   return html`<${PageHeader} title=${ref.name} above=${above} beside=${badge}>
       ${(object.masked || reveal) && html`<button onClick=${() => setReveal(!reveal)}>${reveal ? t("Hide values") : t("Show values")}</button>`}
       <${ActionButtons} object=${object} reveal=${reveal} />
@@ -75,11 +81,20 @@ function ActionButtons({ object: { ref, actions, deleted, replicas, revision }, 
   }
   return BUTTONS.filter(([action]) => actions.includes(action)).map(([action, text]) => {
     const request = { action, reveal, replicas: action === "scale" ? replicas : undefined };
-    return html`<button key=${action} class=${action === "delete" ? "error" : ""} onClick=${() => propose({ verb: t(text), object: ref, request })}>${t(text)}</button>`;
+    return html`<button
+      key=${action}
+      class=${action === "delete" ? "error" : ""}
+      onClick=${() => propose({ verb: t(text), object: ref, request })}
+    >
+      ${t(text)}
+    </button>`;
   });
 }
 
 /** @param {TabProps} props */
 function HistoryTab({ target, reveal }) {
-  return loaded(useQuery("history", { ...target, reveal }, 3), (history) => html`<${ChangeList} history=${history} reveal=${reveal} />`);
+  return loaded(
+    useQuery("history", { ...target, reveal }, 3),
+    (history) => html`<${ChangeList} history=${history} reveal=${reveal} />`,
+  );
 }

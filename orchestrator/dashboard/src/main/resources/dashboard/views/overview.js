@@ -1,5 +1,5 @@
 import { Meter, PageHeader } from "../components/basics.js";
-import { loaded } from "../components/states.js";
+import { loaded, Loading } from "../components/states.js";
 import { isOutage, useQuery } from "../core/api.js";
 import { bytes, cores, number, pluralKind } from "../core/format.js";
 import { html } from "../core/html.js";
@@ -14,7 +14,7 @@ export function OverviewView({ namespace }) {
   const overview = useQuery("overview", { namespace }, 3);
   const problems = useQuery("problems", { namespace }, 3);
   return html`<${PageHeader} title=${t("Overview")} above=${namespace || t("All namespaces")} />
-    ${!(overview.failure && isOutage(overview.failure) && !overview.data) && loaded(overview, (data) => html`<${Tiles} overview=${data} />`)}
+    ${!(overview.failure && isOutage(overview.failure) && !overview.data) && loaded(overview, (data) => (data.loading ? html`<${Loading} />` : html`<${Tiles} overview=${data} />`))}
     ${loaded(problems, (data) => html`<${ProblemList} problems=${data} />`)}`;
 }
 
@@ -31,7 +31,9 @@ function Tiles({ overview: { nodes, cpu, memory, workloads } }) {
         <span class="muted">${pluralKind({ resource, kind })}</span>
         <span><b>${number(healthy)}</b> <span class="muted">/ ${number(total)}</span></span>
         <${Meter} value=${healthy} max=${total} health=${health} />
-        <small class=${healthy < total ? health : "muted"}>${healthy < total ? t("{count} not healthy", { count: total - healthy }) : t("All healthy")}</small>
+        <small class=${healthy < total ? health : "muted"}
+          >${healthy < total ? t("{count} not healthy", { count: total - healthy }) : t("All healthy")}</small
+        >
       </a>`;
     })}
     <${CapacityTile} title="CPU" capacity=${cpu} format=${cores} />
@@ -43,7 +45,10 @@ function Tiles({ overview: { nodes, cpu, memory, workloads } }) {
 function CapacityTile({ title, capacity: { allocatable, requested, used }, format }) {
   return html`<div class="tile">
     <span class="muted">${title} · ${used === undefined ? t("requested") : t("used")}</span>
-    <span><b>${format(used ?? requested)}</b> ${allocatable !== undefined && html`<span class="muted">/ ${format(allocatable)}</span>`}</span>
+    <span
+      ><b>${format(used ?? requested)}</b>
+      ${allocatable !== undefined && html`<span class="muted">/ ${format(allocatable)}</span>`}</span
+    >
     ${allocatable !== undefined && html`<${Meter} value=${used ?? requested} max=${allocatable} />`}
     ${used !== undefined && html`<small class="muted">${t("{amount} requested", { amount: format(requested) })}</small>`}
   </div>`;

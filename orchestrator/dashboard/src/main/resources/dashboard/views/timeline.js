@@ -11,7 +11,12 @@ export function TimelineView({ namespace }) {
   const query = useQuery("timeline", { namespace }, 3);
   const search = parameter("search").toLowerCase();
   const matches = (/** @type {import("../api.js").Change} */ { ref, manager, fields }) =>
-    [ref.kind, ref.namespace, ref.name, manager, ...fields.map((field) => field.path)].join(" ").toLowerCase().includes(search);
-  return html`<${PageHeader} title=${t("Changes")} above=${namespace || t("All namespaces")}><${QueryField} name="search" label=${t("Search")} /><//>
-    ${loaded(query, ({ changes, end }) => html`<${ChangeList} history=${{ changes: changes.filter(matches), end }} linked />`)}`;
+    [ref.kind, ref.namespace, ref.name, manager, ...fields.map((field) => field.path)]
+      .join(" ")
+      .toLowerCase()
+      .includes(search);
+  return html`<${PageHeader} title=${t("Changes")} above=${namespace || t("All namespaces")}
+      ><${QueryField} name="search" label=${t("Search")}
+    /><//>
+    ${loaded(query, ({ changes, end }) => html`<${ChangeList} history=${{ changes: changes.filter(matches), end }} linked withNamespace=${!namespace} />`)}`;
 }

@@ -14,7 +14,11 @@ export function EventsTab({ target }) {
       count,
     ]);
     return rows.length
-      ? html`<${Table} label=${t("Events")} columns=${[t("Last Seen"), t("Reason"), t("Message"), t("Count")]} rows=${rows} />`
+      ? html`<${Table}
+          label=${t("Events")}
+          columns=${[t("Last Seen"), t("Reason"), t("Message"), t("Count")]}
+          rows=${rows}
+        />`
       : html`<${Placeholder} title=${t("No events")} />`;
   });
   return html`<div class="card flush">${content}</div>`;

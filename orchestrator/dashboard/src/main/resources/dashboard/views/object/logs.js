@@ -22,7 +22,10 @@ export function LogsTab({ target, object }) {
   const isPod = target.resource === "pods";
   const previous = parameter("previous") === "true";
   const search = parameter("search");
-  const log = useLog({ ...target, container: parameter("container"), search, tail: TAIL_LINES, previous }, object.containers.length > 1);
+  const log = useLog(
+    { ...target, container: parameter("container"), search, tail: TAIL_LINES, previous },
+    object.containers.length > 1,
+  );
   const containers = [["", t("All containers")], ...object.containers.map(({ name }) => [name, name])];
   return html`${log.warning && html`<${Notice} icon="warning">${log.warning}<//>`}
     <div class="card flush">
@@ -30,7 +33,9 @@ export function LogsTab({ target, object }) {
         <${QueryField} name="search" label=${t("Search the logs")} />
         ${containers.length > 2 && html`<${QuerySelect} name="container" label=${t("Container")} options=${containers} />`}
         ${isPod && html`<${QueryCheckbox} name="previous" label=${t("Previous run")} />`}
-        <span class="push">${log.started && !log.ended && !log.failure && html`<${Badge} health="ok">${t("Following")}<//>`}</span>
+        <span class="push"
+          >${log.started && !log.ended && !log.failure && html`<${Badge} health="ok">${t("Following")}<//>`}</span
+        >
       </div>
       ${log.failure && !(log.since && log.rows.length) ? html`<${Failed} failure=${log.failure} />` : null}
       ${log.rows.length > 0 && html`<${Lines} rows=${log.rows} />`}
@@ -52,10 +57,14 @@ function useLog(params, withContainer) {
     let timer = 0;
     /** Each row is built once, so that Preact skips it when more arrive. */
     const row = (/** @type {LogLine} */ { time, pod, container, text }) => {
-      const source = [params.resource !== "pods" && pod.replace(`${params.name}-`, ""), withContainer && container].filter(Boolean).join("/");
+      const source = [params.resource !== "pods" && pod.replace(`${params.name}-`, ""), withContainer && container]
+        .filter(Boolean)
+        .join("/");
       if (!colors.has(source)) colors.set(source, colors.size % POD_COLORS);
       return html`<div key=${nextKey++}>
-        ${time && html`<time datetime=${time}>${clockTime(time)}</time>`}${source && html`<span class="source-${colors.get(source)}" title=${pod}>${source}</span>`}<span>${mark(text, params.search)}</span>
+        ${time && html`<time datetime=${time}>${clockTime(time)}</time>`}${source && html`<span class="source-${colors.get(source)}" title=${pod}>${source}</span>`}<span
+          >${mark(text, params.search)}</span
+        >
       </div>`;
     };
     const connect = () => {
@@ -109,10 +118,21 @@ function Lines({ rows }) {
   useLayoutEffect(() => {
     if (!frozen) box.current?.scrollTo(0, box.current.scrollHeight);
   }, [rows, frozen]);
-  const onScroll = (/** @type {{currentTarget: HTMLElement}} */ { currentTarget: { scrollHeight, scrollTop, clientHeight } }) =>
-    setFrozen(scrollHeight - scrollTop - clientHeight > 30 ? (frozen ?? rows) : undefined);
+  const onScroll = (
+    /** @type {{currentTarget: HTMLElement}} */ { currentTarget: { scrollHeight, scrollTop, clientHeight } },
+  ) => setFrozen(scrollHeight - scrollTop - clientHeight > 30 ? (frozen ?? rows) : undefined);
   return html`<div class="log-frame">
-    <div ref=${box} class="console log" role="log" aria-live="off" aria-label=${t("Logs")} tabindex="0" onScroll=${onScroll}>${frozen ?? rows}</div>
+    <div
+      ref=${box}
+      class="console log"
+      role="log"
+      aria-live="off"
+      aria-label=${t("Logs")}
+      tabindex="0"
+      onScroll=${onScroll}
+    >
+      ${frozen ?? rows}
+    </div>
     ${frozen && html`<button onClick=${() => setFrozen(undefined)}><${Icon} name="down" />${t("Show the newest lines")}</button>`}
   </div>`;
 }

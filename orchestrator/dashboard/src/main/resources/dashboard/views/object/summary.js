@@ -2,6 +2,7 @@ import { Badge, Card, Definitions, ObjectLink, Table, Time } from "../../compone
 import { html } from "../../core/html.js";
 import { href } from "../../core/router.js";
 import { t, translateIfKnown } from "../../core/translate.js";
+import { Tree } from "./tree.js";
 
 /** @import { ObjectSummary } from "../../api.js" */
 /** @import { Content } from "../../core/html.js" */
@@ -9,8 +10,9 @@ import { t, translateIfKnown } from "../../core/translate.js";
 const LONG_VALUE_LENGTH = 200;
 
 /** @param {import("../object.js").TabProps} props */
-export function SummaryTab({ object }) {
+export function SummaryTab({ target, object }) {
   const { containers, conditions, data, labels, annotations } = object;
+  const isWorkload = containers.length > 0 && target.resource !== "pods" && !object.deleted;
   return html`<div class="halves">
       <${Card} title=${t("Details")}><${Definitions} entries=${details(object)} /><//>
       <${Card} title=${t("Labels and annotations")}>
@@ -21,22 +23,28 @@ export function SummaryTab({ object }) {
         <${Values} values=${annotations} />
       <//>
     </div>
+    ${isWorkload && html`<${Card} title="Pods"><${Tree} target=${target} ownOnly /><//>`}
     ${containers.length > 0 && html`<${Card} title=${t("Containers")}>${containers.map((one) => html`<${Container} container=${one} />`)}<//>`}
     ${Object.keys(data).length > 0 && html`<${Card} title=${t("Data")}><${Values} values=${data} /><//>`}
-    ${conditions.length > 0 &&
-    html`<${Card} title=${t("Conditions")}>
-      <${Table}
-        label=${t("Conditions")}
-        columns=${[t("Type"), t("Status"), t("Reason"), t("Message"), t("Last transition")]}
-        rows=${conditions.map((one) => [one.type, one.status, one.reason, one.message, html`<${Time} value=${one.time} />`])}
-      />
-    <//>`}`;
+    ${
+      conditions.length > 0 &&
+      html`<${Card} title=${t("Conditions")}>
+        <${Table}
+          label=${t("Conditions")}
+          columns=${[t("Type"), t("Status"), t("Reason"), t("Message"), t("Last transition")]}
+          rows=${conditions.map((one) => [one.type, one.status, one.reason, one.message, html`<${Time} value=${one.time} />`])}
+        />
+      <//>`
+    }`;
 }
 
 /** @param {ObjectSummary} object */
 function details({ created, owners, fields }) {
   /** @type {[string, Content][]} */
-  const entries = fields.map(({ name, value, link }) => [translateIfKnown(name), link ? html`<${ObjectLink} to=${link}>${value}<//>` : value]);
+  const entries = fields.map(({ name, value, link }) => [
+    translateIfKnown(name),
+    link ? html`<${ObjectLink} to=${link}>${value}<//>` : value,
+  ]);
   for (const owner of owners) entries.push([t("Owner"), html`<${ObjectLink} to=${owner} />`]);
   if (created) entries.push([t("Creation time"), html`<${Time} value=${created} />`]);
   return entries;
@@ -47,7 +55,10 @@ function Values({ values }) {
   const entries = Object.entries(values).map(([key, value]) => [
     key,
     value.length > LONG_VALUE_LENGTH
-      ? html`<details><summary>${t("{count} characters", { count: value.length })}</summary><pre>${value}</pre></details>`
+      ? html`<details>
+          <summary>${t("{count} characters", { count: value.length })}</summary>
+          <pre>${value}</pre>
+        </details>`
       : html`<pre>${value}</pre>`,
   ]);
   return entries.length > 0 && html`<${Definitions} entries=${entries} />`;
@@ -62,7 +73,9 @@ function Container({ container: { name, image, init, health, state, message, res
     [t("Resources"), resources],
   ];
   return html`<div class="container">
-    <h3 class="row">${name}${init && html`<span class="badge">init</span>`}${state && html`<${Badge} health=${health}>${state}<//>`}</h3>
+    <h3 class="row">
+      ${name}${init && html`<span class="badge">init</span>`}${state && html`<${Badge} health=${health}>${state}<//>`}
+    </h3>
     <${Definitions} entries=${entries.filter(([, value]) => value)} />
   </div>`;
 }

@@ -16,7 +16,9 @@ import { t } from "../../core/translate.js";
 export function TerminalTab({ target, object }) {
   const names = object.containers.toSorted((a, b) => Number(a.init) - Number(b.init)).map(({ name }) => name);
   const container = parameter("container") || (names[0] ?? "");
-  const [session, setSession] = useState(/** @type {{id: number, container: string, end?: TerminalMessage} | undefined} */ (undefined));
+  const [session, setSession] = useState(
+    /** @type {{id: number, container: string, end?: TerminalMessage} | undefined} */ (undefined),
+  );
   const end = session?.end;
   const start = () => setSession({ id: (session?.id ?? 0) + 1, container });
   return html`${end?.type === "error" && html`<${Notice} icon="error">${end.message || t("Disconnected")}<//>`}
@@ -28,9 +30,17 @@ export function TerminalTab({ target, object }) {
           ${end?.type === "exit" ? t("The shell exited with code {code}.", { code: end.code }) : session && !end && t("Shift+Tab leaves the terminal.")}
         </span>
       </div>
-      ${session
-        ? html`<${Shell} key=${session.id} params=${{ ...target, container: session.container }} onEnd=${(/** @type {TerminalMessage} */ message) => setSession({ ...session, end: message })} />`
-        : html`<${Placeholder} icon="terminal" title=${t("No shell is running")}>${t("It runs in the container {container}.", { container })}<//>`}
+      ${
+        session
+          ? html`<${Shell}
+              key=${session.id}
+              params=${{ ...target, container: session.container }}
+              onEnd=${(/** @type {TerminalMessage} */ message) => setSession({ ...session, end: message })}
+            />`
+          : html`<${Placeholder} icon="terminal" title=${t("No shell is running")}
+              >${t("It runs in the container {container}.", { container })}<//
+            >`
+      }
     </div>`;
 }
 
@@ -43,7 +53,12 @@ function Shell({ params, onEnd }) {
       ([{ Terminal }, { FitAddon }]) => {
         if (stop.signal.aborted || !box.current) return;
         const { fontFamily, backgroundColor } = getComputedStyle(box.current);
-        const terminal = new Terminal({ fontFamily, fontSize: 13, screenReaderMode: true, theme: { background: backgroundColor } });
+        const terminal = new Terminal({
+          fontFamily,
+          fontSize: 13,
+          screenReaderMode: true,
+          theme: { background: backgroundColor },
+        });
         const fit = new FitAddon();
         terminal.loadAddon(fit);
         terminal.open(box.current);
@@ -62,9 +77,15 @@ function Shell({ params, onEnd }) {
           terminal.dispose();
         };
       },
-      () => onEnd({ type: "error", reason: "Unsupported", message: t("This build has no terminal. Install npm and build again, or use kontiki ctl exec.") }),
+      () =>
+        onEnd({
+          type: "error",
+          reason: "Unsupported",
+          message: t("This build has no terminal. Install npm and build again, or use kontiki ctl exec."),
+        }),
     );
     return () => stop.abort();
   }, []);
-  return html`<link rel="stylesheet" href="/lib/xterm.css" /><div class="console"><div ref=${box} class="shell" /></div>`;
+  return html`<link rel="stylesheet" href="/lib/xterm.css" />
+    <div class="console"><div ref=${box} class="shell" /></div>`;
 }

@@ -8,8 +8,21 @@ import { t } from "../../core/translate.js";
 
 /** @param {import("../object.js").TabProps} props */
 export function TreeTab({ target }) {
-  const content = loaded(useQuery("tree", target, 3), ({ roots }) => html`<ul class="tree">${roots.map((root) => html`<${Branch} node=${root} target=${target} />`)}</ul>`);
-  return html`<div class="card">${content}</div>`;
+  return html`<div class="card"><${Tree} target=${target} /></div>`;
+}
+
+/**
+ * With `ownOnly`, it leaves out the Services and routes that lead to the object.
+ * @param {{target: Target, ownOnly?: boolean}} props
+ */
+export function Tree({ target, ownOnly }) {
+  return loaded(
+    useQuery("tree", target, 3),
+    ({ roots }) =>
+      html`<ul class="tree">
+        ${(ownOnly ? roots.slice(0, 1) : roots).map((root) => html`<${Branch} node=${root} target=${target} />`)}
+      </ul>`,
+  );
 }
 
 /**
@@ -23,10 +36,19 @@ function Branch({ node: { ref, health, status, missing, children, folded }, targ
       <${ObjectLink} to=${ref} />
       ${missing ? html`<span class="badge error">${t("Missing")}</span>` : html`<span class=${health === "error" ? health : "muted"}>${status}</span>`}
     </div>
-    ${children.length + folded.length > 0 &&
-    html`<ul>
-      ${children.map((child) => html`<${Branch} node=${child} target=${target} />`)}
-      ${folded.map(({ kind, count, ...rest }) => html`<li><div class="row muted"><${HealthIcon} health=${rest.health} />${t("{count} more of the kind {kind}", { count, kind })}</div></li>`)}
-    </ul>`}
+    ${
+      children.length + folded.length > 0 &&
+      html`<ul>
+        ${children.map((child) => html`<${Branch} node=${child} target=${target} />`)}
+        ${folded.map(
+          ({ kind, count, ...rest }) =>
+            html`<li>
+              <div class="row muted">
+                <${HealthIcon} health=${rest.health} />${t("{count} more of the kind {kind}", { count, kind })}
+              </div>
+            </li>`,
+        )}
+      </ul>`
+    }
   </li>`;
 }

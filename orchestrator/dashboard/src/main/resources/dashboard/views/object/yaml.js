@@ -22,10 +22,16 @@ export function YamlTab({ object, reveal }) {
     </div>`;
   }
   const discard = () => setDraft(undefined);
-  const review = () => propose({ verb: t("Save"), object: object.ref, request: { action: "edit", reveal, ...draft }, onDone: discard });
-  const onInput = (/** @type {{currentTarget: HTMLTextAreaElement}} */ event) => setDraft({ ...draft, yaml: event.currentTarget.value });
-  return html`${draft.fingerprint !== object.fingerprint &&
-    html`<${Notice} icon="warning">${t("The object has changed since you began to edit it. Copy your changes, discard the draft, and edit again.")}<//>`}
+  const review = () =>
+    propose({ verb: t("Save"), object: object.ref, request: { action: "edit", reveal, ...draft }, onDone: discard });
+  const onInput = (/** @type {{currentTarget: HTMLTextAreaElement}} */ event) =>
+    setDraft({ ...draft, yaml: event.currentTarget.value });
+  return html`${
+      draft.fingerprint !== object.fingerprint &&
+      html`<${Notice} icon="warning"
+        >${t("The object has changed since you began to edit it. Copy your changes, discard the draft, and edit again.")}<//
+      >`
+    }
     <div class="card flush">
       <div class="toolbar end">
         <button onClick=${discard}>${t("Discard")}</button>
@@ -40,5 +46,7 @@ export function YamlTab({ object, reveal }) {
  * @param {string} yaml
  */
 function highlight(yaml) {
-  return yaml.split(/^([ -]*\w[\w./-]*:)(?= |$)/m).map((part, index) => (index % 2 ? html`<span class="key">${part}</span>` : part));
+  return yaml
+    .split(/^([ -]*\w[\w./-]*:)(?= |$)/m)
+    .map((part, index) => (index % 2 ? html`<span class="key">${part}</span>` : part));
 }
