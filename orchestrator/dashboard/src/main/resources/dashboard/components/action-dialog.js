@@ -19,6 +19,16 @@ import { Loading, Notice } from "./states.js";
  */
 
 const TOAST_MILLIS = 5_000;
+
+/**
+ * Deletions that reach further than their diff shows.
+ * @type {Record<string, import("../core/translate.js").Text>}
+ */
+const CASCADES = {
+  namespaces: "Every object in this namespace is deleted too.",
+  "customresourcedefinitions.apiextensions.k8s.io": "Every object of this kind is deleted too.",
+};
+
 const proposed = new Store(/** @type {Proposal | undefined} */ (undefined));
 
 /**
@@ -55,6 +65,7 @@ function ActionDialog({ proposal, onDone }) {
   const [request, setRequest] = useState({ resource, namespace, name, ...proposal.request });
   const [state, setState] = useState(/** @type {{preview?: ActionResult, failure?: Failure, busy?: boolean}} */ ({}));
   const { preview, failure, busy } = state;
+  const cascade = CASCADES[resource];
 
   useLayoutEffect(() => dialog.current?.showModal(), []);
   useLayoutEffect(() => {
@@ -98,6 +109,7 @@ function ActionDialog({ proposal, onDone }) {
           onInput=${onReplicas}
       /></label>`
     }
+    ${request.action === "delete" && cascade && html`<${Notice} icon="warning">${t(cascade)}<//>`}
     ${failure && html`<${Notice} icon="error">${failure.message}<//>`}
     ${preview ? html`<${Preview} preview=${preview} />` : !failure && html`<${Loading} />`}
     <div class="row end">

@@ -44,7 +44,12 @@ export function objectHref(target, view = "summary", query = {}) {
  * @param {Query} changes
  */
 export function setQuery(changes) {
-  history.replaceState(null, "", href(route.value.path, { ...Object.fromEntries(route.value.query), ...changes }));
+  replaceView(href(route.value.path, { ...Object.fromEntries(route.value.query), ...changes }));
+}
+
+/** @param {string} url */
+export function replaceView(url) {
+  history.replaceState(null, "", url);
   route.set(parse());
 }
 

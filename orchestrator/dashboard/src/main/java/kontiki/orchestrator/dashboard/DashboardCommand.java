@@ -1,8 +1,10 @@
 package kontiki.orchestrator.dashboard;
 
 import java.io.IOException;
+import java.net.URI;
 import java.time.InstantSource;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.server.Sessions;
@@ -38,14 +40,17 @@ public final class DashboardCommand extends AbstractCtlCommand {
   @Option(names = "--no-browser", description = "Only print the link.")
   private boolean noBrowser;
 
+  private String namespace = "";
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (port < 0 || port > 65535) {
       throw new ParameterException(spec.commandLine(), "--port must be from 0 to 65535: " + port);
     }
     KubeConfig config = cluster.load();
+    namespace = cluster.namespace(config);
     try (ClusterAccess access =
-        new ClusterAccess(config, cluster.namespace(config), readOnly, InstantSource.system())) {
+        new ClusterAccess(config, namespace, readOnly, InstantSource.system())) {
       String version = access.version();
       try (Dashboard dashboard = listen(access)) {
         out()
@@ -77,8 +82,15 @@ public final class DashboardCommand extends AbstractCtlCommand {
     }
   }
 
+  /** Without -n, the page chooses where to start. */
+  private URI newLink(Dashboard dashboard) {
+    return cluster.hasExplicitNamespace()
+        ? URI.create(dashboard.newLink() + "&namespace=" + CtlApiConnection.urlEncode(namespace))
+        : dashboard.newLink();
+  }
+
   private void printLink(Dashboard dashboard) {
-    out().println("\n  " + dashboard.newLink() + "\n");
+    out().println("\n  " + newLink(dashboard) + "\n");
     out().flush();
   }
 
@@ -87,7 +99,7 @@ public final class DashboardCommand extends AbstractCtlCommand {
       return;
     }
     try {
-      BrowserLauncher.open(dashboard.newLink(), this::reportNoBrowser);
+      BrowserLauncher.open(newLink(dashboard), this::reportNoBrowser);
     } catch (IOException e) {
       reportNoBrowser(String.valueOf(e.getMessage()));
     }

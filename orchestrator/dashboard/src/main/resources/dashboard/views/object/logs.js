@@ -15,6 +15,7 @@ import { t } from "../../core/translate.js";
 const TAIL_LINES = 500;
 const MAX_LINES = 3_000;
 const RETRY_MILLIS = 3_000;
+const SILENCE_MILLIS = 2_000;
 const POD_COLORS = 5;
 
 /** @param {import("../object.js").TabProps} props */
@@ -39,7 +40,7 @@ export function LogsTab({ target, object }) {
       </div>
       ${log.failure && !(log.since && log.rows.length) ? html`<${Failed} failure=${log.failure} />` : null}
       ${log.rows.length > 0 && html`<${Lines} rows=${log.rows} />`}
-      ${!log.rows.length && !log.failure && (log.started ? html`<${Placeholder} title=${search ? t("Nothing matches") : t("No log lines yet")} />` : html`<${Loading} />`)}
+      ${!log.rows.length && !log.failure && (log.started ? html`<${Placeholder} title=${search ? t("No matching lines yet") : t("No log lines yet")} />` : html`<${Loading} />`)}
     </div>`;
 }
 
@@ -70,12 +71,15 @@ function useLog(params, withContainer) {
     const connect = () => {
       /** @type {Content[]} */
       let rows = [];
+      // A log without lines sends nothing.
+      timer = setTimeout(() => setLog({ rows, started: true }), SILENCE_MILLIS);
       return openStream("logs", params, (message) => {
+        clearTimeout(timer);
         if (message.type === "lines") {
           rows = [...rows, ...message.lines.slice(-MAX_LINES).map(row)].slice(-MAX_LINES);
           setLog(({ warning }) => ({ rows, warning, started: true }));
         } else if (message.type === "warning") {
-          setLog((old) => ({ ...old, warning: message.message }));
+          setLog({ rows, started: true, warning: message.message });
         } else if (message.type === "end") {
           setLog((old) => ({ ...old, started: true, ended: true }));
         } else {

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -38,9 +39,16 @@ public final class CtlApiConnection implements AutoCloseable {
   private final ApiClient client;
   private final ContextClient context;
   private final String namespace;
+  private final Consumer<String> warnings;
   private @Nullable ResourceDiscovery discovery;
 
+  /** Prints the server's warnings on standard error. */
   public CtlApiConnection(KubeConfig config, String namespace) {
+    this(config, namespace, text -> System.err.println("Warning: " + TerminalWriter.escape(text)));
+  }
+
+  public CtlApiConnection(KubeConfig config, String namespace, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.context = ContextClient.of(config);
     this.client = ApiClient.connect(config, context, "kontiki");
     this.namespace = namespace;
@@ -100,8 +108,7 @@ public final class CtlApiConnection implements AutoCloseable {
       }
       String warning = response.header("warning");
       if (warning != null) {
-        System.err.println(
-            "Warning: " + TerminalWriter.escape(warning.replaceFirst("^299 \\S+ ", "")));
+        warnings.accept(warning.replaceFirst("^299 \\S+ ", ""));
       }
       return Json.parseObject(bytes, JsonLimits.TRUSTED);
     } catch (IOException e) {

@@ -4,9 +4,13 @@ import java.time.Duration;
 import java.time.InstantSource;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.client.KubeConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The dashboard's connection to one cluster, with the rights of its caller. Thread-safe. */
 public final class ClusterAccess implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterAccess.class);
+
   private final KubeConfig config;
   private final CtlApiConnection api;
   private final ServedResources resources;
@@ -18,7 +22,9 @@ public final class ClusterAccess implements AutoCloseable {
   /** The namespace is the one in which the page starts. */
   public ClusterAccess(KubeConfig config, String namespace, boolean readOnly, InstantSource clock) {
     this.config = config;
-    this.api = new CtlApiConnection(config, namespace);
+    // Polling would print the same deprecation warnings again and again.
+    this.api =
+        new CtlApiConnection(config, namespace, text -> LOG.debug("API warning text={}", text));
     this.resources = new ServedResources(api, clock);
     this.permissions = new Permissions(api, clock);
     this.readOnly = readOnly;
