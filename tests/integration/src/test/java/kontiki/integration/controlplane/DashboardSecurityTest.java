@@ -17,7 +17,6 @@ import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -359,8 +358,8 @@ class DashboardSecurityTest {
     Random random = new Random(seed);
     List<String> routes = allRoutes().stream().filter(route -> !route.equals("logs")).toList();
     for (int i = 0; i < Integer.getInteger("fuzz.requests", 300); i++) {
-      String route = pick(random, routes);
-      JsonObject request = randomRequest(random);
+      String route = DashboardRandomInput.pick(random, routes);
+      JsonObject request = DashboardRandomInput.request(random, action());
       String what = "-Dseed=" + seed + ": " + route + " " + request;
       if (route.equals("terminal")) {
         assertThat(firstReason(route + query(request))).as(what).isNotEqualTo("InternalError");
@@ -372,98 +371,9 @@ class DashboardSecurityTest {
         assertThat(response.status()).as(what + response.body()).isNotEqualTo(500);
       }
       String path =
-          pick(random, List.of("/", "/api/", "/lib/"))
-              + randomText(random).replaceAll("[^!-~]", "%00");
+          DashboardRandomInput.pick(random, List.of("/", "/api/", "/lib/"))
+              + DashboardRandomInput.text(random).replaceAll("[^!-~]", "%00");
       assertThat(get(path).status()).as("-Dseed=" + seed + ": " + path).isLessThan(500);
     }
-  }
-
-  /** Changes a few fields of a valid request, so that the rest of it passes the first checks. */
-  private static JsonObject randomRequest(Random random) {
-    JsonObject request =
-        action()
-            .put(
-                "resource",
-                pick(
-                    random,
-                    List.of(
-                        "configmaps",
-                        "configmaps",
-                        "pods",
-                        "nodes",
-                        "namespaces",
-                        "deployments.apps")))
-            .put("name", pick(random, List.of("web", "web", "kn1", "default")))
-            .put(
-                "action",
-                pick(random, List.of("scale", "restart", "delete", "cordon", "edit", "undo")));
-    List<String> fields =
-        List.of(
-            "resource",
-            "namespace",
-            "name",
-            "labels",
-            "search",
-            "sort",
-            "offset",
-            "limit",
-            "container",
-            "action",
-            "fingerprint",
-            "replicas",
-            "yaml",
-            "revision",
-            "reveal");
-    for (int changes = random.nextInt(4); changes > 0; changes--) {
-      request.put(
-          pick(random, fields),
-          pick(
-              random,
-              List.<Object>of(
-                  randomText(random), randomText(random), random.nextLong(), true, List.of())));
-    }
-    return request;
-  }
-
-  private static String randomText(Random random) {
-    List<String> pieces =
-        List.of(
-            "",
-            "/",
-            "..",
-            "%",
-            "%2f",
-            "%zz",
-            "?",
-            "#",
-            "&",
-            "=",
-            " ",
-            "\r\n",
-            "\0",
-            "\"",
-            "\\",
-            "(",
-            "[",
-            "{",
-            "*",
-            ",",
-            "!",
-            ": ",
-            "-1",
-            "1",
-            "9".repeat(20),
-            "中",
-            "😀",
-            "web",
-            ".js",
-            "a".repeat(300));
-    return Stream.generate(() -> pick(random, pieces))
-        .limit(random.nextInt(1, 4))
-        .collect(Collectors.joining());
-  }
-
-  private static <T> T pick(Random random, List<T> choices) {
-    return choices.get(random.nextInt(choices.size()));
   }
 }
