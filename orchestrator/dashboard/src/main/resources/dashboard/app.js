@@ -104,7 +104,7 @@ function OutageBanner() {
       : t("The API server does not respond.");
   return html`<${Notice} icon="disconnected">
     <strong>${t("Disconnected since {time}.", { time: clockTime(first.since) })}</strong>
-    ${cause}${" "}${t("What you see may be out of date.")}
+    ${` ${cause} ${t("What you see may be out of date.")}`}
   <//>`;
 }
 

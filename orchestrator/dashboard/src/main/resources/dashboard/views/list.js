@@ -4,7 +4,7 @@ import { loaded, Loading, Notice, Placeholder } from "../components/states.js";
 import { useOutage, useQuery } from "../core/api.js";
 import { number, pluralKind } from "../core/format.js";
 import { html } from "../core/html.js";
-import { objectHref, parameter, setQuery } from "../core/router.js";
+import { objectHref, parameter, route, setQuery } from "../core/router.js";
 import { t, translateIfKnown } from "../core/translate.js";
 
 /** @import { Cluster, ListWindow } from "../api.js" */
@@ -25,7 +25,7 @@ export function ListView({ cluster, namespace, resource }) {
       namespace: type?.namespaced === false ? "" : namespace,
       labels: parameter("labels"),
       search: parameter("search"),
-      sort: parameter("sort"),
+      sort: sortColumn(),
       descending: parameter("descending") === "true",
       offset: (page - 1) * PAGE_SIZE,
       limit: PAGE_SIZE,
@@ -107,12 +107,17 @@ function Rows({ list: { columns, rows }, resource, label, withNamespace }) {
 function cellClass(column, text, health) {
   if (text === "<none>") return "muted";
   if (column === "Status" && health !== "ok") return health;
-  return text.length > 70 ? "long" : undefined;
+  return column === "Message" || text.length > 70 ? "long" : undefined;
+}
+
+/** Events start with the newest. */
+function sortColumn() {
+  return parameter("sort") || (route.value.path[1]?.split(".")[0] === "events" ? "Last Seen" : "");
 }
 
 /** @param {{name: string}} props */
 function Header({ name }) {
-  const sorted = parameter("sort") === name;
+  const sorted = sortColumn() === name;
   const descending = sorted && parameter("descending") === "true";
   const sort = () => setQuery({ sort: name, descending: (sorted && !descending) || undefined, page: undefined });
   return html`<th scope="col" aria-sort=${sorted ? (descending ? "descending" : "ascending") : undefined}>

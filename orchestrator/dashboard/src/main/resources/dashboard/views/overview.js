@@ -29,7 +29,7 @@ function Tiles({ overview: { nodes, cpu, memory, workloads } }) {
       const health = healthy < total ? "warning" : "ok";
       return html`<a class="tile" href=${href(["list", resource])}>
         <span class="muted">${pluralKind({ resource, kind })}</span>
-        <span><b>${number(healthy)}</b> <span class="muted">/ ${number(total)}</span></span>
+        <span class="amount"><b>${number(healthy)}</b><span class="muted">/ ${number(total)}</span></span>
         <${Meter} value=${healthy} max=${total} health=${health} />
         <small class=${healthy < total ? health : "muted"}
           >${healthy < total ? t("{count} not healthy", { count: total - healthy }) : t("All healthy")}</small
@@ -45,10 +45,10 @@ function Tiles({ overview: { nodes, cpu, memory, workloads } }) {
 function CapacityTile({ title, capacity: { allocatable, requested, used }, format }) {
   return html`<div class="tile">
     <span class="muted">${title} · ${used === undefined ? t("requested") : t("used")}</span>
-    <span
-      ><b>${format(used ?? requested)}</b>
-      ${allocatable !== undefined && html`<span class="muted">/ ${format(allocatable)}</span>`}</span
-    >
+    <span class="amount">
+      <b>${format(used ?? requested)}</b>
+      ${allocatable !== undefined && html`<span class="muted">/ ${format(allocatable)}</span>`}
+    </span>
     ${allocatable !== undefined && html`<${Meter} value=${used ?? requested} max=${allocatable} />`}
     ${used !== undefined && html`<small class="muted">${t("{amount} requested", { amount: format(requested) })}</small>`}
   </div>`;
