@@ -403,15 +403,8 @@ class DashboardListsTest {
             .isLessThan(status.integer("quotaBytes", 0));
 
         running.removeFirst().close();
-        await(
-            () ->
-                operator
-                    .get("control-plane")
-                    .objects("checks")
-                    .contains(JsonObject.of("name", "etcd", "ok", false)),
-            true);
-        assertThat(operator.get("control-plane").objects("members").getFirst().has("error"))
-            .isTrue();
+        await(() -> operator.get("control-plane").objects("members").getFirst().has("error"), true);
+        assertThat(operator.get("control-plane").objects("unavailable")).isEmpty();
       }
     } finally {
       running.forEach(ComponentProcess::close);
