@@ -1,5 +1,13 @@
 package kontiki.integration.controlplane;
 
+import java.net.URI;
+import io.grpc.ManagedChannel;
+import kontiki.kvstore.api.pb.MaintenanceGrpc;
+import kontiki.kvstore.api.pb.StatusRequest;
+import kontiki.kvstore.api.pb.AlarmRequest;
+import kontiki.kvstore.api.pb.AlarmType;
+import kontiki.pki.transport.GrpcChannels;
+import kontiki.pki.transport.TlsIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -327,7 +335,17 @@ class DashboardListsTest {
     }
   }
 
-  private static int freePort() throws IOException {
+  private static void raiseAlarm(PkiDirectory pki, String url) {
+ CertificateSet set = CertificateSet.STORE_CLIENT;
+ ManagedChannel channel = GrpcChannels.open(List.of(URI.create(url)), TlsIdentity.load(pki.certificate(set, "kv"), pki.key(set, "kv"), pki.authority(set)));
+ try {
+  var member = MaintenanceGrpc.newBlockingStub(channel);
+  long id = member.status(StatusRequest.getDefaultInstance()).getHeader().getMemberId();
+  var _ = member.alarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.NOSPACE).setMemberID(id).build());
+ } finally { channel.shutdownNow(); }
+}
+
+private static int freePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     }
@@ -402,7 +420,10 @@ class DashboardListsTest {
             .isPositive()
             .isLessThan(status.integer("quotaBytes", 0));
 
-        running.removeFirst().close();
+        raiseAlarm(pki, storeUrl);
+await(() -> operator.get("control-plane").objects("members").getFirst().strings("alarms"), List.of("NOSPACE"));
+
+running.removeFirst().close();
         await(() -> operator.get("control-plane").objects("members").getFirst().has("error"), true);
         assertThat(operator.get("control-plane").objects("unavailable")).isEmpty();
       }
