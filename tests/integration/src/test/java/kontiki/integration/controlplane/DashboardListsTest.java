@@ -1,27 +1,13 @@
 package kontiki.integration.controlplane;
 
-import java.net.URI;
-import io.grpc.ManagedChannel;
-import kontiki.kvstore.api.pb.MaintenanceGrpc;
-import kontiki.kvstore.api.pb.StatusRequest;
-import kontiki.kvstore.api.pb.AlarmRequest;
-import kontiki.kvstore.api.pb.AlarmType;
-import kontiki.pki.transport.GrpcChannels;
-import kontiki.pki.transport.TlsIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -42,12 +28,10 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.dashboard.cluster.ServedResources;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,23 +106,23 @@ class DashboardListsTest {
     server.close();
   }
 
-  private static JsonObject post(CtlApiConnection api, String path, String body) {
+  static JsonObject post(CtlApiConnection api, String path, String body) {
     return api.send("POST", path, CtlApiConnection.JSON, Json.parseObject(body.replace('\'', '"')));
   }
 
-  private static String namespace(CtlApiConnection api, String name) {
+  static String namespace(CtlApiConnection api, String name) {
     String path = "/api/v1/namespaces/" + name;
     post(api, "/api/v1/namespaces", "{'metadata':{'name':'%s'}}".formatted(name));
     post(api, path + "/serviceaccounts", "{'metadata':{'name':'default'}}");
     return path;
   }
 
-  private static void delete(CtlApiConnection api, String path) {
+  static void delete(CtlApiConnection api, String path) {
     api.send("DELETE", path, CtlApiConnection.JSON, new JsonObject());
   }
 
   /** The value of a request that fails is its reason. */
-  private static void await(Callable<@Nullable Object> actual, Object expected) throws Exception {
+  static void await(Callable<@Nullable Object> actual, Object expected) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     Object value;
     do {
@@ -157,7 +141,7 @@ class DashboardListsTest {
     return response.objects(list).stream().map(one -> one.string(field, "")).toList();
   }
 
-  private static List<String> names(DashboardClient client, String query) {
+  static List<String> names(DashboardClient client, String query) {
     return values(client.get("list?" + query), "rows", "name");
   }
 
@@ -175,7 +159,7 @@ class DashboardListsTest {
   }
 
   /** Returns the kubeconfig of a service account that may read everything in its namespace. */
-  private static KubeConfig viewer(
+  static KubeConfig viewer(
       CtlApiConnection api, KubeConfig admin, PkiDirectory pki, String namespace) {
     String rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/" + namespace;
     post(
@@ -202,7 +186,7 @@ class DashboardListsTest {
         users: [{name: u, user: {token: "%s"}}]
         """
             .formatted(namespace, admin.server(), pki.authority(CertificateSet.API_SERVER), token),
-        directory);
+        pki.root());
   }
 
   @Test
@@ -332,103 +316,6 @@ class DashboardListsTest {
       assertThat(values(controlPlane, "checks", "name")).contains("etcd");
       assertThat(values(controlPlane, "unavailable", "reason"))
           .containsExactly("Forbidden", "Forbidden", "Forbidden");
-    }
-  }
-
-  private static void raiseAlarm(PkiDirectory pki, String url) {
- CertificateSet set = CertificateSet.STORE_CLIENT;
- ManagedChannel channel = GrpcChannels.open(List.of(URI.create(url)), TlsIdentity.load(pki.certificate(set, "kv"), pki.key(set, "kv"), pki.authority(set)));
- try {
-  var member = MaintenanceGrpc.newBlockingStub(channel);
-  long id = member.status(StatusRequest.getDefaultInstance()).getHeader().getMemberId();
-  var _ = member.alarm(AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE).setAlarm(AlarmType.NOSPACE).setMemberID(id).build());
- } finally { channel.shutdownNow(); }
-}
-
-private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
-  @Test
-  @Tag("long")
-  void keepsTheRowsWhileTheApiServerIsDown(@TempDir Path own) throws Exception {
-    var member = new ClusterPlan.Member(SingleMemberFlags.NAME, List.of("127.0.0.1"));
-    PkiDirectory pki =
-        PkiDirectory.create(
-            own.resolve("pki"),
-            ClusterPlan.of(List.of(member), List.of(), List.of()),
-            InstantSource.system());
-    String storeUrl = "https://127.0.0.1:" + freePort();
-    List<String> storeFlags =
-        SingleMemberFlags.flags(own.resolve("store"), pki).stream()
-            .map(flag -> flag.replaceFirst("client-urls=.*", "client-urls=" + storeUrl))
-            .toList();
-    int port = freePort();
-    List<String> flags =
-        TestControlPlane.apiServerFlags(pki, storeUrl).stream()
-            .filter(flag -> !flag.contains("encryption"))
-            .map(flag -> flag.replace("secure-port=0", "secure-port=" + port))
-            .toList();
-    KubeConfig ownConfig =
-        KubeConfig.of(
-            "c",
-            "admin",
-            "https://127.0.0.1:" + port,
-            Files.readString(pki.authority(CertificateSet.API_SERVER)),
-            Files.readString(pki.certificate(CertificateSet.API_SERVER, "admin")),
-            Files.readString(pki.key(CertificateSet.API_SERVER, "admin")));
-    Deque<ComponentProcess> running = new ArrayDeque<>();
-    try (var api = new CtlApiConnection(ownConfig, "")) {
-      running.add(ComponentProcess.start(own, "info", storeFlags));
-      running.add(ComponentProcess.start(own, "info", flags));
-      running.getLast().port("ready addresses=");
-      String path = namespace(api, "team") + "/configmaps";
-      post(api, path, "{'metadata':{'name':'before'}}");
-      try (var client =
-              new DashboardClient(
-                  viewer(api, ownConfig, pki, "team"), false, InstantSource.system());
-          var operator = new DashboardClient(ownConfig, false, InstantSource.system())) {
-        String query = "resource=configmaps&namespace=team";
-        await(() -> names(client, query), List.of("before"));
-
-        running.removeLast().close();
-        await(() -> client.get("list?" + query).has("disconnectedSince"), true);
-        assertThat(names(client, query)).containsExactly("before");
-        await(() -> names(client, "resource=pods&namespace=team"), ApiException.UNREACHABLE);
-
-        running.add(ComponentProcess.start(own, "info", flags));
-        await(() -> post(api, path, "{'metadata':{'name':'after'}}").string("kind"), "ConfigMap");
-        await(() -> names(client, query), List.of("after", "before"));
-        assertThat(client.get("list?" + query).has("disconnectedSince")).isFalse();
-
-        delete(api, "/apis/rbac.authorization.k8s.io/v1/namespaces/team/rolebindings/r");
-        await(() -> names(client, query), "Forbidden");
-
-        post(
-            api,
-            "/api/v1/namespaces/kube-system/configmaps",
-            "{'metadata':{'name':'kontiki-backups'},'data':{'last-success':'60'}}");
-        await(
-            () -> operator.get("control-plane").stringAt("backup", "lastSuccess"),
-            "1970-01-01T00:01:00Z");
-        JsonObject status = operator.get("control-plane").objects("members").getFirst();
-        assertThat(status.string("endpoint")).isEqualTo(storeUrl);
-        assertThat(status.bool("leader")).isTrue();
-        assertThat(status.integer("sizeBytes", 0))
-            .isPositive()
-            .isLessThan(status.integer("quotaBytes", 0));
-
-        raiseAlarm(pki, storeUrl);
-await(() -> operator.get("control-plane").objects("members").getFirst().strings("alarms"), List.of("NOSPACE"));
-
-running.removeFirst().close();
-        await(() -> operator.get("control-plane").objects("members").getFirst().has("error"), true);
-        assertThat(operator.get("control-plane").objects("unavailable")).isEmpty();
-      }
-    } finally {
-      running.forEach(ComponentProcess::close);
     }
   }
 }
