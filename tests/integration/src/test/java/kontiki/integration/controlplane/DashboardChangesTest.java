@@ -6,167 +6,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
 import kontiki.node.host.Main;
-import kontiki.node.host.machine.ConditionPoller;
-import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.yaml.Yaml;
-import kontiki.orchestrator.apiserver.EtcdProcess;
-import kontiki.orchestrator.apiserver.TestApiServer;
-import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.dashboard.change.AllowedActions;
-import kontiki.orchestrator.dashboard.change.ObjectContent;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.cluster.Target;
-import kontiki.pki.ca.CertificateSet;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the dashboard's routes action, history and timeline against a real API server. */
-class DashboardChangesTest {
-  private static final String DEPLOYMENT =
-      """
-      metadata: {name: %s}
-      spec:
-        replicas: 1
-        selector: {matchLabels: {app: web}}
-        template: {metadata: {labels: {app: web}}, spec: {containers: [{name: a, image: old}]}}
-      """;
-
-  @TempDir static Path directory;
-  private static TestApiServer server;
-  private static Path kubeconfig;
-  private static ClusterAccess admin;
-  private static DashboardClient page;
-
-  @BeforeAll
-  static void start() throws IOException {
-    server = TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
-    kubeconfig = server.kubeconfig(CertificateSet.API_SERVER, "admin");
-    admin = access(KubeConfig.load(kubeconfig), false);
-    page = new DashboardClient(kubeconfig);
-  }
-
-  @AfterAll
-  static void stop() {
-    page.close();
-    admin.close();
-    server.close();
-  }
-
-  private static ClusterAccess access(KubeConfig config, boolean readOnly) {
-    return new ClusterAccess(config, "default", readOnly, InstantSource.system());
-  }
-
-  private static void await(BooleanSupplier condition) {
-    assertThat(ConditionPoller.until(Duration.ofMinutes(1), condition)).isTrue();
-  }
-
-  private static JsonObject yaml(String text) {
-    return Yaml.parseObject(text.getBytes(StandardCharsets.UTF_8), JsonLimits.TRUSTED, _ -> {});
-  }
-
-  private static Target create(
-      ClusterAccess cluster, String resource, String namespace, String text) {
-    var type = cluster.resources().resource(resource);
-    JsonObject object =
-        cluster
-            .api()
-            .send(
-                "POST", type.path(namespace), CtlApiConnection.JSON, type.withTypeMeta(yaml(text)));
-    return new Target(type, namespace, object.ensureObject("metadata").string("name", ""));
-  }
-
-  private static Target create(String resource, String namespace, String text) {
-    return create(admin, resource, namespace, text);
-  }
-
-  private static void patch(String path, String text) {
-    admin
-        .api()
-        .send("PATCH", path + "?fieldManager=test", "application/merge-patch+json", yaml(text));
-  }
-
-  private static void delete(ClusterAccess cluster, Target target) {
-    cluster.api().send("DELETE", target.path(), CtlApiConnection.JSON, new JsonObject());
-  }
-
-  private static JsonObject request(Target target, String action) {
-    return JsonObject.of(
-        "resource",
-        target.ref().resource(),
-        "namespace",
-        target.namespace(),
-        "name",
-        target.name(),
-        "action",
-        action,
-        "dryRun",
-        true);
-  }
-
-  private static JsonObject confirmed(JsonObject request, JsonObject preview) {
-    return request.deepCopy().put("dryRun", false).put("fingerprint", preview.get("fingerprint"));
-  }
-
-  /** Previews an action, checks that this wrote nothing, runs it, and returns the preview. */
-  private static JsonObject run(Target target, JsonObject request) {
-    Optional<JsonObject> before = admin.api().find(target.path());
-    JsonObject preview = page.post("action", request);
-    assertThat(admin.api().find(target.path())).isEqualTo(before);
-    assertThat(paths(page.post("action", confirmed(request, preview)))).isEqualTo(paths(preview));
-    return preview;
-  }
-
-  private static List<String> paths(JsonObject diff) {
-    return diff.objects("fields").stream().map(field -> field.string("path", "")).toList();
-  }
-
-  private static List<String> fields(JsonObject diff) {
-    return diff.objects("fields").stream()
-        .map(one -> one.get("path") + ": " + one.get("before") + " -> " + one.get("after"))
-        .toList();
-  }
-
-  private static String history(Target target) {
-    return "history?resource="
-        + target.ref().resource()
-        + "&namespace="
-        + target.namespace()
-        + "&name="
-        + target.name();
-  }
-
-  private static List<String> summaries(JsonObject history) {
-    return history.objects("changes").stream()
-        .map(one -> one.get("type") + " " + one.at("ref", "name"))
-        .toList();
-  }
-
-  private static String editedYaml(Target target, String from, String to) {
-    JsonObject object = admin.api().get(target.path());
-    object.ensureObject("metadata").remove("managedFields");
-    return Yaml.write(object).replace(from, to);
-  }
-
+/** Tests the dashboard's routes action and history against a real API server. */
+class DashboardChangesTest extends DashboardChangesFixture {
   @Test
   void eachActionDoesWhatItsDryRunShowed() {
     Target web = create("deployments.apps", "default", DEPLOYMENT.formatted("web"));
@@ -287,65 +145,6 @@ class DashboardChangesTest {
     assertThatThrownBy(
             () -> page.post("action", edit.put("yaml", editedYaml(secret, "\ntype:", "\ntypo:"))))
         .hasMessageContaining("unknown field");
-  }
-
-  @Test
-  void aDeletedConfigMapAppearsInTheTimelineAndIsRestored() {
-    create("namespaces", "", "metadata: {name: shop}");
-    Target settings =
-        create("configmaps", "shop", "{metadata: {name: settings}, data: {color: blue}}");
-    Target web = create("deployments.apps", "shop", DEPLOYMENT.formatted("web"));
-    patch(web.path() + "/status", "status: {replicas: 1}");
-    patch(web.path(), "metadata: {annotations: {deployment.kubernetes.io/revision: '1'}}");
-    create("leases.coordination.k8s.io", "shop", "metadata: {name: lease}");
-    create(
-        "configmaps",
-        "shop",
-        "metadata: {name: owned, ownerReferences: [{apiVersion: v1, kind: Pod, name: a, uid: b,"
-            + " controller: true}]}");
-    assertThat(fields(run(settings, request(settings, "delete"))))
-        .singleElement()
-        .asString()
-        .contains("color: blue")
-        .endsWith("-> null");
-
-    JsonObject timeline = page.get("timeline?namespace=shop");
-    assertThat(summaries(timeline))
-        .containsExactly("deleted settings", "created web", "created settings");
-    JsonObject undo =
-        request(settings, "undo")
-            .put("revision", timeline.objects("changes").getFirst().get("undoRevision"));
-    assertThat(run(settings, undo).string("fingerprint")).isEqualTo(ObjectContent.ABSENT);
-    assertThat(admin.api().get(settings.path()).stringAt("data", "color")).isEqualTo("blue");
-    await(
-        () -> summaries(page.get("timeline?namespace=shop")).getFirst().equals("created settings"));
-    assertThat(summaries(page.get(history(settings))))
-        .containsExactly("created settings", "deleted settings", "created settings");
-  }
-
-  @Test
-  @Tag("long")
-  void theTimelineReachesBackPastARestartToTheCompaction(@TempDir Path own) throws IOException {
-    MemoryStorage storage = new MemoryStorage();
-    try (TestApiServer first = TestApiServer.start(own, server.pki(), storage);
-        ClusterAccess cluster =
-            access(KubeConfig.load(first.kubeconfig(CertificateSet.API_SERVER, "admin")), false)) {
-      Target old = create(cluster, "configmaps", "default", "metadata: {name: old}");
-      create(cluster, "configmaps", "default", "metadata: {name: compacted}");
-      storage.compact(storage.currentRevision());
-      create(cluster, "configmaps", "default", "metadata: {name: kept}");
-      delete(cluster, old);
-    }
-    try (TestApiServer second = TestApiServer.start(own, server.pki(), storage);
-        DashboardClient later =
-            new DashboardClient(second.kubeconfig(CertificateSet.API_SERVER, "admin"))) {
-      JsonObject timeline = later.get("timeline?namespace=default");
-      assertThat(summaries(timeline)).containsExactly("deleted old", "created kept");
-      assertThat(timeline.string("end")).isEqualTo("compacted");
-      JsonObject history = later.get("history?resource=configmaps&namespace=default&name=old");
-      assertThat(summaries(history)).containsExactly("deleted old");
-      assertThat(history.string("end")).isEqualTo("compacted");
-    }
   }
 
   @Test

@@ -89,6 +89,10 @@ public record Change(
         .toString();
   }
 
+  Change withTime(String estimate) {
+    return new Change(ref, type, revision, estimate, manager, fields, undoRevision);
+  }
+
   Change withoutUndo() {
     return new Change(ref, type, revision, time, manager, fields, null);
   }

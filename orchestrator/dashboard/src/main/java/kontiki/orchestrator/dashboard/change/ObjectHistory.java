@@ -35,6 +35,7 @@ public final class ObjectHistory {
   private static final Duration DELETION_LIFETIME = Duration.ofSeconds(10);
 
   private final ClusterAccess cluster;
+  private final ChangeTimeEstimator times;
   private final ExpiringCache<Query, AtomicReference<Known>> histories;
   private final ExpiringCache<Query, AtomicReference<Known>> lastChanges;
   private final ExpiringCache<Target, Optional<Deletion>> deletions;
@@ -55,6 +56,7 @@ public final class ObjectHistory {
 
   public ObjectHistory(ClusterAccess cluster) {
     this.cluster = cluster;
+    this.times = new ChangeTimeEstimator(cluster);
     this.histories = new ExpiringCache<>(cluster.clock(), HISTORY_LIFETIME, MAX_CACHED_HISTORIES);
     this.lastChanges = new ExpiringCache<>(cluster.clock(), HISTORY_LIFETIME, MAX_CACHED_OBJECTS);
     this.deletions = new ExpiringCache<>(cluster.clock(), DELETION_LIFETIME, MAX_CACHED_HISTORIES);
@@ -125,7 +127,8 @@ public final class ObjectHistory {
       return Optional.empty();
     }
     AtomicReference<Known> known = cache.get(query, () -> new AtomicReference<>(Known.NOTHING));
-    History history = readBack(query, newest.get(), current, Objects.requireNonNull(known.get()));
+    History history =
+        times.addTimes(readBack(query, newest.get(), current, Objects.requireNonNull(known.get())));
     known.set(new Known(newest.get(), history));
     return Optional.of(
         AllowedActions.allowsUndo(cluster, target, current != null)

@@ -13,16 +13,18 @@ public final class Timeline {
   private static final int MAX_NAMESPACES = 3;
 
   private final ClusterAccess cluster;
+  private final ChangeTimeEstimator times;
   private final LinkedHashMap<String, NamespaceTimeline> namespaces =
       new LinkedHashMap<>(8, 0.75f, true);
 
   public Timeline(ClusterAccess cluster) {
     this.cluster = cluster;
+    this.times = new ChangeTimeEstimator(cluster);
   }
 
   public History read(Parameters parameters) {
     History.requireSupport(cluster);
-    return timeline(Target.checkNamespace(parameters.text("namespace"))).read();
+    return times.addTimes(timeline(Target.checkNamespace(parameters.text("namespace"))).read());
   }
 
   private synchronized NamespaceTimeline timeline(String namespace) {
