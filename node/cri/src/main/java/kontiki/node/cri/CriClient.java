@@ -1,5 +1,6 @@
 package kontiki.node.cri;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -7,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -104,7 +107,8 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setConfig(config)
             .setRuntimeHandler(runtimeHandler)
             .build();
-    return runtime(SANDBOX_TIMEOUT_SECONDS, stub -> stub.runPodSandbox(request)).getPodSandboxId();
+    return uninterruptibly(SANDBOX_TIMEOUT_SECONDS, stub -> stub.runPodSandbox(request))
+        .getPodSandboxId();
   }
 
   @Override
@@ -140,14 +144,14 @@ public final class CriClient implements CriRuntime, AutoCloseable {
             .setConfig(config)
             .setSandboxConfig(sandboxConfig)
             .build();
-    return runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.createContainer(request))
+    return uninterruptibly(MUTATION_TIMEOUT_SECONDS, stub -> stub.createContainer(request))
         .getContainerId();
   }
 
   @Override
   public void startContainer(String containerId) {
     var request = StartContainerRequest.newBuilder().setContainerId(containerId).build();
-    runtime(MUTATION_TIMEOUT_SECONDS, stub -> stub.startContainer(request));
+    uninterruptibly(MUTATION_TIMEOUT_SECONDS, stub -> stub.startContainer(request));
   }
 
   @Override
@@ -316,6 +320,23 @@ public final class CriClient implements CriRuntime, AutoCloseable {
         call.apply(
             RuntimeServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(seconds, TimeUnit.SECONDS)));
+  }
+
+  /** Makes a call that an interrupt can prevent but not cancel. Keeps the interrupt status. */
+  private <T> T uninterruptibly(
+      long seconds, Function<RuntimeServiceGrpc.RuntimeServiceFutureStub, Future<T>> call) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CriException(CriException.Reason.FAILED, "interrupted before the call was sent");
+    }
+    var stub =
+        RuntimeServiceGrpc.newFutureStub(channel).withDeadlineAfter(seconds, TimeUnit.SECONDS);
+    return call(() -> {
+      try {
+        return Uninterruptibles.getUninterruptibly(call.apply(stub));
+      } catch (ExecutionException failed) {
+        throw Status.fromThrowable(failed).asRuntimeException();
+      }
+    });
   }
 
   private <T> T image(long seconds, Function<ImageServiceGrpc.ImageServiceBlockingStub, T> call) {

@@ -30,6 +30,10 @@ import kontiki.node.cri.pb.VersionResponse;
  * The operations that the kubelet needs from a container runtime, modeled on the Container Runtime
  * Interface (CRI) v1. Every call blocks (use a virtual thread), is thread-safe and may throw {@link
  * CriException}. Stopping or removing something that does not exist succeeds.
+ *
+ * <p>Interrupting the caller cancels a call, except for {@link #runPodSandbox}, {@link
+ * #createContainer} and {@link #startContainer}, which continue until they finish or time out. If
+ * one of these is cancelled, containerd can leave behind a task that no CRI call removes.
  */
 public interface CriRuntime {
   VersionResponse version();

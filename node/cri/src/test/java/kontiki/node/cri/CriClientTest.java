@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
+import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -14,12 +15,25 @@ import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import kontiki.node.cri.CriException.Reason;
+import kontiki.node.cri.pb.ContainerConfig;
+import kontiki.node.cri.pb.CreateContainerRequest;
+import kontiki.node.cri.pb.CreateContainerResponse;
+import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.cri.pb.RemoveContainerRequest;
 import kontiki.node.cri.pb.RemoveContainerResponse;
+import kontiki.node.cri.pb.RunPodSandboxRequest;
+import kontiki.node.cri.pb.RunPodSandboxResponse;
 import kontiki.node.cri.pb.RuntimeServiceGrpc;
 import kontiki.node.cri.pb.StartContainerRequest;
 import kontiki.node.cri.pb.StartContainerResponse;
+import kontiki.node.cri.pb.StopContainerRequest;
+import kontiki.node.cri.pb.StopContainerResponse;
 import kontiki.node.cri.pb.VersionRequest;
 import kontiki.node.cri.pb.VersionResponse;
 import org.junit.jupiter.api.Test;
@@ -48,6 +62,87 @@ class CriClientTest {
     }
   }
 
+  /** Responds to a call only when the test runs its entry in the queue. */
+  private static final class SlowRuntimeService extends RuntimeServiceGrpc.RuntimeServiceImplBase {
+    final BlockingQueue<Runnable> responses = new LinkedBlockingQueue<>();
+
+    @Override
+    public void runPodSandbox(
+        RunPodSandboxRequest request, StreamObserver<RunPodSandboxResponse> observer) {
+      respondLater(observer, RunPodSandboxResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void createContainer(
+        CreateContainerRequest request, StreamObserver<CreateContainerResponse> observer) {
+      respondLater(observer, CreateContainerResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void startContainer(
+        StartContainerRequest request, StreamObserver<StartContainerResponse> observer) {
+      respondLater(observer, StartContainerResponse.getDefaultInstance());
+    }
+
+    @Override
+    public void stopContainer(
+        StopContainerRequest request, StreamObserver<StopContainerResponse> observer) {
+      respondLater(observer, StopContainerResponse.getDefaultInstance());
+    }
+
+    private <T> void respondLater(StreamObserver<T> observer, T response) {
+      responses.add(() -> {
+        observer.onNext(response);
+        observer.onCompleted();
+      });
+    }
+  }
+
+  @Test
+  void interruptPreventsButDoesNotCancelCreationAndStart() throws Exception {
+    Path socket = directory.resolve("runtime.sock");
+    SlowRuntimeService service = new SlowRuntimeService();
+    PodSandboxConfig sandbox = PodSandboxConfig.getDefaultInstance();
+    List<Consumer<CriClient>> calls =
+        List.of(
+            client -> client.runPodSandbox(sandbox, ""),
+            client -> client.createContainer("s", ContainerConfig.getDefaultInstance(), sandbox),
+            client -> client.startContainer("c"));
+    try (var _ = RunningServer.at(socket, service);
+        CriClient client = CriClient.open(socket)) {
+      for (Consumer<CriClient> call : calls) {
+        FutureTask<Boolean> stillInterrupted =
+            new FutureTask<>(() -> {
+              call.accept(client);
+              assertThatThrownBy(() -> call.accept(client))
+                  .hasMessage("interrupted before the call was sent");
+              return Thread.currentThread().isInterrupted();
+            });
+        Thread caller = Thread.startVirtualThread(stillInterrupted);
+        Runnable response = service.responses.take();
+        caller.interrupt();
+        // The status is cleared once the caller has seen the interrupt and waits again.
+        CriContract.await(() -> !caller.isInterrupted() || stillInterrupted.isDone());
+        response.run();
+        assertThat(stillInterrupted.get()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void interruptCancelsStop() throws Exception {
+    Path socket = directory.resolve("runtime.sock");
+    SlowRuntimeService service = new SlowRuntimeService();
+    try (var _ = RunningServer.at(socket, service);
+        CriClient client = CriClient.open(socket)) {
+      FutureTask<Boolean> stop = new FutureTask<>(() -> client.stopContainer("c", 30), true);
+      Thread caller = Thread.startVirtualThread(stop);
+      var _ = service.responses.take();
+      caller.interrupt();
+      assertThatThrownBy(stop::get).hasRootCauseInstanceOf(InterruptedException.class);
+    }
+  }
+
   @Test
   void reconnectsAfterRuntimeRestart() throws Exception {
     Path socket = directory.resolve("engine.sock");
@@ -57,7 +152,7 @@ class CriClientTest {
           .extracting(CriException::reason)
           .isEqualTo(Reason.UNAVAILABLE);
       for (int restart = 0; restart < 2; restart++) {
-        try (RunningServer runtime = RunningServer.at(socket)) {
+        try (RunningServer runtime = RunningServer.at(socket, new StubRuntimeService())) {
           assertThat(versionWhenUp(client)).isEqualTo("test");
           assertThatThrownBy(() -> client.startContainer("c"))
               .hasMessage("no such binary")
@@ -97,14 +192,14 @@ class CriClientTest {
 
   private record RunningServer(Server server, MultiThreadIoEventLoopGroup loop, Path socket)
       implements AutoCloseable {
-    static RunningServer at(Path socket) throws Exception {
+    static RunningServer at(Path socket, BindableService service) throws Exception {
       var loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
       Server server =
           NettyServerBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
               .channelType(EpollServerDomainSocketChannel.class)
               .bossEventLoopGroup(loop)
               .workerEventLoopGroup(loop)
-              .addService(new StubRuntimeService())
+              .addService(service)
               .build()
               .start();
       return new RunningServer(server, loop, socket);

@@ -325,10 +325,14 @@ public final class Kubelet implements AutoCloseable {
 
   /**
    * Handles a termination signal. If the host is shutting down and graceful node shutdown is
-   * configured, stops the pods and waits for them. Otherwise the pods keep running.
+   * configured, stops the pods and waits for them. Otherwise the pods keep running, and this waits
+   * for the container starts in progress, which the exit of the process would cancel.
    */
   public void shutDown(HostShutdownDetector machine) {
     shutdown.run(machine);
+    if (shutdown.shutdownMessage().isEmpty()) {
+      pods.close();
+    }
   }
 
   @Override

@@ -1,20 +1,27 @@
 package kontiki.node.kubelet;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 
-/** Records the calls to a container runtime, and blocks chosen calls to force an interleaving. */
+/** Records the calls to a container runtime, and blocks or fails chosen calls. */
 public final class RuntimeCallRecorder {
+  private static final Set<String> NOT_CANCELLABLE =
+      Set.of("runPodSandbox", "createContainer", "startContainer");
+
   private final CriRuntime target;
   private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
   private final Queue<Hold> holds = new ConcurrentLinkedQueue<>();
+  private final Set<Call> failing = ConcurrentHashMap.newKeySet();
 
   private record Call(String method, List<Object> arguments) {}
 
@@ -44,6 +51,13 @@ public final class RuntimeCallRecorder {
     return hold;
   }
 
+  /** Fails the calls of a method that have only this argument, until the result is run. */
+  public Runnable fail(String method, Object argument) {
+    Call call = new Call(method, List.of(argument));
+    failing.add(call);
+    return () -> failing.remove(call);
+  }
+
   /** Returns the arguments of each call of a method so far. */
   public List<List<Object>> of(String method) {
     return calls.stream().filter(call -> call.method.equals(method)).map(Call::arguments).toList();
@@ -63,11 +77,19 @@ public final class RuntimeCallRecorder {
 
   private Object call(Method method, Object[] arguments) throws Throwable {
     Call call = new Call(method.getName(), List.of(arguments));
+    boolean fails = failing.contains(call);
     calls.add(call);
+    if (fails) {
+      throw new CriException(CriException.Reason.FAILED, "failed precondition");
+    }
     try {
       for (Hold hold : holds) {
         if (hold.method.equals(call.method) && call.arguments.contains(hold.argument)) {
-          hold.released.await();
+          if (NOT_CANCELLABLE.contains(call.method)) {
+            Uninterruptibles.awaitUninterruptibly(hold.released);
+          } else {
+            hold.released.await();
+          }
         }
       }
       return method.invoke(target, arguments);

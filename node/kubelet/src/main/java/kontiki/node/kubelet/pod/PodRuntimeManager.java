@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Image;
@@ -210,10 +211,22 @@ record PodRuntimeManager(
     LOG.info("pod={} container={} event=resized", name(pod), run.name());
   }
 
-  /** Removes a stopped pod's containers, sandboxes and cgroup. */
-  void removeFromRuntime(Pod pod, PodRuntimeState runs) {
-    runs.containers().forEach(run -> runtime.removeContainer(run.id()));
-    runs.sandboxes().forEach(sandbox -> runtime.removePodSandbox(sandbox.id()));
+  /**
+   * Removes a stopped pod's containers, sandboxes and cgroup.
+   *
+   * @return false if the runtime failed to remove a container or a sandbox
+   */
+  boolean removeFromRuntime(Pod pod, PodRuntimeState runs) {
+    boolean removed = true;
+    for (ContainerInstance run : runs.containers()) {
+      removed &= tryRemove(pod, run.id(), runtime::removeContainer);
+    }
+    for (SandboxInstance sandbox : runs.sandboxes()) {
+      removed = removed && tryRemove(pod, sandbox.id(), runtime::removePodSandbox);
+    }
+    if (!removed) {
+      return false;
+    }
     try {
       for (PodCgroupResourceCalculator.Qos qos : PodCgroupResourceCalculator.Qos.values()) {
         cgroups.remove(sandboxes.cgroupParent(qos, pod.getMetadata().getUid()));
@@ -221,10 +234,30 @@ record PodRuntimeManager(
     } catch (IOException busy) {
       LOG.warn("pod={} event=cgroup-not-removed error={}", name(pod), busy.toString());
     }
+    return true;
+  }
+
+  /**
+   * Removes a stopped container or sandbox, and returns whether that succeeded. A failure must not
+   * block the pod, because it can be permanent: containerd refuses to remove a container whose task
+   * was left behind by a cancelled start.
+   */
+  private static boolean tryRemove(Pod pod, String id, Consumer<String> remove) {
+    try {
+      remove.accept(id);
+      return true;
+    } catch (CriException failure) {
+      checkInterrupted("removing " + id);
+      if (failure.reason() == CriException.Reason.UNAVAILABLE) {
+        throw failure;
+      }
+      LOG.warn("pod={} event=remove-failed id={} error={}", name(pod), id, failure.getMessage());
+      return false;
+    }
   }
 
   /** Removes all but the two newest instances of each container, and unused sandboxes. */
-  void removeOldInstances(PodRuntimeState runs) {
+  void removeOldInstances(Pod pod, PodRuntimeState runs) {
     SandboxInstance newest = runs.newestSandbox();
     List<ContainerInstance> retained = new ArrayList<>();
     runs.containers().stream()
@@ -233,7 +266,7 @@ record PodRuntimeManager(
         .forEach(name -> retained.addAll(runs.instancesOf(name).stream().limit(2).toList()));
     for (ContainerInstance run : runs.containers()) {
       if (!retained.contains(run) && !run.running()) {
-        runtime.removeContainer(run.id());
+        tryRemove(pod, run.id(), runtime::removeContainer);
       }
     }
     for (SandboxInstance sandbox : runs.sandboxes()) {
@@ -242,7 +275,7 @@ record PodRuntimeManager(
               || sandbox.ready()
               || retained.stream().anyMatch(run -> run.sandboxId().equals(sandbox.id()));
       if (!inUse) {
-        runtime.removePodSandbox(sandbox.id());
+        tryRemove(pod, sandbox.id(), runtime::removePodSandbox);
       }
     }
   }

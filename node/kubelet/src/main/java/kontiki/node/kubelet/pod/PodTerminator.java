@@ -78,6 +78,7 @@ final class PodTerminator {
     if (!removed && !services.statuses().settled(uid)) {
       return now.plus(STATUS_POLL_INTERVAL);
     }
+    // What the runtime fails to remove does not block the deletion: it is retried as an orphan.
     services.executor().removeFromRuntime(pod, runs);
     cleanUpVolumes(pod, services.volumes()::remove);
     if (!removed) {

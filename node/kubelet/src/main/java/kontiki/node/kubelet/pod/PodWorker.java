@@ -267,7 +267,7 @@ final class PodWorker implements AutoCloseable {
     PodRuntimeState runs = services.reader().read(uid);
     reporter.updateProbes(pod, runs, podIp);
     reporter.report(pod, runs, actions, false, null);
-    services.executor().removeOldInstances(runs);
+    services.executor().removeOldInstances(pod, runs);
   }
 
   private Instant syncIdle(Pod pod, PodRuntimeState runs, PodActions actions, Instant now) {
@@ -287,7 +287,7 @@ final class PodWorker implements AutoCloseable {
                             pod.getMetadata().getName(),
                             pod.getMetadata().getNamespace(),
                             uid)));
-    services.executor().removeOldInstances(runs);
+    services.executor().removeOldInstances(pod, runs);
     if (runs.anyRunning() && files.preparedBefore(now.minus(KubeletConfig.RESYNC_PERIOD))) {
       files.prepare(pod, runs.newestSandbox());
     }

@@ -39,16 +39,23 @@ public final class PodWorkers implements AutoCloseable {
   /** The default grace period for orphaned pods, whose spec is no longer known. */
   private static final long ORPHAN_GRACE_SECONDS = 30;
 
-  /** How long {@link #close} waits for interrupted runtime calls. */
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+  /**
+   * How long {@link #close} waits for runtime calls that cannot be cancelled, such as a container
+   * start. It is shorter than the 20 seconds after which a stopping component is killed.
+   */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(15);
 
-  /** How often orphaned pod directories are cleaned up. */
+  /** How often orphaned pod directories are cleaned up, and failed removals are retried. */
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
 
   private final PodWorkerServices services;
   private final QosCgroupManager qos;
   private final Map<String, PodWorker> workers = new LinkedHashMap<>();
   private final Set<String> orphans = ConcurrentHashMap.newKeySet();
+
+  /** The UIDs of stopped orphans that the runtime failed to remove since the last sweep. */
+  private final Set<String> failedRemovals = ConcurrentHashMap.newKeySet();
+
   private Map<PodIdentity, Set<String>> states = Map.of();
   private Instant sweptAt = Instant.MIN;
   private volatile boolean sourcesComplete;
@@ -230,6 +237,7 @@ public final class PodWorkers implements AutoCloseable {
       Instant time = services.clock().instant();
       if (sweptAt.plus(SWEEP_INTERVAL).isBefore(time)) {
         sweptAt = time;
+        failedRemovals.clear();
         sweepDirectories(now.keySet());
       }
     }
@@ -251,9 +259,9 @@ public final class PodWorkers implements AutoCloseable {
     return worker(uid).isPresent();
   }
 
-  /** Stops and removes, on a separate thread, a pod that was deleted while the kubelet was down. */
+  /** Stops and removes, on a separate thread, a pod that is in the runtime but in no source. */
   private void stopOrphan(PodIdentity orphan) {
-    if (!orphans.add(orphan.uid())) {
+    if (failedRemovals.contains(orphan.uid()) || !orphans.add(orphan.uid())) {
       return;
     }
     LOG.info(
@@ -277,7 +285,9 @@ public final class PodWorkers implements AutoCloseable {
             long grace =
                 services.reader().gracePeriodSeconds(orphan.uid()).orElse(ORPHAN_GRACE_SECONDS);
             services.lifecycle().stopPod(pod, runs, grace, "");
-            services.executor().removeFromRuntime(pod, services.reader().read(orphan.uid()));
+            if (!services.executor().removeFromRuntime(pod, services.reader().read(orphan.uid()))) {
+              failedRemovals.add(orphan.uid());
+            }
             services.volumes().remove(orphan.uid());
             services.archiveLogs(orphan.uid());
           } catch (RuntimeException | IOException failure) {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
@@ -101,6 +102,26 @@ class NodeShutdownManagerTest {
   }
 
   @Test
+  void stopOfKubeletWaitsForSandboxCreation() throws Exception {
+    try (FakeNode node = FakeNode.start(directory)) {
+      var creation = node.calls().hold("runPodSandbox", "");
+      create(node.kubelet(), "web", 0);
+      var _ = node.calls().await("runPodSandbox", "");
+      FutureTask<Integer> sandboxesAtExit =
+          new FutureTask<>(() -> {
+            node.kubelet().shutDown("running");
+            return node.runtime().sandboxConfigs().size();
+          });
+      Thread stopping = Thread.ofPlatform().start(sandboxesAtExit);
+      KubeletUnderTest.await(
+          () -> "the stop neither waits nor finishes",
+          () -> stopping.getState() == Thread.State.TIMED_WAITING || sandboxesAtExit.isDone());
+      creation.release();
+      assertThat(sandboxesAtExit.get()).isEqualTo(1);
+    }
+  }
+
+  @Test
   void terminatesPodsAndReportsShutdown() throws IOException {
     try (FakeNode node =
         FakeNode.start(
@@ -113,6 +134,9 @@ class NodeShutdownManagerTest {
       }
       kubelet.shutDown("running");
       assertThat(kubelet.pods().get("web").getStatus().getPhase()).isEqualTo("Running");
+      kubelet.restart();
+      create(kubelet, "later", 0);
+      kubelet.await("later", "ready", KubeletUnderTest::ready);
       kubelet.shutDown("stopping");
       assertThat(finishedAt(node, "web")).isLessThan(finishedAt(node, "system"));
       for (String name : List.of("system", "web")) {
