@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaultsEnsurer;
 import kontiki.orchestrator.apiserver.fairness.FlowControlLoop;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
+import kontiki.orchestrator.apiserver.health.DatastoreReadinessCheck;
 import kontiki.orchestrator.apiserver.monitoring.MetricsTargets;
 import kontiki.orchestrator.apiserver.reload.ConfigReloaderGroup;
 import kontiki.orchestrator.apiserver.status.StatusException;
@@ -142,9 +144,11 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private ApiServerHealthChecks health() {
+    DatastoreReadinessCheck datastore = new DatastoreReadinessCheck(core.storage);
     return new ApiServerHealthChecks()
         .addLivenessCheck("ping", () -> null)
-        .addReadinessCheck("etcd", core.feed::problem)
+        .addReadinessCheck(
+            "etcd", () -> Optional.ofNullable(core.feed.problem()).orElseGet(datastore::problem))
         .addReadinessCheck("kms-providers", core.storage::problem)
         .addReadinessCheck(
             "informer-sync", () -> core.feed.hasSynced() ? null : "the caches have not synced yet")

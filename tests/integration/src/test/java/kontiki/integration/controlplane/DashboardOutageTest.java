@@ -60,6 +60,13 @@ class DashboardOutageTest {
     }
   }
 
+  private static List<String> failedChecks(DashboardClient client) {
+    return client.get("control-plane").objects("checks").stream()
+        .filter(check -> !check.bool("ok"))
+        .map(check -> check.string("name"))
+        .toList();
+  }
+
   private static int freePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
@@ -141,6 +148,10 @@ class DashboardOutageTest {
         running.removeFirst().close();
         await(() -> operator.get("control-plane").objects("members").getFirst().has("error"), true);
         assertThat(operator.get("control-plane").objects("unavailable")).isEmpty();
+        await(() -> failedChecks(operator), List.of("etcd"));
+
+        running.addFirst(ComponentProcess.start(directory, "info", storeFlags));
+        await(() -> failedChecks(operator), List.of());
       }
     } finally {
       running.forEach(ComponentProcess::close);
