@@ -9,6 +9,7 @@ import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the oldest and newest kubectl on the PATH against an API server on a real etcd. Skipped if
  * either is missing. No controllers run, so only the API server's own behavior is checked.
  */
+@Tag("long")
 class KubectlTest {
   @TempDir static Path directory;
 

@@ -20,11 +20,13 @@ import kontiki.pki.ca.internal.inspect.PkiVerifier;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests the PKI commands, and checks their output with openssl. */
+@Tag("long")
 class PkiCommandTest {
   @TempDir Path tempDir;
   private Path root;

@@ -35,12 +35,14 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Renewal;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates and CAs change while connections are open. */
 @Timeout(60)
+@Tag("long")
 class CertificateReloadTest {
   private static final int DEADLINE_SECONDS = 20;
 

@@ -30,11 +30,13 @@ import kontiki.orchestrator.api.validation.Validation;
 import kontiki.orchestrator.api.validation.Warnings;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.yaml.Yaml;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests deliberately large requests, which a fuzzer's short inputs do not cover. */
 @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
 class LargeInputTest {
   private static List<Object> yaml(String text) {
     return Yaml.parseAll(text.getBytes(StandardCharsets.UTF_8), JsonLimits.REQUEST);
