@@ -28,6 +28,8 @@ cluster() {
   log_search
   images_and_registries
   component_flags
+  # After the checks that compare snapshots or cgroups, which a crash loop keeps changing.
+  dashboard_faults
   hanging=$(pid_of kn2/proxy)
   kill -STOP "$hanging"
   check 'the control plane is one process, and so is each node' processes_are_shared
@@ -37,6 +39,7 @@ cluster() {
   check 'kn2/proxy is restarted after it hangs' within 90 restarted kn2/proxy "$hanging"
   check 'the cluster still accepts a Deployment' says created "$kubectl" create deployment after --image=kontiki/kubia
   check 'the Deployment rolls out' says 'successfully rolled out' timeout 180 "$kubectl" rollout status deployment/after
+  dashboard
   check 'a pod restarts after its shim is killed' shim_killed
   check 'a new supervisor adopts the processes of a killed one' supervisor_killed
   check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"

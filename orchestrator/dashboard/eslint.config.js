@@ -19,6 +19,7 @@ export default defineConfig(
       "no-script-url": "error",
       "no-undef": "off", // tsc checks this.
       "no-var": "error",
+      "no-empty-pattern": ["error", { allowObjectPatternsAsParameters: true }], // Playwright requires them.
       "prefer-const": "error",
     },
   },

@@ -1,0 +1,124 @@
+import { expect } from "@playwright/test";
+import { field, kubectl, podOf, recreate } from "./support/cluster.js";
+import { button, link, test } from "./support/fixtures.js";
+
+/** @import { Locator } from "@playwright/test" */
+
+const MAX_TAB_PRESSES = 60;
+
+test.beforeEach(({ page, dashboard }) => dashboard.logIn(page));
+
+/**
+ * Presses Tab until the element has the focus.
+ * @param {Locator} target
+ */
+async function tabTo(target) {
+  await target.waitFor();
+  for (let presses = 0; presses < MAX_TAB_PRESSES; presses++) {
+    if (await target.evaluate((element) => element === document.activeElement)) return;
+    await target.page().keyboard.press("Tab");
+  }
+  throw new Error(`Tab does not reach ${String(target)}`);
+}
+
+test("a list is live, and keeps its search and order in the URL", async ({ page }) => {
+  kubectl("delete", "configmap", "fruit-apple", "fruit-cherry", "--ignore-not-found");
+  recreate("configmap", "fruit-banana");
+  await link(page.getByRole("navigation", { name: "Main" }), "ConfigMaps").click();
+  const names = page.getByRole("table").getByRole("link");
+  await expect(link(page, "kube-root-ca.crt")).toBeVisible();
+
+  await page.getByRole("searchbox", { name: "Search" }).fill("fruit");
+  await expect(names).toHaveText(["fruit-banana"]);
+  kubectl("create", "configmap", "fruit-apple", "--from-literal=a=1");
+  kubectl("create", "configmap", "fruit-cherry", "--from-literal=a=1", "--from-literal=b=2");
+  await expect(names).toHaveText(["fruit-apple", "fruit-banana", "fruit-cherry"]);
+
+  await button(page, "Data").click();
+  await expect(names).toHaveText(["fruit-banana", "fruit-apple", "fruit-cherry"]);
+  await button(page, "Data").click();
+  await expect(page).toHaveURL(/search=fruit&sort=Data&descending=true/);
+  await page.reload();
+  await expect(names).toHaveText(["fruit-cherry", "fruit-apple", "fruit-banana"]);
+  await expect(page.getByRole("searchbox", { name: "Search" })).toHaveValue("fruit");
+
+  kubectl("delete", "configmap", "fruit-apple", "fruit-banana", "fruit-cherry");
+  await expect(page.getByText("Nothing matches")).toBeVisible();
+});
+
+test("a Deployment is scaled by keyboard alone", async ({ page }) => {
+  recreate("deployment", "worker", "--image=kontiki/kubia", "--replicas=0");
+  for (const target of [
+    link(page.getByRole("navigation", { name: "Main" }), "Deployments"),
+    link(page, "worker"),
+    button(page, "Scale"),
+  ]) {
+    await tabTo(target);
+    await page.keyboard.press("Enter");
+  }
+  const dialog = page.getByRole("dialog", { name: "Scale Deployment worker" });
+  await expect(dialog.getByRole("spinbutton", { name: "Replicas" })).toBeFocused();
+  await page.keyboard.press("ArrowUp");
+  await expect(dialog.getByRole("insertion")).toHaveText("1");
+  expect(field("deployment/worker", ".spec.replicas")).toBe("0");
+
+  await tabTo(button(dialog, "Scale"));
+  await page.keyboard.press("Enter");
+  await expect(dialog).toBeHidden();
+  await expect(button(page, "Scale")).toBeFocused();
+  expect(field("deployment/worker", ".spec.replicas")).toBe("1");
+  kubectl("delete", "deployment", "worker");
+});
+
+test("an edit is saved, unless the object has changed since", async ({ page, dashboard, expectedStatuses }) => {
+  recreate("configmap", "colors", "--from-literal=color=red");
+  await page.goto(dashboard.objectUrl("configmaps", "colors", "yaml"));
+  const editor = page.getByRole("textbox", { name: "YAML" });
+  const dialog = page.getByRole("dialog", { name: "Save ConfigMap colors" });
+  const edit = async (/** @type {string} */ from, /** @type {string} */ to) => {
+    await expect(page.getByRole("group", { name: "YAML" })).toContainText(`color: ${from}`);
+    await button(page, "Edit").click();
+    await editor.fill((await editor.inputValue()).replace(`color: ${from}`, `color: ${to}`));
+    await button(page, "Review changes").click();
+    await expect(dialog.getByRole("insertion")).toHaveText(to);
+  };
+
+  await edit("red", "green");
+  await button(dialog, "Save").click();
+  await expect(dialog).toBeHidden();
+  expect(field("configmap/colors", ".data.color")).toBe("green");
+
+  await edit("green", "blue");
+  kubectl("patch", "configmap", "colors", '--patch={"data": {"color": "black"}}');
+  expectedStatuses.add(409);
+  await button(dialog, "Save").click();
+  await expect(dialog.getByRole("alert")).toContainText("changed");
+  await expect(button(dialog, "Save")).toBeDisabled();
+  expect(field("configmap/colors", ".data.color")).toBe("black");
+  await button(dialog, "Cancel").click();
+  await expect(editor).toHaveValue(/color: blue/);
+});
+
+test("the logs of all pods of a workload are searched", async ({ page, dashboard }) => {
+  await page.goto(dashboard.objectUrl("deployments.apps", "storefront", "logs"));
+  const log = page.getByRole("log");
+  await expect(log).toContainText("GET /products/");
+  const search = page.getByRole("searchbox", { name: "Search the logs" });
+
+  await search.fill("/PRODUCTS/2 ");
+  await expect(log.locator("mark").nth(1)).toHaveText("/products/2");
+  await expect(log).not.toContainText("/products/3");
+  await search.fill("no such line");
+  await expect(page.getByText("No matching lines yet")).toBeVisible();
+});
+
+test("the terminal runs a command", async ({ page, dashboard }) => {
+  const pod = podOf("storefront");
+  await page.goto(dashboard.objectUrl("pods", pod, "terminal"));
+  await button(page, "Start a shell").click();
+  await expect(page.getByRole("textbox", { name: "Terminal input" })).toBeFocused();
+  await page.keyboard.type("echo $((6 * 7)) on $(hostname)\n");
+  await expect(page.getByRole("main")).toContainText(`42 on ${pod}`);
+  await page.keyboard.type("exit 3\n");
+  await expect(page.getByText("The shell exited with code 3.")).toBeVisible();
+});
