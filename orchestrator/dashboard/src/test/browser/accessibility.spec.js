@@ -16,12 +16,15 @@ const NARROW = { width: 375, height: 700 };
  */
 async function checkWithAxe(page, name, scope = "html") {
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
-  const violations = await page.evaluate(async ({ scope, tags }) => {
-    const results = await axe.run(scope, { runOnly: tags, resultTypes: ["violations"], preload: false });
-    return results.violations.flatMap(({ id, nodes }) =>
-      nodes.slice(0, 3).map((node) => `${id}: ${node.html.slice(0, 200)}: ${node.failureSummary}`),
-    );
-  }, { scope, tags: RULE_TAGS });
+  const violations = await page.evaluate(
+    async ({ scope, tags }) => {
+      const results = await axe.run(scope, { runOnly: tags, resultTypes: ["violations"], preload: false });
+      return results.violations.flatMap(({ id, nodes }) =>
+        nodes.slice(0, 3).map((node) => `${id}: ${node.html.slice(0, 200)}: ${node.failureSummary}`),
+      );
+    },
+    { scope, tags: RULE_TAGS },
+  );
   expect.soft(violations, name).toEqual([]);
 }
 

@@ -29,7 +29,7 @@ async function takeAll() {
 
   await button(page, "Dark theme").click();
   await page.goto(dashboard.objectUrl("deployments.apps", "storefront", "logs"));
-  await expect(page.getByRole("log")).toContainText("GET /products/30 ");
+  await expect(page.getByRole("log").getByRole("time").nth(40)).toBeAttached();
   await save("logs");
   await button(page, "Light theme").click();
 
