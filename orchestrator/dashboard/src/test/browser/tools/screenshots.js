@@ -15,8 +15,7 @@ try {
 }
 
 async function takeAll() {
-  // Text without subpixel colors compresses better.
-  const browser = await chromium.launch({ ...LAUNCH_OPTIONS, args: [...LAUNCH_OPTIONS.args, "--disable-lcd-text"] });
+  const browser = await chromium.launch(LAUNCH_OPTIONS);
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, locale: "en-US" });
   const save = async (/** @type {string} */ name) => {
     const path = join(ROOT, "docs/images", `dashboard-${name}.png`);
