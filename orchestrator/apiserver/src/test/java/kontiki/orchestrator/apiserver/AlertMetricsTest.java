@@ -1,14 +1,12 @@
 package kontiki.orchestrator.apiserver;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import kontiki.orchestrator.apiserver.health.CertificateMetrics;
+import java.util.List;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.pki.ca.CertificateEnds;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,7 +46,8 @@ class AlertMetricsTest {
           .hasSameSizeAs(expected);
       assertThat(admin.get("/control-plane/certificates").ok().objects("items"))
           .map(one -> one.string("set") + "/" + one.string("name") + " " + one.string("expires"))
-          .containsExactlyInAnyOrderElementsOf(expected.stream().map(end -> end + " " + end.until()).toList());
+          .containsExactlyInAnyOrderElementsOf(
+              expected.stream().map(end -> end + " " + end.until()).toList());
       admin.as("alice").get("/control-plane/certificates").rejected(403);
       admin.as("alice").get("/control-plane/members").rejected(403);
     }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Tells a slow startup from a hung one by the CPU time of the process. Reads no clock. Not
+ * Distinguishes a slow startup from a hung one by the CPU time of the process. Reads no clock. Not
  * thread-safe.
  */
 final class StartupProgress {

@@ -17,7 +17,7 @@ import kontiki.orchestrator.client.ApiTransport;
  * resource since the server started.
  */
 public final class WatchReplay {
-  /** Only this message tells the oldest revision from which a watch can start. */
+  /** Only this message names the oldest revision from which a watch can start. */
   private static final Pattern TOO_OLD =
       Pattern.compile("too old resource version: \\d+ \\((\\d{1,18})\\)");
 

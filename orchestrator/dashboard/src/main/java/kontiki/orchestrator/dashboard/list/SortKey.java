@@ -18,7 +18,7 @@ record SortKey(double value, String text) implements Comparable<SortKey> {
       Pattern.compile("-?\\d{1,19}(\\.\\d{1,19})?([numk]|[MGTPE]|[KMGTPE]i)?");
   private static final Pattern DIGITS = Pattern.compile("\\d{1,20}");
 
-  /** The column's name tells whether {@code 5m} means five minutes or five thousandths. */
+  /** The column's name decides whether {@code 5m} means five minutes or five thousandths. */
   static SortKey of(String column, Object cell, Instant now) {
     if (cell instanceof ElapsedCell elapsed) {
       return new SortKey(
