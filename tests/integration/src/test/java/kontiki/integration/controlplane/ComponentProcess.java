@@ -71,6 +71,10 @@ final class ComponentProcess implements AutoCloseable {
     return new ComponentProcess(name, log, builder.start());
   }
 
+  long pid() {
+    return process.pid();
+  }
+
   /** Returns the port that the component logs in a line with these words. */
   int port(String words) throws InterruptedException {
     return PORT.matcher(line(each -> each.contains(words)))

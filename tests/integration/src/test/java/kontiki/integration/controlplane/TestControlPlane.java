@@ -91,6 +91,10 @@ final class TestControlPlane implements AutoCloseable {
     return scheduler;
   }
 
+  List<Long> pids() {
+    return components.stream().map(ComponentProcess::pid).toList();
+  }
+
   /** Returns a client with the administrator's certificate. */
   ApiClient admin() throws IOException, InterruptedException {
     return ApiClient.connect(KubeConfig.load(adminKubeconfig()));

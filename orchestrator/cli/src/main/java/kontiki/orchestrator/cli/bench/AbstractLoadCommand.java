@@ -31,7 +31,7 @@ public abstract class AbstractLoadCommand implements Callable<Integer> {
         "writes to " + config.server() + ", in a temporary namespace that is deleted afterwards");
   }
 
-  final void printLine(String format, Object... arguments) {
+  protected final void printLine(String format, Object... arguments) {
     PrintWriter out = spec.commandLine().getOut();
     out.println(String.format(Locale.ROOT, format, arguments));
     out.flush();

@@ -39,6 +39,13 @@ public record ProcessUsage(double cpuSeconds, double allocatedBytes, double resi
     return Double.parseDouble(line.substring(line.indexOf(' ') + 1).strip());
   }
 
+  public ProcessUsage plus(ProcessUsage other) {
+    return new ProcessUsage(
+        cpuSeconds + other.cpuSeconds,
+        allocatedBytes + other.allocatedBytes,
+        residentBytes + other.residentBytes);
+  }
+
   public ProcessUsage since(ProcessUsage before) {
     return new ProcessUsage(
         cpuSeconds - before.cpuSeconds,

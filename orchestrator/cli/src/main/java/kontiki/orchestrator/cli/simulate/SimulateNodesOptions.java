@@ -74,7 +74,14 @@ final class SimulateNodesOptions {
     }
   }
 
-  private static void check(String flag, int value, int min, int max) {
+  /** Describes the workload, for the report. */
+  String describe() {
+    return "%s nodes, %s zones, %s %s pods".formatted(nodes, zones, pods, kind)
+        + (deployment ? " of a Deployment" : "")
+        + (lostNodes > 0 ? ", %s nodes lost for %s s".formatted(lostNodes, outageSeconds) : "");
+  }
+
+  static void check(String flag, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException("%s must be %d to %d".formatted(flag, min, max));
     }

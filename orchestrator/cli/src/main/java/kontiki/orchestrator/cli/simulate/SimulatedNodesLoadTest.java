@@ -1,5 +1,7 @@
 package kontiki.orchestrator.cli.simulate;
 
+import static kontiki.orchestrator.cli.simulate.SimulationApiClient.CLEANUP;
+
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -34,7 +36,11 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
   /** A phase fails if it makes no progress for this long. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(90);
 
+  /** The maximum time for the namespace controller to delete the pods and their events. */
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofHours(1);
+
   private final SimulateNodesOptions options;
+  private final SimulationTarget cluster;
   private final ApiClient client;
   private final SimulationApiClient api;
   private final ProgressReporter progress;
@@ -44,9 +50,13 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
 
   SimulatedNodesLoadTest(
-      SimulateNodesOptions options, ApiClient client, ProgressReporter progress, PrintWriter out) {
+      SimulateNodesOptions options,
+      SimulationTarget cluster,
+      ProgressReporter progress,
+      PrintWriter out) {
     this.options = options;
-    this.client = client;
+    this.cluster = cluster;
+    this.client = cluster.connect();
     this.api = new SimulationApiClient(client);
     this.progress = progress;
     this.out = out;
@@ -55,8 +65,25 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     this.pods = new SimulatedPods(client, api, executor, clock, "kontiki.simulated");
   }
 
-  void run() throws InterruptedException {
+  SimulationResult run() throws InterruptedException {
     cleanUp("leftovers of an earlier simulation");
+    ProcessUsage before = cluster.usage(client);
+    long start = System.nanoTime();
+    simulate();
+    double seconds = seconds(start);
+    ProcessUsage after = cluster.usage(client);
+    printLatencies();
+    // The counter goes back if the API server restarted, or if another one sent the response.
+    double cpuSeconds = after.since(before).cpuSeconds();
+    return new SimulationResult(
+        cpuSeconds < 0 ? Double.NaN : cpuSeconds,
+        after.residentBytes(),
+        seconds,
+        api.singleObjectP99Millis(),
+        api.singleObjectFailures());
+  }
+
+  private void simulate() throws InterruptedException {
     api.send(
         "create namespace", "POST", NAMESPACES, ResourceDiscovery.NAMESPACES.newObject(NAMESPACE));
     try {
@@ -76,7 +103,6 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     } finally {
       cleanUp("the simulated nodes");
     }
-    printLatencies();
   }
 
   private interface Task {
@@ -148,7 +174,7 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     progress.begin(options.lostNodes + " nodes are unreachable");
     long start = System.nanoTime();
     while (seconds(start) < options.outageSeconds && !progress.isInterrupted()) {
-      Thread.sleep(TICK);
+      tick();
       progress.begin(
           String.format(
               Locale.ROOT,
@@ -188,7 +214,7 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     progress.begin(label);
     for (int now = count.getAsInt(); now < target; now = count.getAsInt()) {
       if (progress.isInterrupted()) {
-        throw new InterruptedException();
+        throw new InterruptedException("interrupted");
       }
       if (task.state() == Future.State.FAILED
           && task.exceptionNow() instanceof RuntimeException failure) {
@@ -208,21 +234,33 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
                 STALL_TIMEOUT.toSeconds()));
       }
       progress.show(now, seconds(start));
-      Thread.sleep(TICK);
+      tick();
     }
+  }
+
+  /** Pauses between two polls. Fails if a control plane process has exited. */
+  private void tick() throws InterruptedException {
+    cluster.checkRunning();
+    Thread.sleep(TICK);
   }
 
   /** Deletes the namespace and all simulated nodes, and waits until the namespace is gone. */
   private void cleanUp(String label) throws InterruptedException {
     progress.begin("removing " + label);
-    api.trySend("remove", "DELETE", SimulatedNodes.NODES + SIMULATED_SELECTOR, new JsonObject());
-    api.trySend("remove", "DELETE", SimulatedNodes.LEASES + SIMULATED_SELECTOR, new JsonObject());
+    api.trySend(CLEANUP, "DELETE", SimulatedNodes.NODES + SIMULATED_SELECTOR, new JsonObject());
+    api.trySend(CLEANUP, "DELETE", SimulatedNodes.LEASES + SIMULATED_SELECTOR, new JsonObject());
     if (namespaceExists()) {
-      api.trySend("remove", "DELETE", PODS + "?gracePeriodSeconds=0", new JsonObject());
-      api.trySend("remove", "DELETE", NAMESPACES + "/" + NAMESPACE, new JsonObject());
+      api.trySend(CLEANUP, "DELETE", PODS + "?gracePeriodSeconds=0", new JsonObject());
+      api.trySend(CLEANUP, "DELETE", NAMESPACES + "/" + NAMESPACE, new JsonObject());
     }
+    long start = System.nanoTime();
     while (namespaceExists()) {
-      Thread.sleep(TICK);
+      if (seconds(start) > CLEANUP_TIMEOUT.toSeconds()) {
+        throw new IllegalStateException(
+            "namespace %s is still terminating after %s minutes: see the controller manager's log"
+                .formatted(NAMESPACE, CLEANUP_TIMEOUT.toMinutes()));
+      }
+      tick();
     }
   }
 
@@ -242,16 +280,10 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     double seconds = seconds(start);
     printLine(
         "%-44s after %6.1f s, %,6.0f/s; server RSS %,.0f MB",
-        label, seconds, count / seconds, usage().residentBytes() / 1e6);
-  }
-
-  private ProcessUsage usage() {
-    try {
-      return ProcessUsage.parse(client.get("/metrics"));
-    } catch (ApiException e) {
-      // The server may deny access to its metrics; continue without them.
-      return ProcessUsage.parse(new byte[0]);
-    }
+        label,
+        seconds,
+        count / seconds,
+        SimulationTarget.apiServerUsage(client).residentBytes() / 1e6);
   }
 
   private void printLine(String format, Object... arguments) {

@@ -16,9 +16,13 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import org.HdrHistogram.AtomicHistogram;
+import org.HdrHistogram.Histogram;
 
 /** Sends and times single-object requests with bounded concurrency. Thread-safe. */
 final class SimulationApiClient {
+  /** The operation of the cleanup requests, most of which delete a whole collection. */
+  static final String CLEANUP = "remove";
+
   private static final int MAX_CONCURRENCY = 64;
   private static final long MAX_MICROS = Duration.ofMinutes(10).toNanos() / 1000;
   private static final int DIGITS = 3;
@@ -75,6 +79,25 @@ final class SimulationApiClient {
   /** Returns the number of failed requests, by operation and reason. */
   Map<String, LongAdder> failures() {
     return failures;
+  }
+
+  /** Returns the 99th percentile of all requests except those of the cleanup. */
+  double singleObjectP99Millis() {
+    Histogram all = new Histogram(MAX_MICROS, DIGITS);
+    micros.forEach((operation, latencies) -> {
+      if (!operation.equals(CLEANUP)) {
+        all.add(latencies);
+      }
+    });
+    return all.getValueAtPercentile(99) / 1e3;
+  }
+
+  /** Returns the number of failed requests, except those of the cleanup. */
+  long singleObjectFailures() {
+    return failures.entrySet().stream()
+        .filter(failure -> !failure.getKey().startsWith(CLEANUP + ":"))
+        .mapToLong(failure -> failure.getValue().sum())
+        .sum();
   }
 
   /**
