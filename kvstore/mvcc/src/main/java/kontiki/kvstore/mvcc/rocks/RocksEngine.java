@@ -26,6 +26,7 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Range;
@@ -48,6 +49,11 @@ public final class RocksEngine implements Engine {
   private static final long LOG_FILE_BYTES = 4 << 20;
   private static final int LOG_FILES = 2;
 
+  /**
+   * Each shard has its share of a cache's capacity. The default of 64 shards makes it too small.
+   */
+  private static final int CACHE_SHARD_BITS = 2;
+
   /** Sorts after all realistic keys. A larger key is included in the size once it is flushed. */
   private static final byte[] MAX_KEY = {-1, -1, -1, -1, -1, -1, -1, -1, -1};
 
@@ -68,12 +74,15 @@ public final class RocksEngine implements Engine {
   private RocksEngine(Path directory, RocksSettings settings, Consumer<EngineException> onDamage)
       throws RocksDBException {
     this.onDamage = onDamage;
-    Cache cache = own(new LRUCache(settings.blockCacheBytes()));
+    Cache cache = own(new LRUCache(settings.blockCacheBytes(), CACHE_SHARD_BITS));
     BlockBasedTableConfig blocks =
         new BlockBasedTableConfig()
             .setBlockCache(cache)
             .setCacheIndexAndFilterBlocks(true)
             .setPinL0FilterAndIndexBlocksInCache(true)
+            // A large file's whole index would not stay in the cache, and each read would load it.
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setPartitionFilters(true)
             .setFilterPolicy(own(new BloomFilter(BLOOM_BITS)));
     ColumnFamilyOptions family =
         own(new ColumnFamilyOptions())
@@ -90,6 +99,7 @@ public final class RocksEngine implements Engine {
                 own(new WriteBufferManager(settings.totalWriteBufferBytes(), cache)))
             .setMaxBackgroundJobs(settings.backgroundJobs())
             .setMaxOpenFiles(settings.maxOpenFiles())
+            .setTableCacheNumshardbits(CACHE_SHARD_BITS)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setMaxLogFileSize(LOG_FILE_BYTES)
             .setKeepLogFileNum(LOG_FILES);
