@@ -1,11 +1,13 @@
 package kontiki.orchestrator.client;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.internal.json.ManagedFieldsStripper;
+import kontiki.orchestrator.client.internal.json.SharedDecodeCache;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -21,6 +23,10 @@ public final class Watch<T> implements AutoCloseable {
   public static final int MAX_EVENT_BYTES = 16 << 20;
 
   private static final int BUFFER_BYTES = 16 << 10;
+
+  /** Trimmed pods are never modified, so the controllers and the scheduler can share them. */
+  private static final SharedDecodeCache<WatchEvent<? extends DecodeResult<?>>> TRIMMED_PODS =
+      new SharedDecodeCache<>();
 
   private final ApiTransport.Answer response;
   private final InputStream in;
@@ -76,7 +82,21 @@ public final class Watch<T> implements AutoCloseable {
     } catch (IOException e) {
       throw ApiException.unreachable(server, e);
     }
-    return line == null ? null : parseEvent(line);
+    if (line == null) {
+      return null;
+    }
+    return trimPods && type == Pod.class ? parseSharedEvent(line) : parseEvent(line);
+  }
+
+  private WatchEvent<DecodeResult<T>> parseSharedEvent(byte[] line) {
+    WatchEvent<? extends DecodeResult<?>> event = TRIMMED_PODS.decode(line, this::parseEvent);
+    DecodeResult<T> object =
+        switch (event.object()) {
+          case DecodeResult.Readable<?>(Object pod) -> new DecodeResult.Readable<>(type.cast(pod));
+          case DecodeResult.Unreadable<?>(UnreadableObject pod) ->
+              new DecodeResult.Unreadable<>(pod);
+        };
+    return new WatchEvent<>(event.type(), object);
   }
 
   /** Returns whether {@link #next} can start reading without blocking. */
@@ -149,7 +169,7 @@ public final class Watch<T> implements AutoCloseable {
   }
 
   private byte @Nullable [] readLine() throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream(1024);
+    ByteArrayOutputStream line = new ByteArrayOutputStream(0);
     while (true) {
       if (position == end) {
         end = in.read(buffer);
