@@ -6,8 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs one line per request, with its ID: writes, errors and upgraded connections at info level,
- * reads at debug level. Also updates the request metrics. Thread-safe.
+ * Logs one line per request, with its ID: writes, errors and upgraded connections at info level;
+ * reads, heartbeats, events and status updates at debug level. Also updates the request metrics.
+ * Thread-safe.
  */
 public final class ApiServerAccessLog {
   private static final Logger LOG = LoggerFactory.getLogger("kontiki.access");
@@ -36,7 +37,9 @@ public final class ApiServerAccessLog {
     RequestInfo info = request.info();
     metrics.recordCompletion(request, nanos);
     boolean notable =
-        info.isMutating() || request.status() >= 400 || request.status() == SWITCHING_PROTOCOLS;
+        (info.isMutating() && !isRoutine(info))
+            || request.status() >= 400
+            || request.status() == SWITCHING_PROTOCOLS;
     if (notable ? LOG.isInfoEnabled() : LOG.isDebugEnabled()) {
       String line =
           "request="
@@ -59,6 +62,19 @@ public final class ApiServerAccessLog {
         LOG.debug(line);
       }
     }
+  }
+
+  /** Returns whether components send this write all the time, without a change by a user. */
+  static boolean isRoutine(RequestInfo info) {
+    if (info.verb().startsWith("delete")) {
+      return false;
+    }
+    return info.subresource().equals("status")
+        || switch (info.group() + "/" + info.resource()) {
+          case "coordination.k8s.io/leases" -> !info.verb().equals("create");
+          case "/events", "events.k8s.io/events" -> true;
+          default -> false;
+        };
   }
 
   /** Quotes client-supplied text that could otherwise be read as extra fields or lines. */
