@@ -46,7 +46,7 @@ public final class Timestamps {
 
   /** Returns the timestamp in canonical form, or null if it is not valid RFC 3339. */
   public static @Nullable String canonical(String text, boolean micro) {
-    if (!micro && epochSecond(text) != Long.MIN_VALUE) {
+    if (micro ? isCanonicalMicroTime(text) : epochSecond(text) != Long.MIN_VALUE) {
       return text;
     }
     Instant time = parse(text);
@@ -80,6 +80,18 @@ public final class Timestamps {
         + hour * 3600L
         + minute * 60L
         + second;
+  }
+
+  private static boolean isCanonicalMicroTime(String text) {
+    if (text.length() != 27 || text.charAt(19) != '.' || text.charAt(26) != 'Z') {
+      return false;
+    }
+    for (int i = 20; i < 26; i++) {
+      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return epochSecond(text.substring(0, 19) + "Z") != Long.MIN_VALUE;
   }
 
   private static boolean hasCanonicalLayout(String text) {
