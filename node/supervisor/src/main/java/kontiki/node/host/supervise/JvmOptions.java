@@ -4,10 +4,10 @@ import java.nio.file.Path;
 
 /**
  * The JVM options of each component: heap sizes and C2 JIT thresholds. With the default thresholds
- * C2 takes nearly half of the startup time, so they are 10 times higher for components that serve
- * under load, and 100 times higher for the rest. The datastore makes C2 cheaper instead. Cipher
- * code is compiled by C2 immediately: see the class path file that the build writes. The supervisor
- * does almost no encryption.
+ * C2 takes nearly half of the startup time, so they are 10 times higher for the gateway, and 100
+ * times higher for the rest. The datastore and the API server make C2 cheaper instead. Cipher code
+ * is compiled by C2 immediately: see the class path file that the build writes. The supervisor does
+ * almost no encryption.
  */
 enum JvmOptions {
   // Range results and log entries are short-lived, and without its own limit the young generation
@@ -20,7 +20,7 @@ enum JvmOptions {
           // third in a VM, where each page table walk costs twice as much.
           + " -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=64m",
       C2Thresholds.EARLY),
-  APISERVER(Heap.PROPORTIONAL, C2Thresholds.LATE),
+  APISERVER(Heap.PROPORTIONAL, C2Thresholds.EARLY),
   CONTROLLERS(Heap.PROPORTIONAL, C2Thresholds.RARE),
   SCHEDULER(Heap.PROPORTIONAL, C2Thresholds.RARE),
   KUBELET(Heap.NODE_HEAP, C2Thresholds.RARE),
@@ -32,7 +32,7 @@ enum JvmOptions {
           + Heap.PROPORTIONAL
           + " -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
           + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000",
-      C2Thresholds.LATE),
+      C2Thresholds.EARLY),
   NODE(Heap.NODE_HEAP, C2Thresholds.RARE),
   // C2 makes the gateway about 25% faster.
   NODE_WITH_GATEWAY(Heap.NODE_HEAP, C2Thresholds.LATE),
