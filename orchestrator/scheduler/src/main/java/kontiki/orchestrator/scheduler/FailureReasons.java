@@ -1,8 +1,8 @@
 package kontiki.orchestrator.scheduler;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -10,7 +10,7 @@ import kontiki.orchestrator.scheduler.plugin.FilterStatus;
 
 /** Counts nodes by rejection reason and formats kube-scheduler's message. Not thread-safe. */
 final class FailureReasons {
-  private final Map<String, Integer> counts = new TreeMap<>();
+  private final Map<String, Integer> counts = new HashMap<>();
   private final Set<String> podLevelReasons = new TreeSet<>();
 
   void add(String reason, int nodes) {

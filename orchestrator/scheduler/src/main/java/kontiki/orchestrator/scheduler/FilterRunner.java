@@ -3,8 +3,10 @@ package kontiki.orchestrator.scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntFunction;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
+import kontiki.orchestrator.scheduler.model.NodeList;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.plugin.FilterPlugin;
 import kontiki.orchestrator.scheduler.plugin.FilterStatus;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the filter plugins for one pod against the nodes of a snapshot, both with and without the
- * pods nominated to each node. Pure.
+ * pods nominated to each node. Not thread-safe.
  */
 final class FilterRunner {
   /** The first filter that rejected the node. */
@@ -21,22 +23,27 @@ final class FilterRunner {
   /** The nodes to which a plugin limits the pod, and the rejection of all others. */
   private record Candidates(Set<String> names, Rejection others) {}
 
+  /** A filter that is prepared for the pod. */
+  private record Step(FilterPlugin filter, FilterPlugin.NodeTest test) {}
+
   private final List<Candidates> candidates = new ArrayList<>();
-  private final List<FilterPlugin> filters;
-  private final List<FilterPlugin.NodeTest> tests;
-  private final ClusterSnapshot current;
-  private final ClusterSnapshot withNominated;
-  private final List<FilterPlugin.NodeTest> nominatedTests;
+  private final NodeList nodes;
+  private final List<Step> steps;
+
+  /** The number of leading steps that are node-local. */
+  private final int localSteps;
+
+  private final IntFunction<@Nullable Rejection> localTest = this::testLocal;
+  private final NodeList nominatedNodes;
+  private final List<Step> nominatedSteps;
 
   FilterRunner(List<FilterPlugin> filters, PodInfo pod, ClusterSnapshot snapshot) {
-    this.filters = filters;
-    this.current = snapshot;
-    this.withNominated = snapshot.withNominatedPods(pod);
-    this.tests = filters.stream().map(filter -> filter.prepare(pod, current)).toList();
-    this.nominatedTests =
-        withNominated == current
-            ? tests
-            : filters.stream().map(filter -> filter.prepare(pod, withNominated)).toList();
+    ClusterSnapshot withNominated = snapshot.withNominatedPods(pod);
+    this.nodes = snapshot.nodes();
+    this.steps = prepare(filters, pod, snapshot);
+    this.localSteps = (int) steps.stream().takeWhile(step -> step.filter().isNodeLocal()).count();
+    this.nominatedNodes = withNominated.nodes();
+    this.nominatedSteps = withNominated == snapshot ? steps : prepare(filters, pod, withNominated);
     for (FilterPlugin filter : filters) {
       filter
           .candidateNodes(pod)
@@ -51,13 +58,26 @@ final class FilterRunner {
     }
   }
 
+  /** Prepares the filters, and leaves out those that cannot reject a node for this pod. */
+  private static List<Step> prepare(
+      List<FilterPlugin> filters, PodInfo pod, ClusterSnapshot snapshot) {
+    List<Step> steps = new ArrayList<>();
+    for (FilterPlugin filter : filters) {
+      FilterPlugin.NodeTest test = filter.prepare(pod, snapshot);
+      if (test != FilterPlugin.NodeTest.ALL) {
+        steps.add(new Step(filter, test));
+      }
+    }
+    return steps;
+  }
+
   /** Returns a rejection that depends only on the pod, and so applies to all nodes; or null. */
   @Nullable Rejection testPod() {
-    for (int i = 0; i < tests.size(); i++) {
-      if (runFilter(filters.get(i), tests.get(i), current.nodes().getFirst())
+    for (Step step : steps) {
+      if (runFilter(step.filter(), step.test(), nodes.getFirst())
               instanceof FilterStatus.Rejected refused
           && refused.isPodLevel()) {
-        return new Rejection(filters.get(i), refused);
+        return new Rejection(step.filter(), refused);
       }
     }
     return null;
@@ -68,24 +88,40 @@ final class FilterRunner {
    * @return null if the pod fits
    */
   @Nullable Rejection test(int index) {
-    NodeInfo node = current.nodes().get(index);
+    Rejection rejection = testLocal(index);
+    return rejection != null ? rejection : testRemaining(index);
+  }
+
+  /** Like {@link #test(int)}, but reuses the results of the node-local filters. */
+  @Nullable Rejection test(int index, NodeResults results) {
+    Rejection rejection = results.rejection(index, localTest);
+    return rejection != null ? rejection : testRemaining(index);
+  }
+
+  private @Nullable Rejection testLocal(int index) {
+    NodeInfo node = nodes.get(index);
     for (Candidates limit : candidates) {
       if (!limit.names().contains(node.name())) {
         return limit.others();
       }
     }
-    Rejection rejection = test(tests, node);
-    NodeInfo nodeWithNominated = withNominated.nodes().get(index);
-    return rejection != null || nodeWithNominated == node
-        ? rejection
-        : test(nominatedTests, nodeWithNominated);
+    return run(steps, 0, localSteps, node);
   }
 
-  private @Nullable Rejection test(List<FilterPlugin.NodeTest> prepared, NodeInfo node) {
-    for (int i = 0; i < prepared.size(); i++) {
-      if (runFilter(filters.get(i), prepared.get(i), node)
-          instanceof FilterStatus.Rejected refused) {
-        return new Rejection(filters.get(i), refused);
+  private @Nullable Rejection testRemaining(int index) {
+    NodeInfo node = nodes.get(index);
+    Rejection rejection = run(steps, localSteps, steps.size(), node);
+    NodeInfo withNominated = nominatedNodes.get(index);
+    return rejection != null || withNominated == node
+        ? rejection
+        : run(nominatedSteps, 0, nominatedSteps.size(), withNominated);
+  }
+
+  private static @Nullable Rejection run(List<Step> steps, int from, int to, NodeInfo node) {
+    for (int i = from; i < to; i++) {
+      Step step = steps.get(i);
+      if (runFilter(step.filter(), step.test(), node) instanceof FilterStatus.Rejected refused) {
+        return new Rejection(step.filter(), refused);
       }
     }
     return null;

@@ -11,6 +11,7 @@ import java.util.Set;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
+import kontiki.orchestrator.scheduler.model.NodeList;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 
 /**
@@ -38,10 +39,9 @@ final class SchedulerCache {
   private final Map<String, ClusterSnapshot.Nomination> nominations = new LinkedHashMap<>();
 
   // The nodes of the last snapshot, by entry index, and the changes since then.
-  private final List<NodeInfo> infos = new ArrayList<>();
+  private NodeList snapshot = NodeList.copyOf(List.of());
   private final Set<NodeEntry> dirty = new LinkedHashSet<>();
   private boolean nodeSetChanged;
-  private List<NodeInfo> snapshot = List.of();
 
   synchronized void putNode(Node node) {
     String name = node.getMetadata().getName();
@@ -158,26 +158,23 @@ final class SchedulerCache {
   }
 
   /** Returns the current nodes in the order in which they were added. */
-  synchronized List<NodeInfo> nodes() {
-    if (dirty.isEmpty() && !nodeSetChanged) {
-      return snapshot;
-    }
+  synchronized NodeList nodes() {
     for (NodeEntry entry : dirty) {
       entry.info = entry.info.with(entry.pods.values());
       if (!nodeSetChanged) {
-        infos.set(entry.index, entry.info);
+        snapshot = snapshot.with(entry.index, entry.info);
       }
     }
     dirty.clear();
     if (nodeSetChanged) {
-      infos.clear();
+      List<NodeInfo> infos = new ArrayList<>();
       for (NodeEntry entry : nodeEntries.values()) {
         entry.index = infos.size();
         infos.add(entry.info);
       }
+      snapshot = NodeList.copyOf(infos);
       nodeSetChanged = false;
     }
-    snapshot = List.copyOf(infos);
     return snapshot;
   }
 }

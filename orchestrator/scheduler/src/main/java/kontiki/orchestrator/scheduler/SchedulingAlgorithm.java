@@ -1,29 +1,34 @@
 package kontiki.orchestrator.scheduler;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
+import kontiki.orchestrator.scheduler.model.NodeList;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.model.SchedulerPodSpecLimits;
 import kontiki.orchestrator.scheduler.plugin.BalancedAllocation;
 import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
 import kontiki.orchestrator.scheduler.plugin.DynamicResources;
+import kontiki.orchestrator.scheduler.plugin.FeasibleNodes;
 import kontiki.orchestrator.scheduler.plugin.FilterPlugin;
 import kontiki.orchestrator.scheduler.plugin.FilterStatus;
 import kontiki.orchestrator.scheduler.plugin.ImageLocality;
 import kontiki.orchestrator.scheduler.plugin.InterPodAffinity;
 import kontiki.orchestrator.scheduler.plugin.NodeAffinityPlugin;
+import kontiki.orchestrator.scheduler.plugin.NodeAggregateCache;
 import kontiki.orchestrator.scheduler.plugin.NodeNamePlugin;
 import kontiki.orchestrator.scheduler.plugin.NodePortsPlugin;
 import kontiki.orchestrator.scheduler.plugin.NodeResourcesFit;
@@ -43,7 +48,8 @@ import org.slf4j.LoggerFactory;
  * Selects a node for a pod: runs the filter plugins, then picks the highest sum of weighted scores.
  * Pure except for random tie-breaking. In a large cluster, filtering stops once enough feasible
  * nodes are found, and the next pod starts from that position. If no node fits, preemption is
- * attempted.
+ * attempted. Pods with equal requirements share the {@link NodeResults} of unchanged nodes, which
+ * does not affect the decision. Not thread-safe.
  */
 public final class SchedulingAlgorithm {
   /** In a cluster of up to this size, all nodes are evaluated. */
@@ -58,11 +64,13 @@ public final class SchedulingAlgorithm {
   private final SchedulerProfile profile;
   private final List<FilterPlugin> filters;
 
-  /** The filters that depend only on the pod and a single node. */
-  private final List<FilterPlugin> nodeLocalFilters;
+  /** The filters that a node must pass before a change to it requeues a pod. */
+  private final List<FilterPlugin> hintFilters;
 
   private final List<ScorePlugin> scorers;
   private final PreemptionEvaluator preemption;
+  private final NodeAggregateCache<PodInfo.NodeRequirements, NodeResults> resultCache =
+      new NodeAggregateCache<>();
   private int nextStartIndex;
 
   /** Uses the default plugins of kube-scheduler. */
@@ -100,7 +108,7 @@ public final class SchedulingAlgorithm {
                 pods)
             .filter(plugin -> profile.filters().contains(plugin.name()))
             .toList();
-    this.nodeLocalFilters =
+    this.hintFilters =
         Stream.<FilterPlugin>of(cordons, taints, affinity, resources)
             .filter(filters::contains)
             .toList();
@@ -134,14 +142,14 @@ public final class SchedulingAlgorithm {
     Set<ClusterEvent> changes = requeueEvents(plugins);
     // If deleting a node can help, so can a change to a node on which the pod cannot run.
     List<FilterPlugin> requirements =
-        changes.contains(ClusterEvent.NODE_DELETED) ? List.of() : nodeLocalFilters;
+        changes.contains(ClusterEvent.NODE_DELETED) ? List.of() : hintFilters;
     return new QueueingHints(
         changes, requirements.stream().map(filter -> filter.prepare(pod, EMPTY_SNAPSHOT)).toList());
   }
 
   /** Finds a node for the pod. */
   public ScheduleResult decide(PodInfo pod, ClusterSnapshot snapshot, RandomGenerator random) {
-    List<NodeInfo> nodes = snapshot.nodes();
+    NodeList nodes = snapshot.nodes();
     if (nodes.isEmpty()) {
       return new ScheduleResult.Unschedulable(
           "no nodes available to schedule pods", Set.of("NodeName"));
@@ -155,42 +163,59 @@ public final class SchedulingAlgorithm {
     if (nominatedIndex >= 0 && filterRunner.test(nominatedIndex) == null) {
       return new ScheduleResult.Scheduled(nodes.get(nominatedIndex).name(), 1);
     }
-    FailureReasons reasons = new FailureReasons();
-    Set<String> rejectingPlugins = new TreeSet<>();
+    NodeResults results = resultsFor(pod, snapshot);
+    List<FilterRunner.Rejection> rejections = new ArrayList<>();
     BitSet resolvable = new BitSet();
-    List<NodeInfo> feasible = new ArrayList<>();
-    int nodesToFind = numFeasibleNodesToFind(nodes.size());
-    int evaluated = 0;
-    for (; evaluated < nodes.size() && feasible.size() < nodesToFind; evaluated++) {
-      int index = (nextStartIndex + evaluated) % nodes.size();
-      FilterRunner.Rejection rejection = filterRunner.test(index);
+    int[] feasible = new int[numFeasibleNodesToFind(nodes.size())];
+    int found = 0;
+    int index = nextStartIndex % nodes.size();
+    while (found < feasible.length && found + rejections.size() < nodes.size()) {
+      FilterRunner.Rejection rejection = filterRunner.test(index, results);
       if (rejection == null) {
-        feasible.add(nodes.get(index));
+        feasible[found++] = index;
       } else {
-        reasons.add(rejection.status());
-        rejectingPlugins.add(rejection.filter().name());
+        rejections.add(rejection);
         resolvable.set(index, rejection.status().resolvable());
       }
+      index = index + 1 == nodes.size() ? 0 : index + 1;
     }
-    nextStartIndex = (nextStartIndex + evaluated) % nodes.size();
-    if (feasible.isEmpty()) {
-      // kube-scheduler reports only this reason, since no node can change it.
+    nextStartIndex = index;
+    if (found == 0) {
+      FailureReasons reasons = new FailureReasons();
+      Set<String> rejectingPlugins = new HashSet<>();
+      rejections.forEach(rejection -> rejectingPlugins.add(rejection.filter().name()));
       FilterRunner.Rejection ofPod = filterRunner.testPod();
-      if (ofPod != null) {
-        reasons = new FailureReasons();
+      if (ofPod == null) {
+        rejections.forEach(rejection -> reasons.add(rejection.status()));
+      } else {
+        // kube-scheduler reports only this reason, since no node can change it.
         reasons.add(ofPod.status());
         rejectingPlugins.add(ofPod.filter().name());
         resolvable.clear();
       }
-      PreemptionEvaluator.Outcome outcome =
-          profile.preempts()
-              ? preemption.choose(pod, snapshot, resolvable, random)
-              : new PreemptionEvaluator.Outcome(null, "");
-      return unschedulable(reasons.message(nodes.size()), rejectingPlugins, outcome);
+      return unschedulable(
+          reasons.message(nodes.size()),
+          rejectingPlugins,
+          preempt(pod, snapshot, resolvable, random));
     }
-    NodeInfo best =
-        feasible.size() == 1 ? feasible.get(0) : selectNode(pod, snapshot, feasible, random);
-    return new ScheduleResult.Scheduled(best.name(), feasible.size());
+    FeasibleNodes selected = results.select(nodes, Arrays.copyOf(feasible, found));
+    NodeInfo best = found == 1 ? selected.get(0) : selectNode(pod, snapshot, selected, random);
+    return new ScheduleResult.Scheduled(best.name(), found);
+  }
+
+  private NodeResults resultsFor(PodInfo pod, ClusterSnapshot snapshot) {
+    return resultCache.refresh(
+        pod.nodeRequirements(),
+        snapshot,
+        () -> new NodeResults(snapshot.nodes().size()),
+        (results, index, _) -> results.invalidate(index));
+  }
+
+  private PreemptionEvaluator.Outcome preempt(
+      PodInfo pod, ClusterSnapshot snapshot, BitSet resolvable, RandomGenerator random) {
+    return profile.preempts()
+        ? preemption.choose(pod, snapshot, resolvable, random)
+        : new PreemptionEvaluator.Outcome(null, "");
   }
 
   /** Returns every rejection reason of every node, grouping nodes with identical reasons. */
@@ -221,15 +246,15 @@ public final class SchedulingAlgorithm {
   /** Returns every feasible node with its score from each plugin, best first. */
   List<SchedulingExplanation.NodeScore> scoreFeasibleNodes(PodInfo pod, ClusterSnapshot snapshot) {
     FilterRunner filterRunner = new FilterRunner(filters, pod, snapshot);
-    List<NodeInfo> nodes = new ArrayList<>();
-    for (int i = 0; i < snapshot.nodes().size(); i++) {
-      if (filterRunner.test(i) == null) {
-        nodes.add(snapshot.nodes().get(i));
-      }
-    }
+    NodeResults results = resultsFor(pod, snapshot);
+    int[] feasible =
+        IntStream.range(0, snapshot.nodes().size())
+            .filter(index -> filterRunner.test(index, results) == null)
+            .toArray();
+    FeasibleNodes nodes = results.select(snapshot.nodes(), feasible);
     List<Map<String, Long>> pluginScores = new ArrayList<>();
-    nodes.forEach(node -> pluginScores.add(new LinkedHashMap<>()));
-    for (ScorePlugin scorer : nodes.isEmpty() ? List.<ScorePlugin>of() : scorers) {
+    Arrays.stream(feasible).forEach(_ -> pluginScores.add(new LinkedHashMap<>()));
+    for (ScorePlugin scorer : feasible.length == 0 ? List.<ScorePlugin>of() : scorers) {
       long[] scores = score(scorer, pod, snapshot, nodes);
       int weight = profile.weights().getOrDefault(scorer.name(), 0);
       for (int i = 0; i < scores.length; i++) {
@@ -279,7 +304,7 @@ public final class SchedulingAlgorithm {
 
   /** Scores are only preferences, so a plugin that throws scores all nodes as zero. */
   private static long[] score(
-      ScorePlugin scorer, PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
+      ScorePlugin scorer, PodInfo pod, ClusterSnapshot snapshot, FeasibleNodes nodes) {
     try {
       return scorer.score(pod, snapshot, nodes);
     } catch (RuntimeException e) {
@@ -289,7 +314,7 @@ public final class SchedulingAlgorithm {
   }
 
   private NodeInfo selectNode(
-      PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> feasible, RandomGenerator random) {
+      PodInfo pod, ClusterSnapshot snapshot, FeasibleNodes feasible, RandomGenerator random) {
     long[] sums = new long[feasible.size()];
     for (ScorePlugin scorer : scorers) {
       long[] scores = score(scorer, pod, snapshot, feasible);

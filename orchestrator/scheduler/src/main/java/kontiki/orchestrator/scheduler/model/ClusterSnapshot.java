@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import java.util.Optional;
  * @param hypothetical whether pods were added or removed to simulate a change
  */
 public record ClusterSnapshot(
-    List<NodeInfo> nodes,
+    NodeList nodes,
     Map<String, Map<String, String>> namespaceLabels,
     OwnerSelectors owners,
     List<PdbInfo> budgets,
@@ -29,7 +30,6 @@ public record ClusterSnapshot(
     StorageLister storage,
     boolean hypothetical) {
   public ClusterSnapshot {
-    nodes = List.copyOf(nodes);
     budgets = List.copyOf(budgets);
     nominations = List.copyOf(nominations);
   }
@@ -42,7 +42,7 @@ public record ClusterSnapshot(
       List<PdbInfo> budgets,
       List<Nomination> nominations,
       StorageLister storage) {
-    this(nodes, namespaceLabels, owners, budgets, nominations, storage, false);
+    this(NodeList.copyOf(nodes), namespaceLabels, owners, budgets, nominations, storage, false);
   }
 
   /** Creates a snapshot without volumes, PodDisruptionBudgets or nominations. */
@@ -111,30 +111,31 @@ public record ClusterSnapshot(
 
   /** Returns a copy with one node replaced. */
   public ClusterSnapshot with(int index, NodeInfo node) {
-    List<NodeInfo> changed = new ArrayList<>(nodes);
-    changed.set(index, node);
     return new ClusterSnapshot(
-        changed, namespaceLabels, owners, budgets, nominations, storage, true);
+        nodes.with(index, node), namespaceLabels, owners, budgets, nominations, storage, true);
   }
 
   /** Returns a copy in which nominated pods of equal or higher priority are on their nodes. */
   public ClusterSnapshot withNominatedPods(PodInfo incoming) {
-    List<Nomination> relevant =
-        nominations.stream()
-            .filter(nomination -> !nomination.pod().key().equals(incoming.key()))
-            .filter(nomination -> nomination.pod().priority() >= incoming.priority())
-            .toList();
-    if (relevant.isEmpty()) {
+    Map<String, List<PodInfo>> byNode = new HashMap<>();
+    for (Nomination nomination : nominations) {
+      PodInfo pod = nomination.pod();
+      if (!pod.key().equals(incoming.key()) && pod.priority() >= incoming.priority()) {
+        byNode.computeIfAbsent(nomination.node(), _ -> new ArrayList<>()).add(pod);
+      }
+    }
+    if (byNode.isEmpty()) {
       return this;
     }
-    List<NodeInfo> changed = new ArrayList<>(nodes);
-    changed.replaceAll(node -> {
-      List<PodInfo> pods = new ArrayList<>(node.pods());
-      relevant.stream()
-          .filter(one -> one.node().equals(node.name()))
-          .forEach(p -> pods.add(p.pod()));
-      return pods.size() == node.pods().size() ? node : node.with(pods);
-    });
+    NodeList changed = nodes;
+    for (int i = 0; i < nodes.size(); i++) {
+      NodeInfo node = nodes.get(i);
+      List<PodInfo> pods = byNode.get(node.name());
+      if (pods != null) {
+        pods.addAll(0, node.pods());
+        changed = changed.with(i, node.with(pods));
+      }
+    }
     return new ClusterSnapshot(
         changed, namespaceLabels, owners, budgets, nominations, storage, true);
   }

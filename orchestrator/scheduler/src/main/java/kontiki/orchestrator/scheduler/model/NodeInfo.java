@@ -20,6 +20,8 @@ import kontiki.orchestrator.client.LabelSelectors;
  */
 public record NodeInfo(
     Node node,
+    String name,
+    Map<String, String> labels,
     List<PodInfo> pods,
     ResourceAmounts allocatable,
     long maxPods,
@@ -34,6 +36,8 @@ public record NodeInfo(
     Quantity podLimit = allocatable == null ? null : allocatable.get("pods");
     return new NodeInfo(
             node,
+            node.getMetadata().getName(),
+            LabelSelectors.labels(node),
             List.of(),
             ResourceAmounts.of(allocatable),
             podLimit == null ? 0 : Quantity.getAmountInBytes(podLimit).longValue(),
@@ -54,6 +58,8 @@ public record NodeInfo(
     }
     return new NodeInfo(
         node,
+        name,
+        labels,
         List.copyOf(newPods),
         allocatable,
         maxPods,
@@ -73,14 +79,6 @@ public record NodeInfo(
       image.getNames().forEach(name -> out.put(name, bytes));
     }
     return Map.copyOf(out);
-  }
-
-  public String name() {
-    return node.getMetadata().getName();
-  }
-
-  public Map<String, String> labels() {
-    return LabelSelectors.labels(node);
   }
 
   public List<Taint> taints() {

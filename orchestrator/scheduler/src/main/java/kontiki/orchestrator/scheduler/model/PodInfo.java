@@ -1,12 +1,16 @@
 package kontiki.orchestrator.scheduler.model;
 
 import io.fabric8.kubernetes.api.model.Affinity;
+import io.fabric8.kubernetes.api.model.NodeAffinity;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.WeightedPodAffinityTerm;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +29,19 @@ public record PodInfo(
     List<WeightedPodAffinityTerm> preferredAffinity,
     List<WeightedPodAffinityTerm> preferredAntiAffinity) {
 
+  /**
+   * Everything that the node-local filters and scores read from a pod. Pods with equal requirements
+   * get the same results from them on the same node.
+   */
+  public record NodeRequirements(
+      String nodeName,
+      @Nullable Map<String, String> nodeSelector,
+      @Nullable NodeAffinity affinity,
+      @Nullable List<Toleration> tolerations,
+      List<HostPort> hostPorts,
+      ResourceAmounts requests,
+      ResourceAmounts nonZeroRequests) {}
+
   public static PodInfo of(Pod pod) {
     // A pod created with a nodeName bypasses the limits; its terms must not slow down other pods.
     Affinity affinity =
@@ -33,10 +50,13 @@ public record PodInfo(
             : pod.getSpec().getAffinity();
     var podAffinity = affinity == null ? null : affinity.getPodAffinity();
     var podAntiAffinity = affinity == null ? null : affinity.getPodAntiAffinity();
+    ResourceAmounts requests = ResourceAmounts.requests(pod, false);
     return new PodInfo(
         pod,
-        ResourceAmounts.requests(pod, false),
-        ResourceAmounts.requests(pod, true),
+        requests,
+        ResourceAmounts.needsDefaults(pod.getSpec())
+            ? ResourceAmounts.requests(pod, true)
+            : requests,
         HostPort.of(pod),
         podAffinity == null
             ? List.of()
@@ -68,11 +88,23 @@ public record PodInfo(
   }
 
   /** Returns whether the pod has any pod affinity or anti-affinity terms. */
-  boolean hasAffinityTerms() {
+  public boolean hasAffinityTerms() {
     return !(affinity.isEmpty()
         && antiAffinity.isEmpty()
         && preferredAffinity.isEmpty()
         && preferredAntiAffinity.isEmpty());
+  }
+
+  public NodeRequirements nodeRequirements() {
+    PodSpec spec = pod.getSpec();
+    return new NodeRequirements(
+        Pods.nodeName(pod),
+        spec.getNodeSelector(),
+        spec.getAffinity() == null ? null : spec.getAffinity().getNodeAffinity(),
+        spec.getTolerations(),
+        hostPorts,
+        requests,
+        nonZeroRequests);
   }
 
   public String key() {

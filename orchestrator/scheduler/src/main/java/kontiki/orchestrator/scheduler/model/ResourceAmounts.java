@@ -145,6 +145,22 @@ public record ResourceAmounts(
     return total.plus(of(spec.getOverhead()));
   }
 
+  /** Returns whether a container may lack a CPU or memory request. */
+  static boolean needsDefaults(PodSpec spec) {
+    for (Container container : spec.getContainers()) {
+      if (!hasRequest(container, "cpu") || !hasRequest(container, "memory")) {
+        return true;
+      }
+    }
+    return !spec.getInitContainers().isEmpty();
+  }
+
+  private static boolean hasRequest(Container container, String name) {
+    return container.getResources() != null
+        && container.getResources().getRequests() != null
+        && container.getResources().getRequests().containsKey(name);
+  }
+
   private ResourceAmounts keepingExtended(boolean keep) {
     return keep ? this : new ResourceAmounts(milliCpu, memory, storage, Map.of());
   }
@@ -165,11 +181,9 @@ public record ResourceAmounts(
     if (!defaults) {
       return own;
     }
-    boolean cpu = requested != null && requested.containsKey("cpu");
-    boolean memory = requested != null && requested.containsKey("memory");
     return new ResourceAmounts(
-        cpu ? own.milliCpu : DEFAULT_MILLI_CPU,
-        memory ? own.memory : DEFAULT_MEMORY,
+        hasRequest(container, "cpu") ? own.milliCpu : DEFAULT_MILLI_CPU,
+        hasRequest(container, "memory") ? own.memory : DEFAULT_MEMORY,
         own.storage,
         own.extended);
   }

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.scheduler.plugin;
 
-import java.util.List;
 import java.util.Set;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
@@ -21,16 +20,12 @@ public final class BalancedAllocation implements ScorePlugin {
   }
 
   @Override
-  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
-    long[] scores = new long[nodes.size()];
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, FeasibleNodes nodes) {
     if (resources.stream().allMatch(name -> pod.requests().amount(name) == 0)) {
       // The pod requests none of the resources, so it cannot affect the balance.
-      return scores;
+      return new long[nodes.size()];
     }
-    for (int i = 0; i < scores.length; i++) {
-      scores[i] = (long) ((1 - deviation(pod, nodes.get(i))) * MAX_SCORE);
-    }
-    return scores;
+    return nodes.scoreEach(this, node -> (int) ((1 - deviation(pod, node)) * MAX_SCORE));
   }
 
   /** Returns the standard deviation of the utilization with the pod added. */

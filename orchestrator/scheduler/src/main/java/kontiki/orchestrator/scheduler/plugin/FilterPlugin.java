@@ -17,9 +17,18 @@ public interface FilterPlugin {
 
   String name();
 
+  /** Returns whether the test reads only the node and {@link PodInfo.NodeRequirements}. */
+  default boolean isNodeLocal() {
+    return false;
+  }
+
+  /** Returns {@link NodeTest#ALL}, which is never run, if the filter cannot reject any node. */
   NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot);
 
-  /** Returns the only nodes that can pass this filter, if the pod names them. */
+  /**
+   * Returns the only nodes that can pass this filter, if the pod names them. The result may depend
+   * only on {@link PodInfo.NodeRequirements}.
+   */
   default Optional<Set<String>> candidateNodes(PodInfo pod) {
     return Optional.empty();
   }

@@ -17,9 +17,17 @@ import org.jspecify.annotations.Nullable;
  * thread-safe; handles one scheduling attempt at a time.
  */
 public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
+  private static final FilterStatus AFFINITY_MISMATCH =
+      FilterStatus.unresolvable("node(s) didn't match pod affinity rules");
+  private static final FilterStatus ANTI_AFFINITY_MISMATCH =
+      FilterStatus.unschedulable("node(s) didn't match pod anti-affinity rules");
+  private static final FilterStatus EXISTING_ANTI_AFFINITY_MISMATCH =
+      FilterStatus.unschedulable("node(s) didn't satisfy existing pods anti-affinity rules");
+
   private final NodeAggregateCache<CacheKey, TermCounts> filterCache = new NodeAggregateCache<>();
   private final NodeAggregateCache<CacheKey, TopologyCounts> scoreCache =
       new NodeAggregateCache<>();
+  private final NodeAggregateCache<String, int[]> podsWithTerms = new NodeAggregateCache<>();
   private final int hardPodAffinityWeight;
   private final boolean ignoreExistingPreferredTerms;
   private Map<String, Map<String, String>> namespaceLabels = Map.of();
@@ -84,8 +92,23 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
     }
   }
 
+  /** Returns whether this pod or any pod on a node has affinity or anti-affinity terms. */
+  private boolean applies(PodInfo pod, ClusterSnapshot snapshot) {
+    return pod.hasAffinityTerms()
+        || podsWithTerms
+                .of(
+                    name(),
+                    snapshot,
+                    () -> new int[1],
+                    (sum, node, sign) -> sum[0] += sign * node.podsWithAffinity().size())[0]
+            > 0;
+  }
+
   @Override
   public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
+    if (!applies(pod, snapshot)) {
+      return NodeTest.ALL;
+    }
     invalidateOnNamespaceChange(snapshot);
     TermCounts counts =
         filterCache.of(
@@ -93,6 +116,11 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
             snapshot,
             () -> TermCounts.none(pod),
             (sums, node, sign) -> countNode(sums, pod, node, sign, snapshot));
+    if (pod.affinity().isEmpty()
+        && counts.avoided().isEmpty()
+        && counts.existingAntiAffinityCounts().isEmpty()) {
+      return NodeTest.ALL;
+    }
     boolean anyMatch = counts.affinityCounts().stream().anyMatch(domains -> !domains.isEmpty());
     boolean isFirstOfGroup = !anyMatch && matchesItself(pod, snapshot);
     return node -> test(pod, node, counts, isFirstOfGroup);
@@ -136,19 +164,23 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
       // The first pod of a group with affinity to itself may go to any domain.
       if (counts.affinityCounts().get(i).at(label, value) == 0
           && !(isFirstOfGroup && value != null)) {
-        return FilterStatus.unresolvable("node(s) didn't match pod affinity rules");
+        return AFFINITY_MISMATCH;
       }
     }
     if (counts.avoided().hasAnyFor(node)) {
-      return FilterStatus.unschedulable("node(s) didn't match pod anti-affinity rules");
+      return ANTI_AFFINITY_MISMATCH;
     }
     return counts.existingAntiAffinityCounts().hasAnyFor(node)
-        ? FilterStatus.unschedulable("node(s) didn't satisfy existing pods anti-affinity rules")
+        ? EXISTING_ANTI_AFFINITY_MISMATCH
         : FilterStatus.OK;
   }
 
   @Override
-  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, FeasibleNodes nodes) {
+    long[] scores = new long[nodes.size()];
+    if (!applies(pod, snapshot)) {
+      return scores;
+    }
     invalidateOnNamespaceChange(snapshot);
     TopologyCounts weights =
         scoreCache.of(
@@ -156,7 +188,6 @@ public final class InterPodAffinity implements FilterPlugin, ScorePlugin {
             snapshot,
             TopologyCounts::new,
             (sums, node, sign) -> addWeights(sums, pod, node, sign, snapshot));
-    long[] scores = new long[nodes.size()];
     if (weights.isEmpty()) {
       return scores;
     }

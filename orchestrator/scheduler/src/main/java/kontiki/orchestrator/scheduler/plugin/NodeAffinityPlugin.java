@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The NodeAffinity plugin, which applies the pod's node selector and node affinity. */
 public final class NodeAffinityPlugin implements FilterPlugin, ScorePlugin {
+  private static final FilterStatus ADDED_AFFINITY_MISMATCH =
+      FilterStatus.unresolvable("node(s) didn't match scheduler-enforced node affinity");
+  private static final FilterStatus MISMATCH =
+      FilterStatus.unresolvable("node(s) didn't match Pod's node affinity/selector");
+
   private final @Nullable NodeAffinity addedAffinity;
 
   /** The added affinity, which may be null, applies to every pod in addition to its own. */
@@ -28,14 +33,17 @@ public final class NodeAffinityPlugin implements FilterPlugin, ScorePlugin {
   }
 
   @Override
+  public boolean isNodeLocal() {
+    return true;
+  }
+
+  @Override
   public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     return node -> {
       if (!matchesAddedAffinity(node)) {
-        return FilterStatus.unresolvable("node(s) didn't match scheduler-enforced node affinity");
+        return ADDED_AFFINITY_MISMATCH;
       }
-      return matches(pod, node)
-          ? FilterStatus.OK
-          : FilterStatus.unresolvable("node(s) didn't match Pod's node affinity/selector");
+      return matches(pod, node) ? FilterStatus.OK : MISMATCH;
     };
   }
 
@@ -85,26 +93,29 @@ public final class NodeAffinityPlugin implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
-    long[] scores = new long[nodes.size()];
-    addPreferred(affinity(pod), nodes, scores);
-    addPreferred(addedAffinity, nodes, scores);
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, FeasibleNodes nodes) {
+    NodeAffinity own = affinity(pod);
+    if (own == null && addedAffinity == null) {
+      return new long[nodes.size()];
+    }
+    long[] scores =
+        nodes.scoreEach(this, node -> preference(own, node) + preference(addedAffinity, node));
     return ScorePlugin.normalize(scores, false);
   }
 
-  private static void addPreferred(
-      @Nullable NodeAffinity affinity, List<NodeInfo> nodes, long[] scores) {
+  /** Returns the total weight of the preferred terms that the node matches. */
+  private static int preference(@Nullable NodeAffinity affinity, NodeInfo node) {
     if (affinity == null) {
-      return;
+      return 0;
     }
+    int sum = 0;
     for (PreferredSchedulingTerm term :
         affinity.getPreferredDuringSchedulingIgnoredDuringExecution()) {
-      for (int i = 0; i < scores.length; i++) {
-        if (NodeSelectors.matches(term.getPreference(), nodes.get(i).node())) {
-          scores[i] += term.getWeight();
-        }
+      if (NodeSelectors.matches(term.getPreference(), node.node())) {
+        sum += term.getWeight();
       }
     }
+    return sum;
   }
 
   @Override

@@ -7,17 +7,18 @@ import java.util.Map;
 import java.util.function.Supplier;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
 import kontiki.orchestrator.scheduler.model.NodeInfo;
+import kontiki.orchestrator.scheduler.model.NodeList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches sums over all nodes and updates them incrementally. Replicas are scheduled in sequence
- * with the same key, and usually one node changes between them, so only changed nodes are
- * recounted. Not thread-safe; handles one scheduling attempt at a time.
+ * Caches sums or other results over all nodes and updates them incrementally. Replicas are
+ * scheduled in sequence with the same key, and usually one node changes between them, so only
+ * changed nodes are recounted. Not thread-safe; handles one scheduling attempt at a time.
  *
  * @param <Q> the key: all inputs of the sums apart from the nodes
  * @param <S> the mutable sums
  */
-final class NodeAggregateCache<Q, S> {
+public final class NodeAggregateCache<Q, S> {
   private static final int MAX_ENTRIES = 16;
 
   /** Adds or subtracts one node's contribution. */
@@ -28,8 +29,13 @@ final class NodeAggregateCache<Q, S> {
     void add(S sums, NodeInfo node, int sign);
   }
 
+  /** Updates the sums for a node that changed. */
+  public interface Updater<S> {
+    void replace(S sums, int index, NodeInfo before);
+  }
+
   /** The last sums, with the nodes they were computed from, which may be garbage collected. */
-  private record CachedSums<S>(S sums, SoftReference<List<NodeInfo>> nodes) {}
+  private record CachedSums<S>(S sums, SoftReference<NodeList> nodes) {}
 
   private final Map<Q, CachedSums<S>> entries =
       new LinkedHashMap<>(MAX_ENTRIES, 0.75f, true) {
@@ -45,17 +51,33 @@ final class NodeAggregateCache<Q, S> {
 
   /** Returns the sums over a snapshot's nodes, valid only for the current scheduling attempt. */
   S of(Q key, ClusterSnapshot snapshot, Supplier<S> empty, Accumulator<S> accumulator) {
-    List<NodeInfo> nodes = snapshot.nodes();
+    NodeList nodes = snapshot.nodes();
+    return refresh(
+        key,
+        snapshot,
+        () -> count(nodes, empty, accumulator),
+        (sums, index, before) -> {
+          accumulator.add(sums, before, -1);
+          accumulator.add(sums, nodes.get(index), 1);
+        });
+  }
+
+  /** Updates and returns the key's last value, or creates one if the number of nodes changed. */
+  public S refresh(Q key, ClusterSnapshot snapshot, Supplier<S> create, Updater<S> updater) {
     if (snapshot.hypothetical()) {
-      return count(nodes, empty, accumulator);
+      return create.get();
     }
+    NodeList nodes = snapshot.nodes();
     // Remove the entry first, so that an exception cannot leave partly updated sums in the cache.
     CachedSums<S> last = entries.remove(key);
-    List<NodeInfo> before = last == null ? null : last.nodes().get();
-    S sums =
-        last == null || before == null || before.size() != nodes.size()
-            ? count(nodes, empty, accumulator)
-            : applyChanges(last.sums(), before, nodes, accumulator);
+    NodeList before = last == null ? null : last.nodes().get();
+    S sums;
+    if (last == null || before == null || before.size() != nodes.size()) {
+      sums = create.get();
+    } else {
+      sums = last.sums();
+      nodes.forEachDifference(before, index -> updater.replace(sums, index, before.get(index)));
+    }
     entries.put(key, new CachedSums<>(sums, new SoftReference<>(nodes)));
     return sums;
   }
@@ -63,17 +85,6 @@ final class NodeAggregateCache<Q, S> {
   private static <S> S count(List<NodeInfo> nodes, Supplier<S> empty, Accumulator<S> accumulator) {
     S sums = empty.get();
     nodes.forEach(node -> accumulator.add(sums, node, 1));
-    return sums;
-  }
-
-  private static <S> S applyChanges(
-      S sums, List<NodeInfo> before, List<NodeInfo> nodes, Accumulator<S> accumulator) {
-    for (int i = 0; i < nodes.size(); i++) {
-      if (before.get(i) != nodes.get(i)) {
-        accumulator.add(sums, before.get(i), -1);
-        accumulator.add(sums, nodes.get(i), 1);
-      }
-    }
     return sums;
   }
 

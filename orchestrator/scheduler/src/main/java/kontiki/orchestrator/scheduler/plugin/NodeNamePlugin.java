@@ -13,6 +13,11 @@ public final class NodeNamePlugin implements FilterPlugin {
   }
 
   @Override
+  public boolean isNodeLocal() {
+    return true;
+  }
+
+  @Override
   public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     String wanted = Pods.nodeName(pod.pod());
     if (wanted.isEmpty()) {

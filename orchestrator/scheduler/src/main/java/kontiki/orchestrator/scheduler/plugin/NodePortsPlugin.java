@@ -12,9 +12,17 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 
 /** Rejects nodes on which one of the pod's host ports is already in use. */
 public final class NodePortsPlugin implements FilterPlugin {
+  private static final FilterStatus PORTS_IN_USE =
+      FilterStatus.unschedulable("node(s) didn't have free ports for the requested pod ports");
+
   @Override
   public String name() {
     return "NodePorts";
+  }
+
+  @Override
+  public boolean isNodeLocal() {
+    return true;
   }
 
   @Override
@@ -31,11 +39,7 @@ public final class NodePortsPlugin implements FilterPlugin {
             exact.contains(used)
                 || exact.contains(used.onAnyAddress())
                 || anyAddress.contains(used);
-    return node ->
-        hasConflict(node, conflicts)
-            ? FilterStatus.unschedulable(
-                "node(s) didn't have free ports for the requested pod ports")
-            : FilterStatus.OK;
+    return node -> hasConflict(node, conflicts) ? PORTS_IN_USE : FilterStatus.OK;
   }
 
   private static boolean hasConflict(NodeInfo node, Predicate<HostPort> conflicts) {

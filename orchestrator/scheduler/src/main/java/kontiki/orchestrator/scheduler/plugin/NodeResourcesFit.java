@@ -25,6 +25,11 @@ public final class NodeResourcesFit implements FilterPlugin, ScorePlugin {
   }
 
   @Override
+  public boolean isNodeLocal() {
+    return true;
+  }
+
+  @Override
   public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     return node -> test(pod, node);
   }
@@ -69,12 +74,8 @@ public final class NodeResourcesFit implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
-    long[] scores = new long[nodes.size()];
-    for (int i = 0; i < scores.length; i++) {
-      scores[i] = strategy.score(pod, nodes.get(i));
-    }
-    return scores;
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, FeasibleNodes nodes) {
+    return nodes.scoreEach(this, node -> (int) strategy.score(pod, node));
   }
 
   @Override

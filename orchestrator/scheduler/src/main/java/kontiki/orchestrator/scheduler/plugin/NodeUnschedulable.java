@@ -15,18 +15,23 @@ public final class NodeUnschedulable implements FilterPlugin {
           .withEffect("NoSchedule")
           .build();
 
+  private static final FilterStatus UNSCHEDULABLE =
+      FilterStatus.unresolvable("node(s) were unschedulable");
+
   @Override
   public String name() {
     return "NodeUnschedulable";
   }
 
   @Override
+  public boolean isNodeLocal() {
+    return true;
+  }
+
+  @Override
   public NodeTest prepare(PodInfo pod, ClusterSnapshot snapshot) {
     boolean tolerated = Tolerations.tolerated(CORDON, pod.pod().getSpec().getTolerations());
-    return node ->
-        node.unschedulable() && !tolerated
-            ? FilterStatus.unresolvable("node(s) were unschedulable")
-            : FilterStatus.OK;
+    return node -> node.unschedulable() && !tolerated ? UNSCHEDULABLE : FilterStatus.OK;
   }
 
   @Override

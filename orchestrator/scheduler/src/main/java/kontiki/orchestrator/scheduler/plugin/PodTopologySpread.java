@@ -8,6 +8,8 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,7 +127,7 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   }
 
   private static boolean hasAllKeys(NodeInfo node, List<String> keys) {
-    return node.labels().keySet().containsAll(keys);
+    return keys.isEmpty() || node.labels().keySet().containsAll(keys);
   }
 
   /** Counts only the nodes that have all of the topology keys. */
@@ -213,17 +215,23 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, FeasibleNodes nodes) {
     List<TopologySpreadConstraint> softConstraints = constraints(pod, snapshot, "ScheduleAnyway");
+    long[] scores = new long[nodes.size()];
+    if (softConstraints.isEmpty()) {
+      Arrays.fill(scores, MAX_SCORE);
+      return scores;
+    }
     // The system defaults spread across nodes even if the nodes have no zone label.
     List<String> keys =
         podConstraints(pod).isEmpty() && defaults == null ? List.of() : keys(softConstraints);
-    if (keys.isEmpty()) {
-      return scoreNodes(pod, snapshot, nodes, softConstraints, keys);
+    List<NodeInfo> labelled = new ArrayList<>(scores.length);
+    for (int i = 0; i < scores.length; i++) {
+      if (hasAllKeys(nodes.get(i), keys)) {
+        labelled.add(nodes.get(i));
+      }
     }
-    List<NodeInfo> labelled = nodes.stream().filter(node -> hasAllKeys(node, keys)).toList();
     long[] labelledScores = scoreNodes(pod, snapshot, labelled, softConstraints, keys);
-    long[] scores = new long[nodes.size()];
     int next = 0;
     for (int i = 0; i < scores.length; i++) {
       scores[i] = hasAllKeys(nodes.get(i), keys) ? labelledScores[next++] : 0;
@@ -242,10 +250,15 @@ public final class PodTopologySpread implements FilterPlugin, ScorePlugin {
     for (TopologySpreadConstraint constraint : softConstraints) {
       String key = constraint.getTopologyKey();
       Map<String, Long> pods = domainTotals(pod, constraint, keys, snapshot).pods().of(key);
-      long domains = nodes.stream().map(node -> node.labels().get(key)).distinct().count();
-      double weight = Math.log(domains + 2);
+      @Nullable String[] values = new String[scores.length];
+      Set<@Nullable String> domains = HashSet.newHashSet(values.length);
+      for (int i = 0; i < values.length; i++) {
+        values[i] = nodes.get(i).labels().get(key);
+        domains.add(values[i]);
+      }
+      double weight = Math.log(domains.size() + 2);
       for (int i = 0; i < scores.length; i++) {
-        String value = nodes.get(i).labels().get(key);
+        String value = values[i];
         if (value != null) {
           totals[i] += pods.getOrDefault(value, 0L) * weight + constraint.getMaxSkew() - 1;
         }

@@ -1,8 +1,6 @@
 package kontiki.orchestrator.scheduler.plugin;
 
-import java.util.List;
 import kontiki.orchestrator.scheduler.model.ClusterSnapshot;
-import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 
 /** Ranks the feasible nodes for a pod. Implementations are pure and stateless. */
@@ -13,7 +11,7 @@ public interface ScorePlugin {
   String name();
 
   /** Returns a score from 0 to {@link #MAX_SCORE} for each node, in the same order. */
-  long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes);
+  long[] score(PodInfo pod, ClusterSnapshot snapshot, FeasibleNodes nodes);
 
   /** Scales the scores so that the largest becomes {@link #MAX_SCORE}. */
   static long[] normalize(long[] scores, boolean reverse) {

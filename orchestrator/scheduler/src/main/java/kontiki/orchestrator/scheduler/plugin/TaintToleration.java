@@ -11,9 +11,17 @@ import kontiki.orchestrator.scheduler.model.PodInfo;
 
 /** Rejects nodes with untolerated taints, and prefers nodes with fewer PreferNoSchedule taints. */
 public final class TaintToleration implements FilterPlugin, ScorePlugin {
+  private static final FilterStatus UNTOLERATED =
+      FilterStatus.unresolvable("node(s) had untolerated taint(s)");
+
   @Override
   public String name() {
     return "TaintToleration";
+  }
+
+  @Override
+  public boolean isNodeLocal() {
+    return true;
   }
 
   @Override
@@ -25,7 +33,7 @@ public final class TaintToleration implements FilterPlugin, ScorePlugin {
             "NoSchedule".equals(taint.getEffect()) || "NoExecute".equals(taint.getEffect());
         if (blocking && !Tolerations.tolerated(taint, tolerations)) {
           // Do not name the taint: it may contain information that users must not see.
-          return FilterStatus.unresolvable("node(s) had untolerated taint(s)");
+          return UNTOLERATED;
         }
       }
       return FilterStatus.OK;
@@ -33,18 +41,21 @@ public final class TaintToleration implements FilterPlugin, ScorePlugin {
   }
 
   @Override
-  public long[] score(PodInfo pod, ClusterSnapshot snapshot, List<NodeInfo> nodes) {
+  public long[] score(PodInfo pod, ClusterSnapshot snapshot, FeasibleNodes nodes) {
     List<Toleration> tolerations = pod.pod().getSpec().getTolerations();
-    long[] scores = new long[nodes.size()];
-    for (int i = 0; i < scores.length; i++) {
-      for (Taint taint : nodes.get(i).taints()) {
-        if ("PreferNoSchedule".equals(taint.getEffect())
-            && !Tolerations.tolerated(taint, tolerations)) {
-          scores[i]++;
-        }
+    return ScorePlugin.normalize(
+        nodes.scoreEach(this, node -> countUntolerated(node, tolerations)), true);
+  }
+
+  private static int countUntolerated(NodeInfo node, List<Toleration> tolerations) {
+    int count = 0;
+    for (Taint taint : node.taints()) {
+      if ("PreferNoSchedule".equals(taint.getEffect())
+          && !Tolerations.tolerated(taint, tolerations)) {
+        count++;
       }
     }
-    return ScorePlugin.normalize(scores, true);
+    return count;
   }
 
   @Override
