@@ -32,6 +32,9 @@ public final class NodeLeaseController {
   private final InstantSource clock;
   private String lastLoggedError = "";
 
+  /** The result of the last successful write, which saves reading the Lease each time. */
+  private Optional<Lease> written = Optional.empty();
+
   /** Creates the controller. {@code node} supplies the Node once it is registered. */
   public NodeLeaseController(
       String nodeName, ApiClient client, Supplier<Optional<Node>> node, InstantSource clock) {
@@ -53,13 +56,7 @@ public final class NodeLeaseController {
     }
     ZonedDateTime now = clock.instant().truncatedTo(ChronoUnit.MICROS).atZone(ZoneOffset.UTC);
     try {
-      Optional<Lease> current = leases.find(nodeName);
-      if (current.isPresent()) {
-        leases.update(
-            new LeaseBuilder(current.get()).editSpec().withRenewTime(now).endSpec().build());
-      } else {
-        leases.create(lease(owner.get(), now));
-      }
+      written = Optional.of(write(owner.get(), now));
       lastLoggedError = "";
       return true;
     } catch (ApiException failure) {
@@ -71,6 +68,27 @@ public final class NodeLeaseController {
       }
       return false;
     }
+  }
+
+  private Lease write(Node owner, ZonedDateTime now) {
+    if (written.isPresent()) {
+      try {
+        return update(written.get(), now);
+      } catch (ApiException failure) {
+        written = Optional.empty();
+        if (!failure.isConflict() && !failure.isNotFound()) {
+          throw failure;
+        }
+      }
+    }
+    return leases
+        .find(nodeName)
+        .map(current -> update(current, now))
+        .orElseGet(() -> leases.create(lease(owner, now)));
+  }
+
+  private Lease update(Lease current, ZonedDateTime now) {
+    return leases.update(new LeaseBuilder(current).editSpec().withRenewTime(now).endSpec().build());
   }
 
   private Lease lease(Node owner, ZonedDateTime now) {
