@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
@@ -18,7 +19,6 @@ import kontiki.node.cri.pb.ContainerState;
 import kontiki.node.kubelet.logs.ContainerLogFiles.State;
 import kontiki.node.kubelet.runtime.CriLabels;
 import kontiki.node.kubelet.settings.PidLogImageLimits;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,7 +90,7 @@ public final class ContainerLogManager {
   }
 
   private void syncContainers() throws IOException {
-    Map<String, Container> containers = containersByLog();
+    Map<String, Container> containers = containersByLog(ContainerFilter.getDefaultInstance());
     Map<String, Path> wantedLinks = new HashMap<>();
     List<ContainerLog> live = store.list().stream().filter(this::isLive).toList();
     for (ContainerLog log : live) {
@@ -158,7 +158,6 @@ public final class ContainerLogManager {
    * @throws IOException if some of it could not be deleted; the other logs are still purged
    */
   public Purged purge(Predicate<ContainerLog> selected) throws IOException {
-    Map<String, Container> containers = containersByLog();
     List<Long> sizes = new ArrayList<>();
     int failures = 0;
     for (ContainerLog log : store.list().stream().filter(selected).toList()) {
@@ -166,7 +165,7 @@ public final class ContainerLogManager {
           tryChange(
               log,
               (pod, files) -> {
-                closeCurrentFile(files, containers.get(log.id()));
+                closeCurrentFile(log, files);
                 files.recordLastNumber();
                 for (LogSegment segment : files.segments()) {
                   store.delete(files, segment, LogCounters.Reason.PURGE);
@@ -185,23 +184,40 @@ public final class ContainerLogManager {
     return new Purged(sizes.size(), sizes.stream().mapToLong(Long::longValue).sum());
   }
 
-  private void closeCurrentFile(ContainerLogFiles files, @Nullable Container container)
-      throws IOException {
-    files.observe(container == null ? null : state(container));
-    if (files.isLive() && files.isComplete()) {
-      files.rotate(() -> {});
-      if (Files.notExists(files.logFile())) {
-        Files.createFile(files.logFile());
+  private void closeCurrentFile(ContainerLog log, ContainerLogFiles files) throws IOException {
+    if (!files.isLive() || LogSegment.sizeOf(files.logFile()) == 0) {
+      return;
+    }
+    // The container has written, so it is gone for good if the runtime does not list it now.
+    Optional<Container> running = runningContainer(log);
+    if (running.isPresent()) {
+      try {
+        files.rotate(() -> runtime.reopenContainerLog(running.get().getId()));
+        return;
+      } catch (CriException failure) {
+        if (runningContainer(log).isPresent()) {
+          throw failure;
+        }
       }
-    } else if (container != null) {
-      files.rotate(() -> runtime.reopenContainerLog(container.getId()));
+    }
+    files.observe(State.EXITED);
+    files.rotate(() -> {});
+    if (Files.notExists(files.logFile())) {
+      Files.createFile(files.logFile());
     }
   }
 
+  private Optional<Container> runningContainer(ContainerLog log) {
+    ContainerFilter ofPod =
+        ContainerFilter.newBuilder().putLabelSelector(CriLabels.POD_UID, log.pod().uid()).build();
+    return Optional.ofNullable(containersByLog(ofPod).get(log.id()))
+        .filter(container -> state(container) == State.RUNNING);
+  }
+
   /** Returns the runtime's containers by {@link ContainerLog#id}. */
-  private Map<String, Container> containersByLog() {
+  private Map<String, Container> containersByLog(ContainerFilter filter) {
     Map<String, Container> containers = new HashMap<>();
-    for (Container container : runtime.listContainers(ContainerFilter.getDefaultInstance())) {
+    for (Container container : runtime.listContainers(filter)) {
       String log =
           ContainerLog.id(
               container.getLabelsOrDefault(CriLabels.POD_UID, ""),

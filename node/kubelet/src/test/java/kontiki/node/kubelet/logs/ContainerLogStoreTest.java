@@ -238,6 +238,17 @@ class ContainerLogStoreTest {
   }
 
   @Test
+  void purgesContainerThatWasRemovedBeforeTheFirstSync() throws IOException {
+    NodeLogsFixture node = node("1Mi");
+    RunningContainer web = node.start(pod("a", "web"), 0);
+    node.print(web, "secret");
+    node.remove(web);
+    assertThat(node.manager().purge(_ -> true).files()).isEqualTo(1);
+    node.manager().podRemoved("uid-web");
+    assertThat(readOn(node, "web")).doesNotContain("secret");
+  }
+
+  @Test
   void linksLogsForShippersAndLeavesOtherFilesAlone() throws IOException {
     Path varLog = directory.resolve("var-log");
     Path foreign = Files.createDirectories(varLog.resolve("pods/x_y_z"));

@@ -133,10 +133,14 @@ public final class NodeLogsFixture {
     running.remove(container);
   }
 
-  /** Removes the container and archives the logs of its pod. */
-  public void deletePod(RunningContainer container) {
+  public void remove(RunningContainer container) {
     stop(container);
     runtime.removeContainer(container.id());
+  }
+
+  /** Removes the container and archives the logs of its pod. */
+  public void deletePod(RunningContainer container) {
+    remove(container);
     manager.podRemoved(container.pod().getMetadata().getUid());
   }
 }
