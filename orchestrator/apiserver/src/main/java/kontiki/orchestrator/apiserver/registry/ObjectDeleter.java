@@ -10,6 +10,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.Storage;
@@ -40,46 +41,67 @@ public final class ObjectDeleter {
   /** The current or last state of a deleted object, and whether it was removed from storage. */
   public record Deletion(JsonObject object, boolean removed) {}
 
+  /** Starts from the cached object, and reads the datastore only if nothing is written. */
   public Deletion delete(ResourceCall call, DeleteOptions options) {
-    Storage.Entry entry = storage.get(call.key()).entry();
+    CachedObject cached = call.cachedForWrite();
+    Storage.Entry entry = cached == null ? storage.get(call.key()).entry() : cached.stored();
     for (int attempt = 0; attempt < ObjectWriter.CHANGE_ATTEMPTS; attempt++) {
       if (entry == null) {
         throw call.notFound();
       }
+      boolean mayBeStale = cached != null && attempt == 0;
       JsonObject old = ObjectConverter.convert(StorageCodec.decode(entry), call.resource().type());
-      checkPreconditions(call, options, old);
-      AdmissionRequest request =
-          new AdmissionRequest(AdmissionRequest.Operation.DELETE, call, null, old);
-      admission.admit(request);
-      admission.validate(request);
-      WriteResult result;
-      Deletion planned = plan(call, options, old);
-      JsonObject marked = planned.object();
-      boolean remove = planned.removed();
-      if (call.options().dryRun()) {
-        return new Deletion(ObjectConverter.convert(marked, call.type()), remove);
-      }
-      if (remove) {
-        result = storage.delete(entry.key(), entry.revision());
-      } else {
-        byte[] bytes = StorageCodec.encode(marked);
-        if (Arrays.equals(bytes, entry.value())) {
-          return new Deletion(ObjectConverter.convert(old, call.type()), false);
+      Deletion planned;
+      try {
+        admit(call, options, old);
+        planned = plan(call, options, old);
+      } catch (StatusException e) {
+        Storage.Entry current = mayBeStale ? storage.get(call.key()).entry() : entry;
+        if (entry.hasRevisionOf(current)) {
+          throw e;
         }
-        result = storage.replace(entry.key(), bytes, entry.revision(), Storage.NO_TTL);
+        entry = current;
+        continue;
       }
-      switch (result) {
+      if (call.options().dryRun()) {
+        return new Deletion(
+            ObjectConverter.convert(planned.object(), call.type()), planned.removed());
+      }
+      switch (write(planned, entry, mayBeStale)) {
         case WriteResult.Written written -> {
-          if (remove) {
+          if (planned.removed()) {
             call.resource().strategy().release(null, old);
           }
-          JsonObject object = StorageCodec.withRevision(marked, written.revision());
-          return new Deletion(ObjectConverter.convert(object, call.type()), remove);
+          JsonObject object = StorageCodec.withRevision(planned.object(), written.revision());
+          return new Deletion(ObjectConverter.convert(object, call.type()), planned.removed());
         }
         case WriteResult.Conflict conflict -> entry = conflict.current();
       }
     }
     throw call.modified();
+  }
+
+  private void admit(ResourceCall call, DeleteOptions options, JsonObject old) {
+    checkPreconditions(call, options, old);
+    AdmissionRequest request =
+        new AdmissionRequest(AdmissionRequest.Operation.DELETE, call, null, old);
+    admission.admit(request);
+    admission.validate(request);
+  }
+
+  /** An object that is already marked for deletion keeps its revision. */
+  private WriteResult write(Deletion planned, Storage.Entry entry, boolean mayBeStale) {
+    if (planned.removed()) {
+      return storage.delete(entry.key(), entry.revision());
+    }
+    byte[] bytes = StorageCodec.encode(planned.object());
+    if (!Arrays.equals(bytes, entry.value())) {
+      return storage.replace(entry.key(), bytes, entry.revision(), Storage.NO_TTL);
+    }
+    Storage.Entry current = mayBeStale ? storage.get(entry.key()).entry() : entry;
+    return entry.hasRevisionOf(current)
+        ? new WriteResult.Written(entry.revision())
+        : new WriteResult.Conflict(current);
   }
 
   /** Deletes an object, unless it has already been deleted. */

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.Validation;
@@ -40,6 +41,7 @@ public final class ObjectWriter {
       Set.of("binding", "finalize", "eviction", "ephemeralcontainers", "resize", "approval");
 
   private static final int GENERATED_PREFIX_MAX = 58;
+  private static final Pattern POSITIVE_NUMBER = Pattern.compile("0*[1-9]\\d*");
 
   private final Storage storage;
   private final AdmissionChain admission;
@@ -111,7 +113,7 @@ public final class ObjectWriter {
     ResourceStrategy strategy = resource.strategy();
     Instant now = clock.instant();
     boolean hasResourceVersion =
-        ObjectMetadataAccessor.resourceVersion(object).matches("0*[1-9]\\d*");
+        POSITIVE_NUMBER.matcher(ObjectMetadataAccessor.resourceVersion(object)).matches();
     ObjectPruningAndDefaulting.setTypeAndNamespace(call, object);
     ObjectMetadataAccessor.fillForCreate(object, newUid(), Timestamps.seconds(now));
     ManagedFieldsTracker.recordWrite(call, object, null, now);
@@ -206,7 +208,7 @@ public final class ObjectWriter {
    */
   public @Nullable JsonObject guaranteedUpdate(
       ResourceCall call, UnaryOperator<JsonObject> change) {
-    CachedObject cached = call.resource().cache().get(call.key());
+    CachedObject cached = call.cachedForWrite();
     boolean fresh = cached == null;
     Storage.Entry entry = cached == null ? storage.get(call.key()).entry() : cached.stored();
     for (int attempt = 0; entry != null && attempt < CHANGE_ATTEMPTS; attempt++) {
@@ -220,6 +222,11 @@ public final class ObjectWriter {
           throw e;
         }
         outcome = new Attempt.Retry(storage.get(call.key()).entry());
+      }
+      if (!fresh && outcome instanceof Attempt.Done done && !done.isWritten()) {
+        // No compare-and-set has shown that the cached object is current.
+        Storage.Entry current = storage.get(call.key()).entry();
+        outcome = entry.hasRevisionOf(current) ? outcome : new Attempt.Retry(current);
       }
       switch (outcome) {
         case Attempt.Done done -> {
@@ -247,7 +254,7 @@ public final class ObjectWriter {
   }
 
   private sealed interface Attempt {
-    record Done(JsonObject object) implements Attempt {}
+    record Done(JsonObject object, boolean isWritten) implements Attempt {}
 
     record Retry(Storage.@Nullable Entry current) implements Attempt {}
   }
@@ -322,16 +329,16 @@ public final class ObjectWriter {
       byte[] bytes = StorageCodec.encode(stored);
       if (Arrays.equals(bytes, entry.value()) && storage.isCurrent(entry.key())) {
         done = !dryRun;
-        return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()));
+        return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()), false);
       }
       if (dryRun) {
-        return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()));
+        return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()), false);
       }
       return switch (storage.replace(entry.key(), bytes, entry.revision(), strategy.ttlSeconds())) {
         case WriteResult.Written written -> {
           done = true;
           strategy.release(stored, old);
-          yield new Attempt.Done(StorageCodec.withRevision(stored, written.revision()));
+          yield new Attempt.Done(StorageCodec.withRevision(stored, written.revision()), true);
         }
         case WriteResult.Conflict conflict -> new Attempt.Retry(conflict.current());
       };
@@ -353,12 +360,12 @@ public final class ObjectWriter {
   private Attempt finishDeletion(
       ResourceCall call, Storage.Entry entry, JsonObject stored, JsonObject old) {
     if (call.options().dryRun()) {
-      return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()));
+      return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()), false);
     }
     return switch (storage.delete(entry.key(), entry.revision())) {
       case WriteResult.Written written -> {
         call.resource().strategy().release(null, old);
-        yield new Attempt.Done(StorageCodec.withRevision(stored, written.revision()));
+        yield new Attempt.Done(StorageCodec.withRevision(stored, written.revision()), true);
       }
       case WriteResult.Conflict conflict -> new Attempt.Retry(conflict.current());
     };

@@ -7,6 +7,7 @@ import kontiki.orchestrator.api.custom.CustomVersion;
 import kontiki.orchestrator.api.custom.CustomVersion.ScalePaths;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
+import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
@@ -135,5 +136,13 @@ public record ResourceCall(
           "the name of the object (%s) does not match the name on the URL (%s)"
               .formatted(given, name));
     }
+  }
+
+  /**
+   * Returns the cached object that a write starts from, which may be stale, or null to read it from
+   * the datastore. A dry run has no compare-and-set that would detect a stale object.
+   */
+  @Nullable CachedObject cachedForWrite() {
+    return options.dryRun() ? null : resource.cache().get(key());
   }
 }

@@ -22,7 +22,11 @@ public interface Storage extends AutoCloseable {
   int SCAN_PAGE = 2_000;
 
   /** One stored value and the revision of its last write. */
-  record Entry(String key, byte[] value, long revision) {}
+  record Entry(String key, byte[] value, long revision) {
+    public boolean hasRevisionOf(@Nullable Entry other) {
+      return other != null && other.revision == revision;
+    }
+  }
 
   /** The entry, which is null if the key does not exist, and the datastore's revision. */
   record GetResult(@Nullable Entry entry, long storeRevision) {}
