@@ -154,7 +154,7 @@ public final class GatewayCommand implements Callable<Integer> {
     InstantSource clock = InstantSource.system();
     ComponentMetrics common = new ComponentMetrics();
     ApiClient api =
-        common.instrument(ApiClient.connect(KubeConfig.load(kubeconfig), "kontiki-gateway"));
+        common.instrument(ApiClient.forComponent(KubeConfig.load(kubeconfig), "kontiki-gateway"));
     GatewayController controller =
         new GatewayController(
             api,

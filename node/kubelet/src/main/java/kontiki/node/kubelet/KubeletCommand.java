@@ -190,7 +190,7 @@ public final class KubeletCommand implements Callable<Integer> {
             settings.read(file));
     KubeConfig credentials = KubeConfig.load(kubeconfig);
     try (CriClient runtime = CriClient.open(runtimeEndpoint);
-        ApiClient client = ApiClient.connect(credentials, "kubelet")) {
+        ApiClient client = ApiClient.forComponent(credentials, "kubelet")) {
       Kubelet.Dependencies deps =
           new Kubelet.Dependencies(
               runtime,

@@ -184,7 +184,7 @@ public final class ProxyCommand implements Callable<Integer> {
     checkAddress();
     OomScoreAdj.apply(oomScoreAdj);
     try (ApiClient api =
-        metrics.instrument(ApiClient.connect(KubeConfig.load(kubeconfig), "kube-proxy"))) {
+        metrics.instrument(ApiClient.forComponent(KubeConfig.load(kubeconfig), "kube-proxy"))) {
       Health health =
           new Health().ready("informer-sync", () -> Optional.of("waiting for the API server"));
       Map<String, HttpHandler> handlers = metricsHandlers(health, dns);

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
-import kontiki.orchestrator.client.internal.json.ManagedFieldsStripper;
 import kontiki.orchestrator.client.internal.transport.FailoverTransport;
 import kontiki.orchestrator.client.internal.transport.HttpTransport;
 import kontiki.orchestrator.client.internal.transport.ProgressTracker;
@@ -66,6 +65,14 @@ public final class ApiClient implements AutoCloseable {
     return connect(config, ContextClient.of(config), component);
   }
 
+  /**
+   * Like {@link #connect(KubeConfig, String)}, for a {@link ContextClient#forComponent long-running
+   * process}.
+   */
+  public static ApiClient forComponent(KubeConfig config, String component) {
+    return connect(config, ContextClient.forComponent(config), component);
+  }
+
   /** Creates a client that uses, and finally closes, a {@link ContextClient} of the kubeconfig. */
   public static ApiClient connect(KubeConfig config, ContextClient context, String component) {
     return new ApiClient(transport(config, context, component), RateLimiter.of(200, 400, 10_000));
@@ -76,7 +83,7 @@ public final class ApiClient implements AutoCloseable {
    * relies on the server's API Priority and Fairness instead.
    */
   public static ApiClient unlimited(KubeConfig config, String component) {
-    return new ApiClient(transport(config, ContextClient.of(config), component));
+    return new ApiClient(transport(config, ContextClient.forComponent(config), component));
   }
 
   /** Returns a transport to the kubeconfig's server, with failover if it lists several. */
@@ -157,7 +164,7 @@ public final class ApiClient implements AutoCloseable {
 
   <T> T read(byte[] json, Class<T> type) {
     try {
-      return Json.mapper().readValue(json, 0, ManagedFieldsStripper.strip(json), type);
+      return Json.decoder(false).read(json, type);
     } catch (JacksonException e) {
       throw new ApiException(
           0, "MalformedAnswer", "cannot decode the response as " + type.getSimpleName(), null, e);
@@ -291,7 +298,7 @@ public final class ApiClient implements AutoCloseable {
   public static ApiException refusal(int code, byte[] body) {
     if (body.length > 0 && body[0] == '{') {
       try {
-        Status status = Json.mapper().readValue(body, Status.class);
+        Status status = Json.decoder(false).read(body, Status.class);
         if (status.getReason() != null || status.getMessage() != null) {
           if (status.getCode() == null) {
             status.setCode(code);

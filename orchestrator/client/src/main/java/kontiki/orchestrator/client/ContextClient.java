@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.util.Objects;
+import kontiki.orchestrator.client.internal.flowcontrol.SharedConnectionGate;
 import kontiki.orchestrator.client.internal.kubeconfig.ExecPlugin;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.Http2Client;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.UpgradedConnection;
@@ -19,11 +23,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContextClient implements AutoCloseable {
   private static final int UNAUTHORIZED = 401;
+  private static final byte[] NO_BODY = {};
 
   private final ContextSettings settings;
   private final TlsIdentity identity;
   private final @Nullable ExecPlugin plugin;
   private final URI server;
+  private final SharedConnectionGate connectionGate = new SharedConnectionGate();
+  private final @Nullable Http2Client http2;
+  private volatile boolean serverLacksHttp2;
   private HttpsClient client;
 
   /** The plugin's certificate that the client presents; empty if none. */
@@ -32,12 +40,19 @@ public final class ContextClient implements AutoCloseable {
   private boolean closed;
 
   private ContextClient(
-      ContextSettings settings, TlsIdentity identity, @Nullable ExecPlugin plugin, URI server) {
+      ContextSettings settings,
+      TlsIdentity identity,
+      @Nullable ExecPlugin plugin,
+      URI server,
+      boolean isComponent) {
     this.settings = settings;
     this.identity = identity;
     this.plugin = plugin;
     this.server = server;
     this.client = newClient(identity);
+    boolean isDirect = settings.serverName() == null && settings.proxy() == null;
+    this.http2 =
+        isComponent && isDirect && plugin == null ? new Http2Client(identity, server) : null;
   }
 
   /**
@@ -46,11 +61,23 @@ public final class ContextClient implements AutoCloseable {
    * @throws IllegalArgumentException if the context is unusable; the message says why
    */
   public static ContextClient of(KubeConfig config) {
+    return create(config, false);
+  }
+
+  /**
+   * Like {@link #of}, for a long-running process. It uses {@link Http2Client} where the context and
+   * the server allow it, which takes longer to load but less CPU time per request.
+   */
+  public static ContextClient forComponent(KubeConfig config) {
+    return create(config, true);
+  }
+
+  private static ContextClient create(KubeConfig config, boolean isComponent) {
     ContextSettings settings = config.settings();
     Connection connection = settings.connection();
     try {
       return new ContextClient(
-          settings, connection.identity(), settings.newPlugin(), connection.server());
+          settings, connection.identity(), settings.newPlugin(), connection.server(), isComponent);
     } catch (IOException | PkiException e) {
       throw new IllegalArgumentException(
           "cannot use the kubeconfig's certificates: " + e.getMessage(), e);
@@ -59,12 +86,56 @@ public final class ContextClient implements AutoCloseable {
 
   /** Returns a client with the same credentials for an API server of the same cluster. */
   public ContextClient withServer(URI other) {
-    return new ContextClient(settings, identity, plugin, other);
+    return new ContextClient(settings, identity, plugin, other, http2 != null);
   }
 
   /** Returns the URL of the API server, without a trailing slash. */
   public URI server() {
     return server;
+  }
+
+  /** Sends a request with the credentials, and waits for the response headers. */
+  public Http2Client.Response send(ApiRequest request, String userAgent)
+      throws IOException, InterruptedException {
+    Headers.Builder headers = Headers.builder().add("user-agent", userAgent);
+    request.headers().forEach(headers::add);
+    byte[] body = Objects.requireNonNullElse(request.body(), NO_BODY);
+    if (http2 != null && !serverLacksHttp2) {
+      try {
+        return http2.send(
+            request.method(), request.path(), withToken(headers.build()), body, request.timeout());
+      } catch (Http2Client.Http2UnsupportedException e) {
+        serverLacksHttp2 = true;
+      }
+    }
+    HttpRequest.Builder builder =
+        HttpRequest.newBuilder(URI.create(server + request.path()))
+            .timeout(request.timeout())
+            .method(
+                request.method(),
+                body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body));
+    headers.build().forEach(builder::header);
+    HttpResponse<InputStream> response = connectionGate.send(() -> send(builder));
+    Headers.Builder fields = Headers.builder();
+    response
+        .headers()
+        .map()
+        .forEach((name, values) -> values.forEach(value -> fields.add(name, value)));
+    return new Http2Client.Response(response.statusCode(), fields.build(), response.body());
+  }
+
+  private Headers withToken(Headers headers) throws IOException {
+    String token = token(null);
+    if (token == null) {
+      return headers;
+    }
+    Headers.Builder all = Headers.builder().add("authorization", "Bearer " + token);
+    headers.forEach((name, value) -> {
+      if (!name.equals("authorization")) {
+        all.add(name, value);
+      }
+    });
+    return all.build();
   }
 
   /** Adds the credentials to a request for {@link #server}, and sends it. */
@@ -141,6 +212,9 @@ public final class ContextClient implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    if (http2 != null) {
+      http2.close();
+    }
     client.close();
   }
 }

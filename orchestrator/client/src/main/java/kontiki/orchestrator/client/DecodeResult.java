@@ -4,8 +4,7 @@ import java.util.Arrays;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.ObjectReader;
+import kontiki.orchestrator.client.internal.json.ManagedFieldsStripper;
 
 /** The result of decoding one object, so that a bad one does not fail a whole list or watch. */
 sealed interface DecodeResult<T> {
@@ -13,21 +12,14 @@ sealed interface DecodeResult<T> {
 
   record Unreadable<T>(UnreadableObject object) implements DecodeResult<T> {}
 
-  static <T> DecodeResult<T> of(JsonObject object, ResourceRef ref, ObjectReader reader) {
-    try {
-      return new Readable<>(reader.<T>readValue(kontiki.orchestrator.api.tree.Json.write(object)));
-    } catch (JacksonException e) {
-      return new Unreadable<>(UnreadableObject.of(object, ref, e));
-    }
-  }
-
   /**
    * Parses a response with the API server's own parser, which accepts anything that the server
    * stores.
    *
    * @throws ApiException if the response is not JSON
    */
-  static JsonObject tree(byte[] json, int length) {
+  static JsonObject tree(byte[] json) {
+    int length = ManagedFieldsStripper.strip(json);
     try {
       return kontiki.orchestrator.api.tree.Json.parseObject(
           Arrays.copyOf(json, length), JsonLimits.TRUSTED);

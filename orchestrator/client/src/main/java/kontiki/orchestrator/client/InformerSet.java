@@ -1,6 +1,7 @@
 package kontiki.orchestrator.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -35,7 +36,11 @@ public final class InformerSet implements AutoCloseable {
     // Only Pods are trimmed. Pod templates in other kinds stay complete, because pods are created
     // from them.
     Informer<T> informer =
-        new Informer<>(type == Pod.class ? objects.inOutline() : objects, selectors, clock, random)
+        new Informer<>(
+                type == Pod.class || type == Node.class ? objects.inOutline() : objects,
+                selectors,
+                clock,
+                random)
             .index(Indexes.OWNER, Indexes::ownerUids);
     informers.add(informer);
     return informer;

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.Map;
+import kontiki.orchestrator.client.internal.json.ModelDecoder;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -16,6 +16,13 @@ import tools.jackson.databind.json.JsonMapper;
  * introspection are a large part of a small process's startup time. Thread-safe.
  */
 public final class Json {
+  private static final ModelDecoder DECODER =
+      new ModelDecoder(
+          Json::mapper,
+          field ->
+              field.getDeclaringClass() == ObjectMeta.class
+                  && field.getName().equals("managedFields"));
+
   private Json() {}
 
   /**
@@ -41,14 +48,12 @@ public final class Json {
   }
 
   /**
-   * Returns a reader for the next value of a parser, which ignores trailing tokens.
+   * Returns the decoder for the API server's responses.
    *
    * @param trimPods whether to drop the pod fields that controllers do not use
    */
-  static ObjectReader streamingReader(Class<?> type, boolean trimPods) {
-    return (trimPods ? PodCacheTrimmer.mapper() : mapper())
-        .readerFor(type)
-        .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  static ModelDecoder decoder(boolean trimPods) {
+    return trimPods ? PodCacheTrimmer.DECODER : DECODER;
   }
 
   /** Serializes a model object to JSON bytes. */
@@ -82,7 +87,7 @@ public final class Json {
 
   /** Returns a deep copy. Use it to avoid modifying a cached object. */
   public static <T> T copy(T value, Class<T> type) {
-    return mapper().readValue(mapper().writeValueAsBytes(value), type);
+    return DECODER.read(write(value), type);
   }
 
   /** Converts a model object to plain maps, lists and scalars. */

@@ -64,7 +64,8 @@ public final class Resource<T extends HasMetadata> {
 
   /**
    * Returns a client whose lists and watches drop the pod fields that only the kubelet needs. Such
-   * pods must not be written back with a full update.
+   * pods must not be written back with a full update. Equal parts of the objects are shared, so
+   * they must not be modified.
    */
   public Resource<T> inOutline() {
     return new Resource<>(client, ref, type, namespace, true, timeout);

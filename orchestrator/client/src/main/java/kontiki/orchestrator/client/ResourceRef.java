@@ -14,9 +14,20 @@ import org.jspecify.annotations.Nullable;
  */
 public record ResourceRef(
     String group, String version, String plural, String kind, boolean namespaced) {
+  private static final ClassValue<ResourceRef> BY_CLASS =
+      new ClassValue<>() {
+        @Override
+        protected ResourceRef computeValue(Class<?> type) {
+          return fromAnnotations(type);
+        }
+      };
 
   /** Returns the reference for a typed model, from its annotations. */
   public static ResourceRef of(Class<? extends HasMetadata> type) {
+    return BY_CLASS.get(type);
+  }
+
+  private static ResourceRef fromAnnotations(Class<?> type) {
     String group = HasMetadata.getGroup(type);
     return new ResourceRef(
         group == null ? "" : group,

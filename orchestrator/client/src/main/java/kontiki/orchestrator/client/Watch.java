@@ -1,18 +1,14 @@
 package kontiki.orchestrator.client;
 
-import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.client.internal.json.ManagedFieldsStripper;
-import kontiki.orchestrator.client.internal.json.SharedDecodeCache;
+import kontiki.orchestrator.client.internal.json.JsonScanner;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.databind.ObjectReader;
 
 /**
  * A stream of watch events in resource version order. One thread reads it; any thread may call
@@ -24,10 +20,6 @@ public final class Watch<T> implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 16 << 10;
 
-  /** Trimmed pods are never modified, so the controllers and the scheduler can share them. */
-  private static final SharedDecodeCache<WatchEvent<? extends DecodeResult<?>>> TRIMMED_PODS =
-      new SharedDecodeCache<>();
-
   private final ApiTransport.Answer response;
   private final InputStream in;
   private final ResourceRef ref;
@@ -35,8 +27,6 @@ public final class Watch<T> implements AutoCloseable {
   private final boolean trimPods;
   private final String server;
   private final byte[] buffer = new byte[BUFFER_BYTES];
-  // Created on the first event, because introspecting a type is expensive.
-  private @Nullable ObjectReader reader;
   private int position;
   private int end;
 
@@ -85,18 +75,7 @@ public final class Watch<T> implements AutoCloseable {
     if (line == null) {
       return null;
     }
-    return trimPods && type == Pod.class ? parseSharedEvent(line) : parseEvent(line);
-  }
-
-  private WatchEvent<DecodeResult<T>> parseSharedEvent(byte[] line) {
-    WatchEvent<? extends DecodeResult<?>> event = TRIMMED_PODS.decode(line, this::parseEvent);
-    DecodeResult<T> object =
-        switch (event.object()) {
-          case DecodeResult.Readable<?>(Object pod) -> new DecodeResult.Readable<>(type.cast(pod));
-          case DecodeResult.Unreadable<?>(UnreadableObject pod) ->
-              new DecodeResult.Unreadable<>(pod);
-        };
-    return new WatchEvent<>(event.type(), object);
+    return parseEvent(line);
   }
 
   /** Returns whether {@link #next} can start reading without blocking. */
@@ -109,17 +88,18 @@ public final class Watch<T> implements AutoCloseable {
   }
 
   private WatchEvent<DecodeResult<T>> parseEvent(byte[] line) {
-    int length = ManagedFieldsStripper.strip(line);
+
     try {
-      return parseInOnePass(line, length);
+      return parseInOnePass(line);
     } catch (JacksonException e) {
-      JsonObject event = DecodeResult.tree(line, length);
+      JsonObject event = DecodeResult.tree(line);
       JsonObject object = event.object("object");
       if (object == null) {
         throw malformedEvent();
       }
       return new WatchEvent<>(
-          type(event.string("type", "")), DecodeResult.of(object, ref, objectReader()));
+          type(event.string("type", "")),
+          new DecodeResult.Unreadable<>(UnreadableObject.of(object, ref, e)));
     }
   }
 
@@ -137,35 +117,23 @@ public final class Watch<T> implements AutoCloseable {
   }
 
   /** Parses an event in one pass, relying on the server to send the type field first. */
-  private WatchEvent<DecodeResult<T>> parseInOnePass(byte[] line, int length) {
-    try (JsonParser in = Json.mapper().createParser(line, 0, length)) {
-      in.nextToken();
-      String kind = "";
-      while (in.nextToken() == JsonToken.PROPERTY_NAME) {
-        String field = in.currentName();
-        in.nextToken();
-        if (field.equals("type")) {
-          kind = in.getValueAsString("");
-        } else if (field.equals("object") && kind.equals("ERROR")) {
-          throw ApiException.of(Json.streamingReader(Status.class, false).readValue(in));
-        } else if (field.equals("object") && !kind.isEmpty()) {
-          return new WatchEvent<>(
-              type(kind), new DecodeResult.Readable<>(objectReader().<T>readValue(in)));
-        } else {
-          in.skipChildren();
-        }
+  private WatchEvent<DecodeResult<T>> parseInOnePass(byte[] line) {
+    JsonScanner in = new JsonScanner(line);
+    String kind = "";
+    for (boolean more = in.enter('{', '}'); more; more = in.hasNext('}')) {
+      String field = in.key();
+      if (field.equals("type")) {
+        kind = Json.decoder(false).read(in, String.class);
+      } else if (field.equals("object") && kind.equals("ERROR")) {
+        throw ApiException.of(Json.decoder(false).read(in, Status.class));
+      } else if (field.equals("object") && !kind.isEmpty()) {
+        return new WatchEvent<>(
+            type(kind), new DecodeResult.Readable<>(Json.decoder(trimPods).read(in, type)));
+      } else {
+        in.skipValue();
       }
-      throw malformedEvent();
     }
-  }
-
-  private ObjectReader objectReader() {
-    ObjectReader cached = reader;
-    if (cached == null) {
-      cached = Json.streamingReader(type, trimPods);
-      reader = cached;
-    }
-    return cached;
+    throw malformedEvent();
   }
 
   private byte @Nullable [] readLine() throws IOException {
@@ -183,8 +151,9 @@ public final class Watch<T> implements AutoCloseable {
         }
       }
       int from = position;
-      while (position < end && buffer[position] != '\n') {
-        position++;
+      position = lineEnd(buffer, from, end);
+      if (line.size() == 0 && from < position && position < end) {
+        return Arrays.copyOfRange(buffer, from, position++);
       }
       line.write(buffer, from, position - from);
       if (line.size() > MAX_EVENT_BYTES) {
@@ -197,6 +166,14 @@ public final class Watch<T> implements AutoCloseable {
         }
       }
     }
+  }
+
+  private static int lineEnd(byte[] bytes, int from, int to) {
+    int at = from;
+    while (at < to && bytes[at] != '\n') {
+      at++;
+    }
+    return at;
   }
 
   @Override

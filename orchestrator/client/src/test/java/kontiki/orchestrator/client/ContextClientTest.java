@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -306,5 +308,40 @@ class ContextClientTest {
         .hasMessageContaining("proxy")
         .hasMessageNotContaining("secret");
     assertThatThrownBy(config::connection).hasMessageContaining("proxy-url");
+  }
+
+  @Test
+  void componentSendsOnlyItsOwnToken() throws IOException {
+    try (ApiClient client = ApiClient.forComponent(config("127.0.0.1", "", "token: own"), "test")) {
+      assertThat(client.send(ApiRequest.get("/").withHeader("Authorization", "Bearer other")))
+          .asString(UTF_8)
+          .isEqualTo("Bearer own");
+    }
+  }
+
+  /** A load balancer that terminates TLS may offer only HTTP/1.1. */
+  @Test
+  void componentFallsBackToHttp1() throws IOException {
+    HttpsServer http1 = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    http1.setHttpsConfigurator(new HttpsConfigurator(serving.sslContext()));
+    http1.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          try (exchange) {
+            exchange.getRequestBody().transferTo(exchange.getResponseBody());
+          }
+        });
+    http1.start();
+    KubeConfig config =
+        config("127.0.0.1", "", "token: own")
+            .withServers(List.of("https://127.0.0.1:" + http1.getAddress().getPort()));
+    try (ApiClient client = ApiClient.forComponent(config, "test")) {
+      assertThat(client.send(ApiRequest.of("POST", "/", "text/plain", "body".getBytes(UTF_8))))
+          .asString(UTF_8)
+          .isEqualTo("body");
+    } finally {
+      http1.stop(0);
+    }
   }
 }

@@ -47,7 +47,8 @@ final class HealthProber implements AutoCloseable {
     try {
       ApiClient client = clients.get(probe);
       if (client == null) {
-        client = ApiClient.connect(KubeConfig.parse(probe.kubeconfig(), Path.of("/")));
+        client =
+            ApiClient.forComponent(KubeConfig.parse(probe.kubeconfig(), Path.of("/")), "kontiki");
         clients.put(probe, client);
       }
       Optional<String> unready = problem(client, probe.readyPath());

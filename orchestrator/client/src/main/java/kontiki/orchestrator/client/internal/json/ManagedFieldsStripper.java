@@ -21,6 +21,12 @@ public final class ManagedFieldsStripper {
       System.arraycopy(json, from, json, kept, found - from);
       kept += found - from;
       from = endOfArray(json, found + KEY.length);
+      while (from < json.length && Character.isWhitespace(json[from])) {
+        from++;
+      }
+      while (kept > 0 && Character.isWhitespace(json[kept - 1])) {
+        kept--;
+      }
       if (from < json.length && json[from] == ',') {
         from++;
       } else if (kept > 0 && json[kept - 1] == ',') {

@@ -3,13 +3,11 @@ package kontiki.orchestrator.client.internal.transport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.ContextClient;
-import kontiki.orchestrator.client.internal.flowcontrol.SharedConnectionGate;
+import kontiki.pki.transport.Http2Client;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class HttpTransport implements ApiTransport {
   private final ContextClient client;
   private final String userAgent;
-  private final SharedConnectionGate connectionGate = new SharedConnectionGate();
 
   /**
    * Creates a transport, which closes the client when it is closed.
@@ -44,19 +41,8 @@ public final class HttpTransport implements ApiTransport {
 
   @Override
   public Answer send(ApiRequest request) throws IOException, InterruptedException {
-    HttpRequest.Builder builder =
-        HttpRequest.newBuilder(URI.create(client.server() + request.path()))
-            .timeout(request.timeout())
-            .header("User-Agent", userAgent);
-    request.headers().forEach(builder::header);
-    byte[] body = request.body();
-    builder.method(
-        request.method(),
-        body == null
-            ? HttpRequest.BodyPublishers.noBody()
-            : HttpRequest.BodyPublishers.ofByteArray(body));
     try {
-      return new StreamingResponse(connectionGate.send(() -> client.send(builder)));
+      return new StreamingResponse(client.send(request, userAgent));
     } catch (HttpTimeoutException e) {
       throw new IOException("no response within " + request.timeout().toSeconds() + " s", e);
     }
@@ -67,15 +53,15 @@ public final class HttpTransport implements ApiTransport {
     client.close();
   }
 
-  private record StreamingResponse(HttpResponse<InputStream> response) implements Answer {
+  private record StreamingResponse(Http2Client.Response response) implements Answer {
     @Override
     public int status() {
-      return response.statusCode();
+      return response.status();
     }
 
     @Override
     public @Nullable String header(String name) {
-      return response.headers().firstValue(name).orElse(null);
+      return response.headers().first(name).orElse(null);
     }
 
     @Override

@@ -1,0 +1,162 @@
+package kontiki.pki.transport;
+
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import kontiki.pki.transport.internal.http.Http2ClientConnection;
+import kontiki.pki.transport.internal.http.Http2ClientStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A blocking HTTP/2 client for one server, on the event loops of this process. A request takes much
+ * less CPU time than with {@link HttpsClient}, but there is no HTTP/1.1 and no proxy.
+ *
+ * <p>Requests share one connection until the server's stream limit is reached. After the identity
+ * changes, the next request uses a new connection; requests in progress are unaffected.
+ * Thread-safe.
+ */
+public final class Http2Client implements AutoCloseable {
+  /** The attempts for a request that the server refuses without processing it. */
+  private static final int MAX_ATTEMPTS = 3;
+
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(30);
+
+  private final TlsIdentity identity;
+  private final URI server;
+  private final String hostAndPort;
+  private final Duration pingInterval;
+  private final List<Http2ClientConnection> connections = new ArrayList<>();
+  private @Nullable ReloadingSslContext contexts;
+  private @Nullable SslContext context;
+  private boolean closed;
+
+  /** The start of a response. The caller must close the body, which cancels an unfinished one. */
+  public record Response(int status, Headers headers, InputStream body) {}
+
+  /** Thrown if the server does not offer HTTP/2. The request was not sent. */
+  public static final class Http2UnsupportedException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    public Http2UnsupportedException() {
+      super("the server does not support HTTP/2");
+    }
+  }
+
+  /** Creates a client, which connects on the first request. */
+  public Http2Client(TlsIdentity identity, URI server) {
+    this(identity, server, PING_INTERVAL);
+  }
+
+  Http2Client(TlsIdentity identity, URI server, Duration pingInterval) {
+    if (!"https".equals(server.getScheme()) || server.getHost() == null) {
+      throw new IllegalArgumentException("'" + server + "' is not an https address");
+    }
+    this.identity = identity;
+    this.server = server;
+    this.hostAndPort = server.getHost() + (server.getPort() < 0 ? "" : ":" + server.getPort());
+    this.pingInterval = pingInterval;
+  }
+
+  /**
+   * Sends a request and waits for the response headers. An interrupt cancels the request.
+   *
+   * @param target the escaped path and query, which follow the path of the server's URL
+   * @param body not copied; empty for none
+   * @throws ConnectException if the server is unreachable
+   * @throws HttpTimeoutException if the response headers did not arrive in time
+   */
+  public Response send(String method, String target, Headers headers, byte[] body, Duration timeout)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    Http2Headers head =
+        new DefaultHttp2Headers(false)
+            .method(method)
+            .scheme("https")
+            .authority(hostAndPort)
+            .path(server.getRawPath() + requireEscaped(target));
+    headers.forEach(head::add);
+    if (body.length > 0) {
+      head.addInt("content-length", body.length);
+    }
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return reserveStream(deadline).send(head, body).awaitResponse(deadline);
+      } catch (Http2ClientStream.RefusedException refused) {
+        if (attempt == MAX_ATTEMPTS) {
+          throw refused;
+        }
+      } catch (SSLException failure) {
+        // The server's alert does not say why it rejected the certificate.
+        Optional<String> expired = identity.expired();
+        throw expired.isEmpty() ? failure : new SSLException(expired.get(), failure);
+      }
+    }
+  }
+
+  private static String requireEscaped(String target) {
+    for (int i = 0; i < target.length(); i++) {
+      if (target.charAt(i) <= ' ' || target.charAt(i) > '~') {
+        throw new IllegalArgumentException("the request path has an unescaped character at " + i);
+      }
+    }
+    return target;
+  }
+
+  private Http2ClientConnection reserveStream(long deadline)
+      throws IOException, InterruptedException {
+    for (boolean hasWaited = false; ; hasWaited = true) {
+      if (hasWaited && System.nanoTime() - deadline > 0) {
+        throw new HttpTimeoutException("the server accepts no more streams");
+      }
+      Http2ClientConnection connection = availableConnection();
+      connection.awaitConnected(deadline);
+      if (connection.tryReserveStream()) {
+        return connection;
+      }
+    }
+  }
+
+  private synchronized Http2ClientConnection availableConnection() throws IOException {
+    if (closed) {
+      throw new IOException("the client is closed");
+    }
+    if (contexts == null) {
+      contexts =
+          ReloadingSslContext.forClient(
+              identity,
+              List.of(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1));
+    }
+    SslContext latest = contexts.currentContext();
+    if (latest != context) {
+      context = latest;
+      connections.forEach(Http2ClientConnection::closeWhenIdle);
+    }
+    for (Http2ClientConnection connection : connections) {
+      if (connection.hasCapacity()) {
+        return connection;
+      }
+    }
+    connections.removeIf(Http2ClientConnection::isClosed);
+    connections.add(Http2ClientConnection.open(server, latest, pingInterval));
+    return connections.getLast();
+  }
+
+  /** Aborts all requests in progress. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    connections.forEach(Http2ClientConnection::abort);
+    connections.clear();
+  }
+}
