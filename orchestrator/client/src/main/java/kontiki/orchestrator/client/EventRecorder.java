@@ -7,11 +7,17 @@ import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import kontiki.orchestrator.client.internal.flowcontrol.EventSpamFilter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,9 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes Event objects, as shown by {@code kubectl describe}, without blocking the caller. Events
- * are queued and written by one virtual thread; beyond {@link #MAX_PENDING} they are dropped, and
- * the total is logged. A repeated event only increments the count of the existing one. Events are
- * rate-limited per object ({@link EventSpamFilter}). Thread-safe.
+ * are queued and written in the background, in order for each object; beyond {@link #MAX_PENDING}
+ * they are dropped, and the total is logged. A repeated event only increments the count of the
+ * existing one. Events are rate-limited per object ({@link EventSpamFilter}). Thread-safe.
  */
 public final class EventRecorder implements Events, AutoCloseable {
   public static final int MAX_PENDING = 1000;
@@ -30,6 +36,7 @@ public final class EventRecorder implements Events, AutoCloseable {
   public static final int MAX_REMEMBERED = 4096;
 
   private static final int MAX_MESSAGE = 1024;
+  private static final int MAX_CONCURRENT_WRITES = 128;
   private static final Logger LOG = LoggerFactory.getLogger(EventRecorder.class);
 
   private record PendingEvent(
@@ -47,14 +54,15 @@ public final class EventRecorder implements Events, AutoCloseable {
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong sequence = new AtomicLong();
   private final Map<Key, RecordedEvent> recorded =
-      new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
+      Collections.synchronizedMap(
+          new LinkedHashMap<>(16, 0.75f, true) {
+            private static final long serialVersionUID = 1L;
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, RecordedEvent> eldest) {
-          return size() > MAX_REMEMBERED;
-        }
-      };
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<Key, RecordedEvent> eldest) {
+              return size() > MAX_REMEMBERED;
+            }
+          });
   private final EventSpamFilter spamFilter = new EventSpamFilter();
   private final Thread thread;
 
@@ -117,10 +125,21 @@ public final class EventRecorder implements Events, AutoCloseable {
   private void run() {
     try {
       while (true) {
-        write(pending.take());
+        List<PendingEvent> batch = new ArrayList<>(List.of(pending.take()));
+        pending.drainTo(batch, MAX_CONCURRENT_WRITES - 1);
+        writeAll(batch);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** One write at a time would fall behind a component that handles many objects at once. */
+  private void writeAll(List<PendingEvent> batch) {
+    var byObject =
+        batch.stream().collect(Collectors.groupingBy(event -> key(event.involvedObject())));
+    try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
+      byObject.values().forEach(events -> writers.execute(() -> events.forEach(this::write)));
     }
   }
 
