@@ -12,6 +12,7 @@ import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.ProbeResults;
 import kontiki.node.kubelet.plan.SandboxInstance;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.probe.PodProbeManager;
 import kontiki.node.kubelet.volume.VolumeException;
 import kontiki.orchestrator.client.Pods;
@@ -47,6 +48,7 @@ final class PodWorker implements AutoCloseable {
   // Confined to the worker thread.
   private final PodSyncBackoff backoff = new PodSyncBackoff();
   private final PodWorkerMetrics.PodRecorder metrics;
+  private PodStartLimiter.@Nullable Slot startSlot;
   private boolean deadlineReported;
   private int ephemeralContainerCount = -1;
 
@@ -142,6 +144,9 @@ final class PodWorker implements AutoCloseable {
           next = retryAfter(failure);
         } finally {
           metrics.recordSync(desired, startNanos);
+          if (startSlot != null && !Instant.MIN.equals(next)) {
+            startSlot.release();
+          }
         }
       }
     } finally {
@@ -298,6 +303,9 @@ final class PodWorker implements AutoCloseable {
   private boolean execute(Pod pod, PodRuntimeState runs, PodActions actions, String podIp) {
     if (actions.sandboxAttempt() != null) {
       services.admissions().requireNetwork(pod);
+      if (!awaitStartSlot(pod)) {
+        return true;
+      }
       files.prepare(pod, null);
       services
           .executor()
@@ -314,6 +322,19 @@ final class PodWorker implements AutoCloseable {
                   pod, sandbox, podIp, files.fields(pod, sandbox), files.volumes()));
     }
     return progress;
+  }
+
+  /** Only the first attempt waits, and a critical pod does not. Returns false if interrupted. */
+  private boolean awaitStartSlot(Pod pod) {
+    try {
+      if (startSlot == null && !StaticMirrorCriticalPods.isCritical(pod)) {
+        startSlot = services.startLimiter().acquire();
+      }
+      return true;
+    } catch (InterruptedException terminating) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   /** Returns the pod's active deadline, or null if it has none. */

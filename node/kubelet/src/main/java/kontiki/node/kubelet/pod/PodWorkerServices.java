@@ -33,6 +33,7 @@ record PodWorkerServices(
     ProbeAndHookRunner handlers,
     ProbeMetrics probeCounts,
     PodWorkerMetrics metrics,
+    PodStartLimiter startLimiter,
     ImagePullManager pulls,
     VolumeManager volumes,
     TerminationMessageReader terminationMessages,
@@ -77,6 +78,7 @@ record PodWorkerServices(
         handlers,
         new ProbeMetrics(),
         new PodWorkerMetrics(),
+        new PodStartLimiter(),
         new ImagePullManager(deps.runtime(), deps.events(), deps.credentials(), deps.clock()),
         new VolumeManager(
             paths,
