@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The serial collector collects the old generation only when it reaches its limit, a quarter of
  * the host's memory. Under steady load a process would grow to that size however little live data
- * it has, so this class triggers a full GC once there may be as much garbage as live data.
+ * it has, so this class triggers a full GC once there may be half as much garbage as live data.
  */
 final class HeapMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(HeapMonitor.class);
@@ -24,7 +24,10 @@ final class HeapMonitor {
   private static final int MB = 1 << 20;
 
   /** Less garbage than this is not worth a GC pause, which grows with the live data. */
-  private static final long MIN_GARBAGE_BYTES = 256L * MB;
+  private static final long MIN_GARBAGE_BYTES = 48L * MB;
+
+  /** The garbage of the startup is collected after this many polls, however little it is. */
+  private static final int STARTUP_POLLS = 20;
 
   private boolean hasWarned;
 
@@ -44,13 +47,14 @@ final class HeapMonitor {
   private void watch() throws InterruptedException {
     Thread.sleep(PERIOD);
     Optional<MemoryPoolMXBean> oldGeneration = HeapGuard.oldGeneration();
-    while (oldGeneration.isPresent()) {
+    for (long poll = 1; oldGeneration.isPresent(); poll++) {
       MemoryUsage live = oldGeneration.get().getCollectionUsage();
       if (live != null) {
         warning(live.getUsed(), live.getMax()).ifPresent(LOG::warn);
       }
-      if (shouldCollect(
-          oldGeneration.get().getUsage().getUsed(), live == null ? 0 : live.getUsed())) {
+      if (poll == STARTUP_POLLS
+          || shouldCollect(
+              oldGeneration.get().getUsage().getUsed(), live == null ? 0 : live.getUsed())) {
         System.gc();
       }
       Thread.sleep(PERIOD);
@@ -63,7 +67,7 @@ final class HeapMonitor {
    * @param live the bytes in use after the last full GC
    */
   static boolean shouldCollect(long used, long live) {
-    return used > 2 * live + MIN_GARBAGE_BYTES;
+    return used > live + live / 2 + MIN_GARBAGE_BYTES;
   }
 
   /** Returns the warning to log, only once until heap usage has dropped again. */

@@ -23,11 +23,6 @@ import picocli.CommandLine.ScopeType;
  */
 public final class Main implements Runnable {
 
-  /**
-   * A virtual thread that waits for another thread to initialize a class pins its carrier thread.
-   * With Java's default of one carrier per CPU, a component could deadlock at startup on two CPUs:
-   * both carriers were pinned, and the initializing thread had none to run on.
-   */
   private static final String CARRIER_THREADS_PROPERTY = "jdk.virtualThreadScheduler.parallelism";
 
   private static final String[] VERSION = {"--version"};
@@ -71,7 +66,11 @@ public final class Main implements Runnable {
     // locale.
     Locale.setDefault(Locale.ROOT);
     if (System.getProperty(CARRIER_THREADS_PROPERTY) == null) {
-      System.setProperty(CARRIER_THREADS_PROPERTY, "32");
+      System.setProperty(
+          CARRIER_THREADS_PROPERTY, Integer.toString(CarrierThreadTuner.MAX_CARRIERS));
+      if (Boolean.getBoolean(CarrierThreadTuner.PROPERTY)) {
+        CarrierThreadTuner.start();
+      }
     }
     if (findCommand(arguments).filter(CommandTable.Entry::isLongRunning).isPresent()) {
       HeapMonitor.start();

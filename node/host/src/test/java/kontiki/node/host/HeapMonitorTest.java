@@ -6,12 +6,12 @@ import org.junit.jupiter.api.Test;
 
 class HeapMonitorTest {
   @Test
-  void allowsAsMuchGarbageAsLiveData() {
+  void allowsHalfAsMuchGarbageAsLiveData() {
     long mb = 1 << 20;
-    assertThat(HeapMonitor.shouldCollect(250 * mb, 0)).isFalse();
-    assertThat(HeapMonitor.shouldCollect(257 * mb, 0)).isTrue();
-    assertThat(HeapMonitor.shouldCollect(1_250 * mb, 500 * mb)).isFalse();
-    assertThat(HeapMonitor.shouldCollect(1_257 * mb, 500 * mb)).isTrue();
+    assertThat(HeapMonitor.shouldCollect(48 * mb, 0)).isFalse();
+    assertThat(HeapMonitor.shouldCollect(49 * mb, 0)).isTrue();
+    assertThat(HeapMonitor.shouldCollect(798 * mb, 500 * mb)).isFalse();
+    assertThat(HeapMonitor.shouldCollect(799 * mb, 500 * mb)).isTrue();
   }
 
   @Test

@@ -18,7 +18,7 @@ public record RocksSettings(
   private static final long MIB = 1 << 20;
 
   public static final RocksSettings DEFAULT =
-      new RocksSettings(64 * MIB, 8 * MIB, 16 * MIB, 2, 512);
+      new RocksSettings(32 * MIB, 8 * MIB, 16 * MIB, 2, 512);
 
   /** Small limits for tests, so that little data triggers flushes and compactions. */
   public static final RocksSettings TINY = new RocksSettings(MIB, 64 << 10, 256 << 10, 1, 64);

@@ -3,11 +3,8 @@ package kontiki.node.host.supervise;
 import java.nio.file.Path;
 
 /**
- * The JVM options of each component: heap sizes and C2 JIT thresholds. With the default thresholds
- * C2 takes nearly half of the startup time, so they are 10 times higher for the gateway, and 100
- * times higher for the rest. The datastore and the API server make C2 cheaper instead. Cipher code
- * is compiled by C2 immediately: see the class path file that the build writes. The supervisor does
- * almost no encryption.
+ * The JVM options of each component; docs/jvm-settings.md gives the reasons. The launcher script
+ * repeats them for components that are started by hand.
  */
 enum JvmOptions {
   // Range results and log entries are short-lived, and without its own limit the young generation
@@ -20,19 +17,14 @@ enum JvmOptions {
           // third in a VM, where each page table walk costs twice as much.
           + " -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=64m",
       C2Thresholds.EARLY),
-  APISERVER(Heap.PROPORTIONAL, C2Thresholds.EARLY),
-  CONTROLLERS(Heap.PROPORTIONAL, C2Thresholds.RARE),
-  SCHEDULER(Heap.PROPORTIONAL, C2Thresholds.RARE),
+  APISERVER(Heap.CONTROL_PLANE, C2Thresholds.CONTROL_PLANE),
+  CONTROLLERS(Heap.CONTROL_PLANE, C2Thresholds.CONTROL_PLANE),
+  SCHEDULER(Heap.CONTROL_PLANE, C2Thresholds.CONTROL_PLANE),
   KUBELET(Heap.NODE_HEAP, C2Thresholds.RARE),
   PROXY("-Xmx128m", C2Thresholds.RARE),
   GATEWAY("-Xmx128m", C2Thresholds.LATE),
-  // Several components in one process. Freed memory is returned to the OS as for {@link #ETCD}.
-  CONTROL_PLANE(
-      "-Xms96m -Xmn40m "
-          + Heap.PROPORTIONAL
-          + " -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
-          + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000",
-      C2Thresholds.EARLY),
+  // Several components in one process.
+  CONTROL_PLANE(Heap.CONTROL_PLANE, C2Thresholds.CONTROL_PLANE),
   NODE(Heap.NODE_HEAP, C2Thresholds.RARE),
   // C2 makes the gateway about 25% faster.
   NODE_WITH_GATEWAY(Heap.NODE_HEAP, C2Thresholds.LATE),
@@ -50,13 +42,13 @@ enum JvmOptions {
   String text(Path tempDirectory) {
     return String.join(
         " ",
+        "-XX:+UnlockDiagnosticVMOptions",
         heap,
         "-XX:+UseSerialGC",
         c2Thresholds.options,
         "-XX:+ExitOnOutOfMemoryError",
         // Map the AOT cache without relocation, so that all components share its pages. At a random
         // address each process would need 45 MB of private memory.
-        "-XX:+UnlockDiagnosticVMOptions",
         "-XX:ArchiveRelocationMode=0",
         // Write no files outside the data directory.
         "-XX:-UsePerfData",
@@ -71,12 +63,20 @@ enum JvmOptions {
 
   /** Heap limits. */
   private static final class Heap {
-    /** Components whose memory grows with the object count may use a quarter of host memory. */
-    static final String PROPORTIONAL = "-XX:MaxRAMPercentage=25";
+    /**
+     * Components whose memory grows with the object count may use a quarter of host memory. The
+     * young generation grows with the live data.
+     */
+    static final String CONTROL_PLANE =
+        "-Xms40m -XX:MaxRAMPercentage=25 -XX:NewSize=16m -XX:MaxNewSize=64m -XX:NewRatio=3"
+            + " -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps"
+            + " -XX:TrimNativeHeapInterval=10000 -XX:+UseTransparentHugePages"
+            + " -XX:ReservedCodeCacheSize=128m -Dkontiki.tuneCarriers=true"
+            + " -Dkontiki.cpusPerEventLoop=2";
 
     /** Memory used while starting pods is returned to the OS afterwards. */
     static final String NODE_HEAP =
-        "-Xms32m -Xmn12m -Xmx192m -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
+        "-Xms24m -Xmn8m -Xmx192m -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
             + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000";
   }
 
@@ -87,13 +87,18 @@ enum JvmOptions {
     EARLY(
         "-XX:FreqInlineSize=35 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4"
             + " -XX:LoopUnrollLimit=0 -XX:LoopOptsCount=5 -XX:-DoEscapeAnalysis"),
+    // Compiles less of the code that only runs at startup, and no method twice with C1.
+    CONTROL_PLANE(
+        EARLY.options
+            + " -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier3DelayOn=10000"),
     LATE(
         "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
             + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"),
     RARE(
         "-XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=60000"
-            + " -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000"),
-    NEVER("-XX:TieredStopAtLevel=1");
+            + " -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000"
+            + " -XX:-AOTReplayTraining"),
+    NEVER("-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining");
 
     final String options;
 

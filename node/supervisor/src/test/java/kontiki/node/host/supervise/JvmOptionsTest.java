@@ -7,8 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class JvmOptionsTest {
   /** Options with paths that only the supervisor knows. */
@@ -20,13 +21,15 @@ class JvmOptionsTest {
   /**
    * The launcher script duplicates the options, because querying this class would need a JVM first.
    */
-  @Test
-  void standaloneEtcdHasSupervisedOptions() throws IOException, InterruptedException {
+  @ParameterizedTest
+  @CsvSource({"etcd,ETCD", "apiserver,APISERVER", "together,CONTROL_PLANE"})
+  void standaloneComponentHasSupervisedOptions(String role, JvmOptions options)
+      throws IOException, InterruptedException {
     List<String> supervised =
-        List.of(JvmOptions.ETCD.text(installation).split(" ")).stream()
+        List.of(options.text(installation).split(" ")).stream()
             .filter(option -> SUPERVISOR_ONLY.stream().noneMatch(option::startsWith))
             .toList();
-    assertThat(launched("etcd")).containsExactlyInAnyOrderElementsOf(supervised);
+    assertThat(launched(role)).containsExactlyInAnyOrderElementsOf(supervised);
   }
 
   /** Returns the JVM options that the launcher passes before the class path. */

@@ -1,0 +1,70 @@
+package kontiki.node.host;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import jdk.management.VirtualThreadSchedulerMXBean;
+
+/**
+ * Runs virtual threads on one carrier thread per CPU, and adds carriers while those are stuck.
+ *
+ * <p>With more carriers than CPUs, nearly every task wakes a thread, which costs a busy control
+ * plane a fifth of its CPU time. But a virtual thread keeps its carrier while it computes, reads a
+ * file or waits for a class to be initialized, so a few carriers can starve or deadlock.
+ */
+final class CarrierThreadTuner {
+  /** Enables the tuner. It suits components that rarely block on files or child processes. */
+  static final String PROPERTY = "kontiki.tuneCarriers";
+
+  /** The upper limit, which a process without a tuner always uses. */
+  static final int MAX_CARRIERS = Math.max(32, Runtime.getRuntime().availableProcessors());
+
+  /** The interval between checks, and how long a new virtual thread may wait for a carrier. */
+  private static final Duration PERIOD = Duration.ofMillis(200);
+
+  private final VirtualThreadSchedulerMXBean scheduler =
+      ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+  private final int carriers;
+
+  CarrierThreadTuner(int carriers) {
+    this.carriers = carriers;
+  }
+
+  /** Starts a thread that tunes this process until it exits. */
+  static void start() {
+    int cpus = Runtime.getRuntime().availableProcessors();
+    Thread.ofPlatform()
+        .name("carrier-tuner")
+        .daemon()
+        .start(() -> new CarrierThreadTuner(cpus).run());
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        adjust();
+        Thread.sleep(PERIOD);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  void adjust() throws InterruptedException {
+    int limit = scheduler.getParallelism();
+    int busy = scheduler.getMountedVirtualThreadCount();
+    if (busy < limit) {
+      scheduler.setParallelism(Math.max(carriers, busy + 1));
+    } else if (!Thread.startVirtualThread(() -> {}).join(PERIOD)) {
+      scheduler.setParallelism(Math.min(2 * limit, MAX_CARRIERS));
+      wakeCarrier();
+    }
+  }
+
+  /**
+   * The scheduler applies a higher limit only when it gets a task for one of its empty queues. The
+   * queue depends on the submitting thread, so each attempt uses a new one.
+   */
+  private static void wakeCarrier() {
+    Thread.ofPlatform().daemon().start(() -> Thread.startVirtualThread(() -> {}));
+  }
+}
