@@ -77,7 +77,7 @@ public final class ApiServer implements AutoCloseable {
             ? IpAddresses.text(first.getAddress())
             : configuration.advertised();
     this.metricsTargets = new MetricsTargets(configuration, core.registry, advertised);
-    Runnable maintenance =
+    FlowControlLoop.Maintenance maintenance =
         () -> {
           network.maintain();
           flowObjects.maintain();

@@ -23,7 +23,7 @@ final class ServiceAccountClients {
   private final ApiClient anonymous;
   private final InstantSource clock;
   private final Map<String, ApiClient> clients = new ConcurrentHashMap<>();
-  private volatile @Nullable Boolean enabled;
+  private @Nullable Boolean enabled;
 
   /**
    * @param manager has the kubeconfig's credentials, and requests the tokens
@@ -44,7 +44,8 @@ final class ServiceAccountClients {
         name -> new ApiClient(new TokenTransport(new ServiceAccountToken(manager, name, clock))));
   }
 
-  private boolean isEnabled() {
+  /** The controllers start together, and wait here for the first one to ask. */
+  private synchronized boolean isEnabled() {
     Boolean decided = enabled;
     if (decided == null) {
       // The garbage collector needs the widest permissions: it deletes any resource.

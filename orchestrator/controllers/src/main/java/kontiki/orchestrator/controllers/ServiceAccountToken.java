@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cached token of a controller's service account, which is created if it is missing.
- * Thread-safe; concurrent callers may each request a token.
+ * Thread-safe; concurrent callers wait for the one that requests a token.
  */
 final class ServiceAccountToken {
   static final String NAMESPACE = "kube-system";
@@ -42,7 +42,7 @@ final class ServiceAccountToken {
    *
    * @throws ApiException if the API server issues none
    */
-  String current() {
+  synchronized String current() {
     Issued issued = cached.get();
     if (issued == null || !clock.instant().isBefore(issued.refreshAt())) {
       issued = new Issued(issue(), clock.instant().plus(REFRESH_AFTER));

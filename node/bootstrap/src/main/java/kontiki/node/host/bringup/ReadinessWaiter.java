@@ -48,7 +48,7 @@ final class ReadinessWaiter {
   /** Shorter than the start timeout of the systemd unit. */
   private static final Duration TOTAL_TIMEOUT = Duration.ofMinutes(8);
 
-  private static final long INTERVAL_MILLIS = 50;
+  private static final long INTERVAL_MILLIS = 100;
   private static final int MAX_RESTARTS = 4;
   private static final Duration NODE_CHECK_INTERVAL = Duration.ofMillis(200);
   private static final Duration SUPERVISOR_CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -84,11 +84,13 @@ final class ReadinessWaiter {
         List<ComponentReport> reports = reports();
         reportHealthy(reports);
         checkFailures(reports);
-        if (!importing && areRuntimesHealthy()) {
+        boolean isApiServerUp = !spec.hasControlPlane() || healthyComponents.contains("apiserver");
+        // Polling for the images any earlier would take CPU time from the control plane's startup.
+        if (!importing && isApiServerUp && areRuntimesHealthy()) {
           importing = true;
           awaitImport(images, imports);
         }
-        if (!spec.hasControlPlane() || healthyComponents.contains("apiserver")) {
+        if (isApiServerUp) {
           reportReadyNodes(api);
         }
         if (isComplete(reports) && imports.isDone()) {

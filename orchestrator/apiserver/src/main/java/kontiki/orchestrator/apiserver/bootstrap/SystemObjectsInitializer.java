@@ -1,18 +1,12 @@
 package kontiki.orchestrator.apiserver.bootstrap;
 
-import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.function.Consumer;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
+import kontiki.orchestrator.apiserver.registry.ParallelWrites;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator;
@@ -58,8 +52,8 @@ public final class SystemObjectsInitializer {
   }
 
   public void run() throws InterruptedException {
-    inParallel(NAMESPACES, this::ensureNamespace);
-    inParallel(policy.objects(), this::ensureRbacObject);
+    ParallelWrites.runAll(NAMESPACES, this::ensureNamespace);
+    ParallelWrites.runAll(policy.objects(), this::ensureRbacObject);
     ensurePriorityClass(
         "system-cluster-critical",
         CLUSTER_CRITICAL,
@@ -81,29 +75,6 @@ public final class SystemObjectsInitializer {
     ResourceCall call =
         ResourceCall.internal(resource, namespace, ObjectMetadataAccessor.name(object));
     return resource.cache().get(call.key()) == null && registry.createIfAbsent(call, object);
-  }
-
-  /**
-   * Creates objects in parallel, so that the datastore batches them into a few log entries instead
-   * of committing each one separately.
-   */
-  private static <T> void inParallel(Collection<T> objects, Consumer<T> action)
-      throws InterruptedException {
-    List<Callable<Void>> tasks =
-        objects.stream()
-            .<Callable<Void>>map(object ->
-                () -> {
-                  action.accept(object);
-                  return null;
-                })
-            .toList();
-    try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (Future<Void> done : executor.invokeAll(tasks)) {
-        done.get();
-      }
-    } catch (ExecutionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
-    }
   }
 
   private void ensureNamespace(String name) {

@@ -12,6 +12,7 @@ import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults.DefaultObject;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
+import kontiki.orchestrator.apiserver.registry.ParallelWrites;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -50,16 +51,17 @@ public final class FlowControlDefaultsEnsurer {
         + registry.resource("flowschemas" + GROUP).cache().changes();
   }
 
-  public void maintain() {
+  public void maintain() throws InterruptedException {
     maintainedChanges = changes();
     StoredResource levels = registry.resource("prioritylevelconfigurations" + GROUP);
     StoredResource schemas = registry.resource("flowschemas" + GROUP);
-    policy.levels().forEach(initial -> maintain(levels, initial));
-    policy.schemas().forEach(initial -> maintain(schemas, initial));
+    ParallelWrites.runAll(policy.levels(), initial -> maintain(levels, initial));
+    ParallelWrites.runAll(policy.schemas(), initial -> maintain(schemas, initial));
     Set<String> levelNames =
         levels.cache().all().stream().map(CachedObject::name).collect(Collectors.toSet());
     policy.levels().forEach(initial -> levelNames.add(initial.name()));
-    schemas.cache().all().forEach(schema -> updateDanglingCondition(schemas, schema, levelNames));
+    ParallelWrites.runAll(
+        schemas.cache().all(), schema -> updateDanglingCondition(schemas, schema, levelNames));
   }
 
   private void maintain(StoredResource resource, DefaultObject initial) {

@@ -13,8 +13,13 @@ public final class FlowControlLoop implements AutoCloseable {
 
   private static final long MAINTENANCE_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** A task that waits for the datastore. */
+  public interface Maintenance {
+    void run() throws InterruptedException;
+  }
+
   private final FlowControl control;
-  private final Runnable maintenance;
+  private final Maintenance maintenance;
   private final BooleanSupplier due;
   private final Thread thread = Thread.ofVirtual().name("flow-control").unstarted(this::run);
 
@@ -22,7 +27,7 @@ public final class FlowControlLoop implements AutoCloseable {
    * @param maintenance ensures that the default objects exist with the right spec
    * @param due whether to run the maintenance before its interval has passed
    */
-  public FlowControlLoop(FlowControl control, Runnable maintenance, BooleanSupplier due) {
+  public FlowControlLoop(FlowControl control, Maintenance maintenance, BooleanSupplier due) {
     this.due = due;
     this.control = control;
     this.maintenance = maintenance;
@@ -50,7 +55,7 @@ public final class FlowControlLoop implements AutoCloseable {
     }
   }
 
-  private void maintain() {
+  private void maintain() throws InterruptedException {
     try {
       maintenance.run();
     } catch (StorageException | StatusException e) {

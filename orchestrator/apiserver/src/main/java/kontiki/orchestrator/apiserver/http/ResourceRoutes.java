@@ -23,6 +23,7 @@ import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ObjectPruningAndDefaulting;
 import kontiki.orchestrator.apiserver.registry.ObjectReader;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
+import kontiki.orchestrator.apiserver.registry.ParallelWrites;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
@@ -324,7 +325,7 @@ public final class ResourceRoutes {
     Selection selection = Selection.of(request.query(), call);
     ObjectReader.ObjectList list =
         registry.reader().list(call, selection.options(request.query()), selection.filter());
-    ApiRequestParallelExecutor.forEach(
+    ParallelWrites.forEach(
         list.items(),
         object -> {
           ResourceCall itemCall =

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.apiserver.http;
+package kontiki.orchestrator.apiserver.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
 import org.junit.jupiter.api.Test;
 
-class ApiRequestParallelExecutorTest {
+class ParallelWritesTest {
   private static List<Integer> numbers(int count) {
     return IntStream.range(0, count).boxed().toList();
   }
@@ -25,7 +25,7 @@ class ApiRequestParallelExecutorTest {
     ScopedValue.where(CurrentRequestId.REQUEST_ID, "r")
         .run(() -> {
           try {
-            ApiRequestParallelExecutor.forEach(
+            ParallelWrites.forEach(
                 numbers(100),
                 number -> {
                   try {
@@ -48,7 +48,7 @@ class ApiRequestParallelExecutorTest {
   @Test
   void runsShortListInOrder() throws Exception {
     List<Integer> done = new ArrayList<>();
-    ApiRequestParallelExecutor.forEach(numbers(20), done::add);
+    ParallelWrites.forEach(numbers(20), done::add);
     assertThat(done).isEqualTo(numbers(20));
   }
 
@@ -56,7 +56,7 @@ class ApiRequestParallelExecutorTest {
   void startsNoTaskAfterFailure() {
     ConcurrentLinkedQueue<Integer> begun = new ConcurrentLinkedQueue<>();
     assertThatThrownBy(() ->
-            ApiRequestParallelExecutor.forEach(
+            ParallelWrites.forEach(
                 numbers(10_000),
                 number -> {
                   begun.add(number);

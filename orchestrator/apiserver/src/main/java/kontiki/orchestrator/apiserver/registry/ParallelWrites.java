@@ -1,4 +1,4 @@
-package kontiki.orchestrator.apiserver.http;
+package kontiki.orchestrator.apiserver.registry;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,26 +9,31 @@ import kontiki.orchestrator.apiserver.audit.AuditContext;
 import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
 
 /**
- * Runs a task on many objects in parallel for one request. Each task waits for a disk sync in the
- * datastore, and concurrent writes can share one. Short lists are processed sequentially, in order.
- * The worker threads inherit the request's ID and audit record, and do not outlive the request.
+ * Runs a task on many objects in parallel. Each task waits for a disk sync in the datastore, and
+ * concurrent writes can share one. The worker threads inherit the request's ID and audit record,
+ * and do not outlive the request.
  */
-final class ApiRequestParallelExecutor {
-  private static final int THREADS = 16;
+public final class ParallelWrites {
+  private static final int THREADS = 64;
   private static final int SEQUENTIAL_LIMIT = 32;
 
-  private ApiRequestParallelExecutor() {}
+  private ParallelWrites() {}
+
+  /** Like {@link #runAll}, but processes a short list sequentially. */
+  public static <T> void forEach(List<T> objects, Consumer<T> task) throws InterruptedException {
+    if (objects.size() <= SEQUENTIAL_LIMIT) {
+      objects.forEach(task);
+    } else {
+      runAll(objects, task);
+    }
+  }
 
   /**
    * Starts the tasks in list order, and starts no more after a failure.
    *
    * @throws RuntimeException the first failure
    */
-  static <T> void forEach(List<T> objects, Consumer<T> task) throws InterruptedException {
-    if (objects.size() <= SEQUENTIAL_LIMIT) {
-      objects.forEach(task);
-      return;
-    }
+  public static <T> void runAll(List<T> objects, Consumer<T> task) throws InterruptedException {
     AtomicInteger next = new AtomicInteger();
     AtomicReference<RuntimeException> failed = new AtomicReference<>();
     Runnable work =
@@ -51,7 +56,7 @@ final class ApiRequestParallelExecutor {
             : scope;
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < Math.min(THREADS, objects.size()); i++) {
-      threads.add(Thread.ofVirtual().name("side-by-side").start(() -> context.run(work)));
+      threads.add(Thread.ofVirtual().name("parallel-write").start(() -> context.run(work)));
     }
     try {
       for (Thread thread : threads) {
