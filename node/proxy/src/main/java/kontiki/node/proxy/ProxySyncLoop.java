@@ -31,6 +31,9 @@ final class ProxySyncLoop {
   /** How often to check whether a stage is due. */
   private static final Duration TICK = Duration.ofMillis(500);
 
+  /** Replaces {@link #TICK} while no stage needs a retry. */
+  private static final Duration IDLE_TICK = Duration.ofSeconds(2);
+
   /** How often to verify the kernel's state, even if nothing has changed. */
   private static final Duration VERIFY_INTERVAL = Duration.ofSeconds(60);
 
@@ -87,7 +90,8 @@ final class ProxySyncLoop {
     while (true) {
       wake.drainPermits();
       runRound();
-      if (wake.tryAcquire(TICK.toNanos(), TimeUnit.NANOSECONDS)) {
+      Duration wait = failures.isEmpty() ? IDLE_TICK : TICK;
+      if (wake.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
         long now = nanos.getAsLong();
         long backlogNanos = Math.max(nextFreeNanos - now, 0);
         nextFreeNanos = now + backlogNanos + MIN_SYNC_INTERVAL.toNanos();

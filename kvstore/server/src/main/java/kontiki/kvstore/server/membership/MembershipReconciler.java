@@ -44,6 +44,10 @@ public final class MembershipReconciler {
   private final RemovalDetector removal;
   private final Map<Long, Long> lastSeenNanos = new ConcurrentHashMap<>();
   private long nextStatusNanos = System.nanoTime();
+
+  /** The only member of a cluster has little to check, and does so once per status interval. */
+  private boolean isAlone;
+
   private volatile List<Member> lastMembers;
   private volatile boolean learner;
 
@@ -147,6 +151,9 @@ public final class MembershipReconciler {
   }
 
   public void tick() {
+    if (isAlone && lastMembers.size() == 1 && System.nanoTime() - nextStatusNanos < 0) {
+      return;
+    }
     List<Member> members = refreshMembers();
     RaftGroupView group = node.members().view();
     RaftStatus role = node.role();
@@ -159,6 +166,7 @@ public final class MembershipReconciler {
             && group.all().contains(role.self())
             && MemberIds.of(members).contains(role.self())
             && node.newMemberGate().isConfirmed();
+    isAlone = isEstablished && group.all().size() == 1;
     if (!isEstablished || now - nextStatusNanos >= 0) {
       nextStatusNanos = now + STATUS_INTERVAL_NANOS;
       removal.poll(members);

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeStatusReporter {
   static final Duration POLL_NOT_READY = Duration.ofMillis(100);
-  static final Duration POLL_READY = Duration.ofSeconds(2);
+  static final Duration POLL_READY = Duration.ofSeconds(5);
 
   /** How long the runtime may be unreachable, as during a restart, before the node is NotReady. */
   static final Duration RUNTIME_GRACE_PERIOD = Duration.ofSeconds(30);

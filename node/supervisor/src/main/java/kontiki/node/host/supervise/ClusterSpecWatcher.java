@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterSpecWatcher {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSpecWatcher.class);
-  private static final Duration PERIOD = Duration.ofSeconds(1);
+  private static final Duration PERIOD = Duration.ofSeconds(2);
 
   private final Consumer<ClusterSpec> onChange;
   private ClusterSpec spec;

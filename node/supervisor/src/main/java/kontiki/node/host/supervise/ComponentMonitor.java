@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 final class ComponentMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ComponentMonitor.class);
 
-  private static final Duration STARTING_PROBE_INTERVAL = Duration.ofMillis(150);
-  private static final Duration HEALTHY_PROBE_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration STARTING_PROBE_INTERVAL = Duration.ofMillis(250);
+  private static final Duration HEALTHY_PROBE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration UNHEALTHY_PROBE_INTERVAL = Duration.ofSeconds(2);
 
   final SupervisedComponent component;
