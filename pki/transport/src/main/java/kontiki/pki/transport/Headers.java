@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /** Ordered HTTP headers. Names are case-insensitive and lowercased, as in HTTP/2. Immutable. */
 public final class Headers {
@@ -79,9 +78,12 @@ public final class Headers {
   }
 
   Headers withAll(Headers more) {
-    return more.fields.isEmpty()
-        ? this
-        : new Headers(Stream.concat(fields.stream(), more.fields.stream()).toList());
+    if (more.fields.isEmpty()) {
+      return this;
+    }
+    List<String> all = new ArrayList<>(fields);
+    all.addAll(more.fields);
+    return new Headers(all);
   }
 
   @Override

@@ -23,9 +23,13 @@ final class Http2Exchange
   private static final Set<String> HOP_BY_HOP_HEADERS =
       Set.of("connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade");
 
+  private static final int SMALL_BODY_BYTES = 4 << 10;
+
   private final Http2ServerConnection connection;
   private final Http2Stream stream;
   private final HttpExchange exchange;
+  private long receivedBytes;
+  private volatile boolean hasSmallBody;
 
   private Http2Exchange(
       Http2ServerConnection connection,
@@ -78,6 +82,8 @@ final class Http2Exchange
 
   @Override
   public void data(ByteBuf data, boolean end) {
+    receivedBytes += data.readableBytes();
+    hasSmallBody = end && receivedBytes <= SMALL_BODY_BYTES;
     if (data.isReadable()) {
       exchange.requestBody().offer(data.retain());
     }
@@ -96,14 +102,31 @@ final class Http2Exchange
     exchange.onClosed(new PeerClosedException("the client has closed the stream"));
   }
 
-  @Override
-  public void writeResponseHead(int status, Headers headers, boolean end) {
+  private static Http2Headers head(int status, Headers headers) {
     Http2Headers head = new DefaultHttp2Headers(false).status(Integer.toString(status));
     headers.forEach((name, value) -> {
       if (!HOP_BY_HOP_HEADERS.contains(name)) {
         head.add(name, value);
       }
     });
+    return head;
+  }
+
+  /** Uses one command, so that the headers and the body share a flush. */
+  @Override
+  public void writeResponse(int status, Headers headers, ByteBuf body) {
+    Http2Headers head = head(status, headers);
+    connection
+        .queue()
+        .add(() -> {
+          connection.writeHeaders(stream, head);
+          connection.writeData(stream, body, true, () -> {});
+        });
+  }
+
+  @Override
+  public void writeResponseHead(int status, Headers headers, boolean end) {
+    Http2Headers head = head(status, headers);
     connection
         .queue()
         .add(() -> {
@@ -135,7 +158,11 @@ final class Http2Exchange
 
   @Override
   public void consumeBody(int bytes) {
-    connection.queue().add(() -> connection.consume(stream, bytes));
+    connection.queue().addLazily(() -> connection.consume(stream, bytes));
+    // A small body that has fully arrived is not worth waking the event loop for.
+    if (!hasSmallBody) {
+      connection.queue().schedule();
+    }
   }
 
   @Override

@@ -180,9 +180,11 @@ public final class HttpExchange {
             ? headers
             : headers.with("content-length", Integer.toString(content.length));
     boolean end = content.length == 0 || bodiless || request.method.equals("HEAD");
-    transport.writeResponseHead(status, sized.withAll(commonHeaders), end);
-    if (!end) {
-      transport.writeBody(Unpooled.wrappedBuffer(content), true, () -> {});
+    if (end) {
+      transport.writeResponseHead(status, sized.withAll(commonHeaders), true);
+    } else {
+      transport.writeResponse(
+          status, sized.withAll(commonHeaders), Unpooled.wrappedBuffer(content));
     }
     responseBody.markEnded();
   }

@@ -15,6 +15,12 @@ interface HttpServerExchangeTransport {
    */
   void writeResponseHead(int status, Headers headers, boolean end);
 
+  /** Sends a whole response. The transport releases the body. */
+  default void writeResponse(int status, Headers headers, ByteBuf body) {
+    writeResponseHead(status, headers, false);
+    writeBody(body, true, () -> {});
+  }
+
   /**
    * Sends body data and flushes.
    *

@@ -24,7 +24,8 @@ public record FieldManager(String name, boolean apply, String apiVersion, String
     if (userAgent == null || userAgent.isEmpty()) {
       return "unknown";
     }
-    String prefix = userAgent.replaceFirst("/.*", "");
+    int slash = userAgent.indexOf('/');
+    String prefix = slash < 0 ? userAgent : userAgent.substring(0, slash);
     return prefix.length() > 128 ? prefix.substring(0, 128) : prefix;
   }
 

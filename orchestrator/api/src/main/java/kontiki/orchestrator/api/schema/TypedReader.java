@@ -1,8 +1,10 @@
 package kontiki.orchestrator.api.schema;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -22,10 +24,9 @@ public final class TypedReader {
   private static final Consumer<String> IGNORE_UNKNOWN = path -> {};
 
   private final Consumer<String> unknownField;
-  private final StringBuilder path = new StringBuilder();
 
-  /** The path as in Go's error messages: field names only, without map keys or list indexes. */
-  private final StringBuilder fields = new StringBuilder();
+  /** The steps to the current value: fields, map keys and list indexes. */
+  private final ArrayList<Object> steps = new ArrayList<>();
 
   private String struct = "";
 
@@ -53,7 +54,7 @@ public final class TypedReader {
   public static @Nullable Object readValue(
       Schema schema, @Nullable Object value, String fieldPath, Consumer<String> unknownField) {
     TypedReader reader = new TypedReader(unknownField);
-    reader.path.append(fieldPath);
+    reader.steps.add(fieldPath);
     return value == null ? Canonical.zero(schema) : reader.value(schema, value);
   }
 
@@ -90,9 +91,9 @@ public final class TypedReader {
       if (field != null) {
         slots[field.position()] = field(field, object.valueAt(i));
       } else if (outermost && !isKnownField(type, key)) {
-        int length = enter(key);
-        unknownField.accept(path.toString());
-        path.setLength(length);
+        steps.add(key);
+        unknownField.accept(path());
+        steps.removeLast();
       }
     }
     if (type.inlines()) {
@@ -122,12 +123,9 @@ public final class TypedReader {
     if (value == null || isIgnored(field.schema(), value)) {
       return Canonical.ZERO;
     }
-    int length = enter(field.name());
-    int fieldsLength = fields.length();
-    fields.append('.').append(field.name());
+    steps.add(field);
     Object result = value(field.schema(), value);
-    path.setLength(length);
-    fields.setLength(fieldsLength);
+    steps.removeLast();
     return result;
   }
 
@@ -138,10 +136,24 @@ public final class TypedReader {
         && !(value instanceof JsonArray items && !items.isEmpty());
   }
 
-  private int enter(String key) {
-    int length = path.length();
-    path.append(length == 0 ? "" : ".").append(key);
-    return length;
+  private String path() {
+    StringBuilder path = new StringBuilder();
+    for (Object step : steps) {
+      if (step instanceof Integer index) {
+        path.append('[').append(index).append(']');
+      } else {
+        path.append(path.isEmpty() ? "" : ".")
+            .append(step instanceof Field field ? field.name() : step);
+      }
+    }
+    return path.toString();
+  }
+
+  /** Returns the path as in Go's error messages: without map keys or list indexes. */
+  private String fieldNames() {
+    return steps.stream()
+        .map(step -> step instanceof Field field ? "." + field.name() : "")
+        .collect(Collectors.joining());
   }
 
   private Object value(Schema schema, Object value) {
@@ -182,21 +194,20 @@ public final class TypedReader {
       // Go decodes null into empty bytes, which are then written as an empty string.
       Object value =
           map.valueAt(i) == null && element.kind() == Schema.Kind.BYTES ? "" : map.valueAt(i);
-      int length = enter(map.keyAt(i));
+      steps.add(map.keyAt(i));
       result.append(map.keyAt(i), value == null ? Canonical.zero(element) : value(element, value));
-      path.setLength(length);
+      steps.removeLast();
     }
     return Canonical.sorted(result);
   }
 
   private JsonArray list(Schema element, JsonArray items) {
     JsonArray result = new JsonArray(items.size());
-    int length = path.length();
     for (int i = 0; i < items.size(); i++) {
       Object value = items.get(i);
-      path.append('[').append(i).append(']');
+      steps.add(i);
       result.append(value == null ? Canonical.zero(element) : value(element, value));
-      path.setLength(length);
+      steps.removeLast();
     }
     return result;
   }
@@ -228,11 +239,11 @@ public final class TypedReader {
       return Base64.getEncoder().encodeToString(bytes);
     } catch (IllegalArgumentException malformed) {
       throw new TypeMismatchException(
-          path.toString(),
+          path(),
           "illegal base64 data at input byte "
               + Base64ErrorLocator.errorOffset(text)
               + " in "
-              + path);
+              + path());
     }
   }
 
@@ -244,9 +255,9 @@ public final class TypedReader {
               ? "2006-01-02T15:04:05Z07:00"
               : "2006-01-02T15:04:05.000000Z07:00";
       throw new TypeMismatchException(
-          path.toString(),
+          path(),
           "parsing time %s as \"%s\": cannot parse %s in %s"
-              .formatted(Json.writeText(text), form, Json.writeText(text), path));
+              .formatted(Json.writeText(text), form, Json.writeText(text), path()));
     }
     return canonical;
   }
@@ -255,7 +266,7 @@ public final class TypedReader {
     Long nanos = GoDuration.parse(text);
     if (nanos == null) {
       throw new TypeMismatchException(
-          path.toString(), "time: invalid duration " + Json.writeText(text) + " in " + path);
+          path(), "time: invalid duration " + Json.writeText(text) + " in " + path());
     }
     return GoDuration.format(nanos);
   }
@@ -270,7 +281,7 @@ public final class TypedReader {
           .toString();
     } catch (IllegalArgumentException malformed) {
       String message = malformed.getMessage();
-      throw new TypeMismatchException(path.toString(), message == null ? Quantity.FORM : message);
+      throw new TypeMismatchException(path(), message == null ? Quantity.FORM : message);
     }
   }
 
@@ -285,13 +296,13 @@ public final class TypedReader {
     // Go includes the number in the message only if the target type is numeric too.
     boolean showNumber = value instanceof Number && goType.matches("int(32|64)");
     String description = showNumber ? "number " + Json.writeText(value) : Json.kindOf(value);
-    int length = key.isEmpty() ? path.length() : enter(key);
-    String fieldPath = path.toString();
-    path.setLength(length);
+    if (!key.isEmpty()) {
+      steps.add(key);
+    }
     String message =
         "json: cannot unmarshal %s into Go struct field %s%s%s of type %s"
-            .formatted(description, struct, fields, key.isEmpty() ? "" : "." + key, goType);
-    return new TypeMismatchException(fieldPath, message, conversionMessage(value, goType, message));
+            .formatted(description, struct, fieldNames(), key.isEmpty() ? "" : "." + key, goType);
+    return new TypeMismatchException(path(), message, conversionMessage(value, goType, message));
   }
 
   /** Returns the message of Go's unstructured converter for a value that must be a map or list. */

@@ -11,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  * object. An instance parses one document on one thread.
  */
 final class CompactJsonParser {
-  /** Recent keys by hash. Strings are immutable, so threads can share this without locking. */
-  private static final @Nullable String[] KEY_CACHE = new @Nullable String[1 << 12];
+  /** Recent keys by hash. They are immutable, so threads can share this without locking. */
+  private static final @Nullable Key[] KEY_CACHE = new @Nullable Key[1 << 12];
+
+  private record Key(byte[] bytes, String text) {}
 
   private static final int MAX_CACHED_KEY_LENGTH = 64;
   private static final int MAX_DIGITS = 18;
@@ -93,7 +95,7 @@ final class CompactJsonParser {
     if (depth < 0) {
       return fail();
     }
-    JsonObject object = new JsonObject(4);
+    JsonObject object = new JsonObject();
     position++;
     if (peek() == '}') {
       position++;
@@ -105,7 +107,7 @@ final class CompactJsonParser {
         return fail();
       }
       position++;
-      object.append(key, value(depth));
+      object.appendTreeValue(key, value(depth));
       if (peek() == '}') {
         position++;
         return object;
@@ -150,25 +152,15 @@ final class CompactJsonParser {
       return text();
     }
     int slot = (hash * 0x9E3779B9) >>> (Integer.SIZE - 12);
-    String cached = KEY_CACHE[slot];
-    if (cached == null || !matchesInput(cached, length)) {
-      cached = new String(in, position + 1, length, StandardCharsets.US_ASCII);
+    Key cached = KEY_CACHE[slot];
+    if (cached == null
+        || !Arrays.equals(cached.bytes, 0, cached.bytes.length, in, position + 1, end)) {
+      byte[] bytes = Arrays.copyOfRange(in, position + 1, end);
+      cached = new Key(bytes, new String(bytes, StandardCharsets.US_ASCII));
       KEY_CACHE[slot] = cached;
     }
     position = end + 1;
-    return cached;
-  }
-
-  private boolean matchesInput(String text, int length) {
-    if (text.length() != length) {
-      return false;
-    }
-    for (int i = 0; i < length; i++) {
-      if (text.charAt(i) != in[position + 1 + i]) {
-        return false;
-      }
-    }
-    return true;
+    return cached.text;
   }
 
   private @Nullable String text() {

@@ -24,13 +24,7 @@ public final class Json {
 
   /** Parses one document. Throws {@link TreeSyntaxException} if it is malformed or too large. */
   public static @Nullable Object parse(byte[] document, JsonLimits limits) {
-    if (limits.equals(JsonLimits.TRUSTED)) {
-      CompactJsonParser.ParseResult read = CompactJsonParser.read(document, limits.depth());
-      if (read != null) {
-        return read.value();
-      }
-    }
-    return JsonTreeParser.read(document, limits, null);
+    return read(document, limits, null);
   }
 
   /**
@@ -39,7 +33,16 @@ public final class Json {
    */
   public static @Nullable Object parse(
       byte[] document, JsonLimits limits, Consumer<String> duplicateField) {
-    return JsonTreeParser.read(document, limits, duplicateField);
+    return read(document, limits, duplicateField);
+  }
+
+  private static @Nullable Object read(
+      byte[] document, JsonLimits limits, @Nullable Consumer<String> duplicateField) {
+    // The fast path checks only the depth. A document has fewer keys than bytes.
+    boolean isWithinLimits = document.length <= Math.min(limits.bytes(), limits.keys());
+    CompactJsonParser.ParseResult read =
+        isWithinLimits ? CompactJsonParser.read(document, limits.depth()) : null;
+    return read == null ? JsonTreeParser.read(document, limits, duplicateField) : read.value();
   }
 
   public static JsonObject parseObject(byte[] document) {
@@ -96,7 +99,7 @@ public final class Json {
 
   /** Serializes a tree as compact JSON in UTF-8. */
   public static byte[] write(@Nullable Object value) {
-    JsonWriter writer = new JsonWriter(512);
+    JsonWriter writer = new JsonWriter(value instanceof JsonObject ? 2048 : 128);
     writer.value(value);
     return writer.toByteArray();
   }

@@ -98,13 +98,10 @@ public final class JsonObject {
       return indexedPosition == null ? -1 : currentPosition(indexedPosition, key);
     }
     int end = 2 * size;
+    int hash = key.hashCode();
     for (int i = 0; i < end; i += 2) {
-      if (entries[i] == key) {
-        return i >> 1;
-      }
-    }
-    for (int i = 0; i < end; i += 2) {
-      if (key.equals(entries[i])) {
+      // A string caches its hash, so most keys are rejected without reading their characters.
+      if (entries[i] instanceof String other && other.hashCode() == hash && key.equals(other)) {
         return i >> 1;
       }
     }
@@ -154,11 +151,16 @@ public final class JsonObject {
 
   /** Appends a key without checking for duplicates. The caller must know that the key is absent. */
   public void append(String key, @Nullable Object value) {
+    appendTreeValue(key, treeValue(value));
+  }
+
+  /** Like {@link #append}, for a value that needs no conversion. */
+  void appendTreeValue(String key, @Nullable Object value) {
     if (2 * size == entries.length) {
       entries = Arrays.copyOf(entries, Math.max(8, entries.length * 2));
     }
     entries[2 * size] = key;
-    entries[2 * size + 1] = treeValue(value);
+    entries[2 * size + 1] = value;
     if (index != null) {
       index.positions.put(key, size);
     }
@@ -298,7 +300,7 @@ public final class JsonObject {
   public JsonObject deepCopy() {
     JsonObject copy = new JsonObject(size);
     for (int i = 0; i < size; i++) {
-      copy.append(keyAt(i), deepCopyOf(valueAt(i)));
+      copy.appendTreeValue(keyAt(i), deepCopyOf(valueAt(i)));
     }
     return copy;
   }
@@ -313,10 +315,12 @@ public final class JsonObject {
 
   /** Converts a value to the type that represents it in a tree. */
   static @Nullable Object treeValue(@Nullable Object value) {
+    return value instanceof String || value instanceof JsonObject ? value : otherTreeValue(value);
+  }
+
+  private static @Nullable Object otherTreeValue(@Nullable Object value) {
     return switch (value) {
       case null -> null;
-      case String text -> text;
-      case JsonObject object -> object;
       case JsonArray array -> array;
       case Long number -> number;
       case Boolean flag -> flag;

@@ -69,10 +69,19 @@ public final class JsonWriter {
   }
 
   public JsonWriter value(@Nullable Object value) {
+    if (value instanceof String text) {
+      string(text);
+    } else if (value instanceof JsonObject object) {
+      object(object);
+    } else {
+      otherValue(value);
+    }
+    return this;
+  }
+
+  private void otherValue(@Nullable Object value) {
     switch (value) {
       case null -> ascii("null");
-      case String text -> string(text);
-      case JsonObject object -> object(object);
       case List<?> list -> array(list);
       case Long number -> ascii(Long.toString(number));
       case Boolean flag -> ascii(flag ? "true" : "false");
@@ -80,7 +89,6 @@ public final class JsonWriter {
       case BigInteger number -> ascii(number.toString());
       default -> throw new IllegalArgumentException("not a JSON value: " + value.getClass());
     }
-    return this;
   }
 
   private void object(JsonObject object) {
@@ -144,15 +152,18 @@ public final class JsonWriter {
     int count = text.length();
     ensure(count + 2);
     bytes[length++] = '"';
+    byte[] out = bytes;
+    int start = length;
     int i = 0;
     while (i < count) {
       char c = text.charAt(i);
       if (c >= 128 || ESCAPES[c] != 0) {
         break;
       }
-      bytes[length++] = (byte) c;
+      out[start + i] = (byte) c;
       i++;
     }
+    length = start + i;
     if (i < count) {
       slowString(text, i);
     }
@@ -217,8 +228,12 @@ public final class JsonWriter {
 
   private void ensure(int needed) {
     if (bytes.length - length < needed) {
-      bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + needed));
+      grow(needed);
     }
+  }
+
+  private void grow(int needed) {
+    bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + needed));
   }
 
   /**

@@ -69,7 +69,10 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
         parts.group(1).equals("-") ? number.negate() : number, parts.group(4), parts.group(5));
   }
 
-  /** Fast path for small integers, the most common case. Returns null for other input. */
+  /**
+   * Fast path for the most common case: a small integer, with or without a unit. Returns null for
+   * other input.
+   */
   private static @Nullable Quantity parseSmallInteger(String text) {
     if (text.isEmpty() || text.length() > 15) {
       return null;
@@ -78,7 +81,9 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c < '0' || c > '9') {
-        return null;
+        String unit = text.substring(i);
+        boolean isUnit = BINARY_EXPONENTS.containsKey(unit) || DECIMAL_EXPONENTS.containsKey(unit);
+        return i > 0 && isUnit ? applySuffix(BigDecimal.valueOf(number), unit, "") : null;
       }
       number = number * 10 + c - '0';
     }

@@ -87,7 +87,9 @@ public final class CachedObject {
     int from = bodyOffset + METADATA.length + VERSION.length;
     byte[] updated =
         splice(json, from, closingQuote(json, from), ascii(Long.toString(deletionRevision)));
-    return new CachedObject(key, deletionRevision, updated, bodyOffset, index);
+    CachedObject deleted = new CachedObject(key, deletionRevision, updated, bodyOffset, index);
+    deleted.selectorAttributes = selectorAttributes;
+    return deleted;
   }
 
   public String key() {

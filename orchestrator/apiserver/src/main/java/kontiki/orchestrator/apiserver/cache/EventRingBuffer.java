@@ -60,10 +60,9 @@ final class EventRingBuffer {
     first++;
   }
 
-  /** Returns the memory that a change retains. A deletion holds two copies of the object. */
+  /** Returns the memory that a change retains. */
   private static long bytes(WatchCacheEvent change) {
-    int size = change.object().json().length;
-    return change.type() == WatchCacheEvent.Type.DELETED ? 2L * size : size;
+    return change.object().json().length;
   }
 
   private void grow() {

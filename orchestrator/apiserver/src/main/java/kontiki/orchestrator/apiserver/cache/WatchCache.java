@@ -136,9 +136,8 @@ public final class WatchCache {
         if (event.isDeletion()) {
           CachedObject last = objects.remove(event.key());
           if (last != null) {
-            history.add(
-                new WatchCacheEvent(
-                    WatchCacheEvent.Type.DELETED, last.deletedAt(event.revision()), last));
+            CachedObject deleted = last.deletedAt(event.revision());
+            history.add(new WatchCacheEvent(WatchCacheEvent.Type.DELETED, deleted, deleted));
           }
         } else {
           CachedObject current = parsed.get(nextParsed++);

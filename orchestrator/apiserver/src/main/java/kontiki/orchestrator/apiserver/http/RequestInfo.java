@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.http;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -43,8 +44,9 @@ public record RequestInfo(
     if (path.startsWith(LOG_SEARCH_PREFIX)) {
       return logSearch(method, path, query);
     }
-    List<String> parts =
-        Arrays.stream(path.split("/", -1)).skip(1).filter(part -> !part.isEmpty()).toList();
+    List<String> parts = new ArrayList<>(Arrays.asList(path.split("/", -1)));
+    parts.removeFirst();
+    parts.removeIf(String::isEmpty);
     boolean legacy = !parts.isEmpty() && parts.getFirst().equals("api");
     boolean grouped = !parts.isEmpty() && parts.getFirst().equals("apis");
     int head = legacy ? 2 : 3;

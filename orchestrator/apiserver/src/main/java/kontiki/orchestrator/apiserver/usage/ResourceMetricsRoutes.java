@@ -91,7 +91,12 @@ public final class ResourceMetricsRoutes implements RequestDispatcher.PathRoute 
 
   /** Returns the type that a request is for, or null if it is not for this API. */
   static @Nullable ResourceType typeOf(RequestInfo info) {
-    return TYPES.stream().filter(each -> matches(info, each)).findFirst().orElse(null);
+    for (ResourceType type : TYPES) {
+      if (type.group().equals(info.group()) && matches(info, type)) {
+        return type;
+      }
+    }
+    return null;
   }
 
   private static boolean matches(RequestInfo info, ResourceType type) {
