@@ -13,6 +13,7 @@
     <module>controllers</module>
     <module>scheduler</module>
     <module>cli</module>
+    <module>compose</module>
     <module>dashboard</module>
   </modules>
   <profiles>

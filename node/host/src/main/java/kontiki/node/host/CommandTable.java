@@ -168,6 +168,11 @@ public final class CommandTable {
               "dashboard",
               "Show problems, objects and changes in a browser.",
               "kontiki.orchestrator.dashboard.DashboardCommand"),
+          new Entry(
+              TOOLS,
+              "compose",
+              "Run Compose files and Swarm stacks.",
+              "kontiki.orchestrator.compose.ComposeCommand"),
           new Entry(TOOLS, "kv", "Work with the key-value store.", "kontiki.kvstore.cli.KvCommand"),
           new Entry(TOOLS, "pki", "Create and verify certificates.", "kontiki.pki.ca.PkiCommand"),
           new Entry(

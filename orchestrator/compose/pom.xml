@@ -1,0 +1,37 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>kontiki</groupId><artifactId>orchestrator</artifactId><version>0.1.0</version></parent>
+  <artifactId>orchestrator-compose</artifactId>
+  <name>Orchestrator: Compose</name>
+  <dependencies>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-cli</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Replaying known inputs needs no instrumentation. -->
+          <systemPropertyVariables><jazzer.hooks>false</jazzer.hooks></systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+  <profiles>
+    <!-- In a profile, because the quick build would otherwise download these test dependencies. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,88 @@
+package kontiki.orchestrator.compose;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import kontiki.orchestrator.cli.KubeconfigOptions;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.compose.load.ComposeException;
+import kontiki.orchestrator.compose.load.ComposeProject;
+import kontiki.orchestrator.compose.run.ProjectClient;
+import kontiki.orchestrator.compose.translate.Diagnostics;
+import kontiki.orchestrator.compose.translate.ObjectNames;
+import kontiki.orchestrator.compose.translate.ProjectTranslator;
+import kontiki.orchestrator.compose.translate.ServicePlan;
+import kontiki.pki.ca.TerminalWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+/** Base class of the subcommands of {@code kontiki compose}. */
+@Command(mixinStandardHelpOptions = true)
+abstract class AbstractComposeCommand implements Callable<Integer> {
+  @Spec CommandSpec spec = CommandSpec.create();
+  @ParentCommand private ComposeCommand parent = new ComposeCommand();
+  private final Set<String> warnings = new HashSet<>();
+
+  final PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  final PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  /** Prints each warning only once. */
+  final void warn(String message) {
+    if (warnings.add(message)) {
+      err().println("Warning: " + message);
+    }
+  }
+
+  final ComposeProject load(List<String> services) {
+    return parent.loader(this::warn).load(services);
+  }
+
+  final String projectName() {
+    return parent.projectName(this::warn);
+  }
+
+  final ProjectClient connect(KubeconfigOptions kubeconfig, String project) throws IOException {
+    return new ProjectClient(
+        new CtlApiConnection(kubeconfig.load(), ObjectNames.namespace(project), this::warn),
+        project);
+  }
+
+  /** Prints all warnings and errors of the translation, and fails if there was an error. */
+  final List<ServicePlan> translate(
+      ComposeProject project, ProjectTranslator.Options options, boolean strict) {
+    if (project.services().isEmpty()) {
+      throw new ComposeException("every service has a profile; enable one with --profile");
+    }
+    Diagnostics diagnostics = new Diagnostics();
+    List<ServicePlan> plans = ProjectTranslator.translate(project, options, diagnostics);
+    diagnostics.warnings().forEach(this::warn);
+    diagnostics.errors().forEach(error -> err().println("error: " + error));
+    if (!diagnostics.errors().isEmpty()) {
+      throw new ComposeException(
+          "cannot translate the project; change the keys above, for example in an override file");
+    }
+    if (strict && !warnings.isEmpty()) {
+      throw new ComposeException("--strict does not allow the warnings above");
+    }
+    return plans;
+  }
+
+  /** Prints YAML or JSON, which escape control characters themselves. */
+  final void printDocument(String text) throws IOException {
+    PrintWriter raw = TerminalWriter.raw(out());
+    raw.print(text);
+    if (raw.checkError()) {
+      throw new IOException("cannot write the output");
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package kontiki.orchestrator.compose;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.util.List;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.yaml.Yaml;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** {@code kontiki compose config}: prints the loaded model. */
+@Command(
+    name = "config",
+    description = "Print the project after merging files and substituting variables.",
+    footer = {
+      "",
+      "Example:",
+      "  kontiki compose -f compose.yaml -f production.yaml config --format json"
+    })
+final class ComposeConfigCommand extends AbstractComposeCommand {
+  @Option(names = "--format", paramLabel = "FORMAT", description = "yaml (default) or json.")
+  private String format = "yaml";
+
+  @Override
+  public Integer call() throws IOException {
+    if (!format.matches("yaml|json")) {
+      throw new ParameterException(spec.commandLine(), "--format must be yaml or json");
+    }
+    JsonObject model = load(List.of()).toJson();
+    printDocument(
+        format.equals("yaml")
+            ? Yaml.write(model)
+            : new String(Json.writeIndented(model), UTF_8).strip() + "\n");
+    return 0;
+  }
+}

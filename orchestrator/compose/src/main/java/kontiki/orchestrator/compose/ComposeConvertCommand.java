@@ -1,0 +1,60 @@
+package kontiki.orchestrator.compose;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.compose.load.ComposeNode;
+import kontiki.orchestrator.compose.load.ComposeProject;
+import kontiki.orchestrator.compose.translate.ProjectObject;
+import kontiki.orchestrator.compose.translate.ProjectTranslator;
+import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code kontiki compose convert}: prints the translated objects. */
+@Command(
+    name = "convert",
+    description = {
+      "Print the project's Kubernetes objects, without contacting a cluster.",
+      "The output includes the project's secrets."
+    },
+    footer = {"", "Example:", "  kontiki compose convert --bind-mounts copy"})
+final class ComposeConvertCommand extends AbstractComposeCommand {
+  @Mixin private final TranslationOptions translation = new TranslationOptions();
+
+  @Override
+  public Integer call() throws IOException {
+    ComposeProject project = load(translation.services);
+    project
+        .services()
+        .forEach((name, service) -> {
+          warnIfSet(
+              service.get("build"),
+              "only 'up' builds images; the nodes need " + project.image(name));
+          warnIfSet(service.get("depends_on"), "only 'up' starts services in order");
+          warnIfSet(
+              service.get("deploy", "update_config", "failure_action"),
+              "only 'up' acts on a failed update");
+        });
+    Stream<JsonObject> objects =
+        translate(project, translation.resolve(BindMounts.HOST, Map.of()), translation.strict)
+            .stream()
+            .flatMap(plan -> plan.objects().stream())
+            .map(ProjectObject::json)
+            .distinct();
+    printDocument(
+        Stream.concat(Stream.of(ProjectTranslator.namespace(project.name())), objects)
+            .map(Yaml::write)
+            .collect(Collectors.joining("---\n")));
+    return 0;
+  }
+
+  private void warnIfSet(ComposeNode key, String message) {
+    if (key.isSet()) {
+      warn(key.location().format(message));
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package kontiki.orchestrator.compose;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import kontiki.orchestrator.cli.KubeconfigOptions;
+import kontiki.orchestrator.compose.load.ComposeNode;
+import kontiki.orchestrator.compose.load.ComposeProject;
+import kontiki.orchestrator.compose.run.ImageBuilder;
+import kontiki.orchestrator.compose.run.ProjectApplier;
+import kontiki.orchestrator.compose.run.ProjectClient;
+import kontiki.orchestrator.compose.run.ProjectRemover;
+import kontiki.orchestrator.compose.run.ProjectRollout;
+import kontiki.orchestrator.compose.run.ServiceTable;
+import kontiki.orchestrator.compose.translate.ObjectNames;
+import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
+import kontiki.orchestrator.compose.translate.ServicePlan;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code kontiki compose up}: builds, applies and waits for a project. */
+@Command(
+    name = "up",
+    description = "Create or update the services, wait for them, and print their addresses.",
+    footer = {
+      "",
+      "Examples:",
+      "  kontiki compose up",
+      "  kontiki compose up web --no-build",
+      "  kontiki compose -f stack.yaml -p shop up --remove-orphans"
+    })
+final class ComposeUpCommand extends AbstractComposeCommand {
+  @Mixin private final KubeconfigOptions kubeconfig = new KubeconfigOptions();
+  @Mixin private final TranslationOptions translation = new TranslationOptions();
+  @Mixin private final WaitTimeoutOption timeout = new WaitTimeoutOption();
+
+  @Option(
+      names = {"-d", "--detach", "--wait"},
+      description = "Wait, then leave the services running. This is always the case.")
+  boolean[] detach = {};
+
+  @Option(
+      names = "--build",
+      negatable = true,
+      defaultValue = "true",
+      fallbackValue = "true",
+      description = "Build the images of services that have 'build' (default: true).")
+  private boolean build;
+
+  @Option(
+      names = "--builder",
+      paramLabel = "PROGRAM",
+      description = "docker, podman or buildah (default: the first that is installed).")
+  private @Nullable String builder;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The cluster's data directory, for loading built images.")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--remove-orphans",
+      description = "Delete services that are no longer in the files.")
+  private boolean removeOrphans;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    ComposeProject project = load(translation.services);
+    try (ProjectClient client = connect(kubeconfig, project.name())) {
+      boolean local = client.nodesAreLocal();
+      BindMounts mode = local ? BindMounts.LOCAL : BindMounts.COPY;
+      // Translate first, so that errors appear before a long build.
+      List<ServicePlan> plans =
+          translate(project, translation.resolve(mode, Map.of()), translation.strict);
+      Map<String, String> imageIds = build ? buildImages(project, local) : Map.of();
+      if (!imageIds.isEmpty()) {
+        plans = translate(project, translation.resolve(mode, imageIds), translation.strict);
+      }
+      out().println("Applying the project to the namespace " + client.namespace());
+      ProjectApplier applier = new ProjectApplier(client, plans);
+      applier.prepare();
+      handleOrphans(project, client);
+      Map<String, String> failures =
+          new ProjectRollout(applier, InstantSource.system(), out()).run(timeout.duration());
+      if (!failures.isEmpty()) {
+        failures.forEach((service, reason) -> err().println("error: " + service + ": " + reason));
+        err()
+            .println(
+                "See the logs with 'kontiki compose -p "
+                    + project.name()
+                    + " logs "
+                    + failures.keySet().iterator().next()
+                    + "'.");
+        return 1;
+      }
+      applier.prune();
+      printAddresses(client, plans);
+      return 0;
+    }
+  }
+
+  private Map<String, String> buildImages(ComposeProject project, boolean local)
+      throws IOException, InterruptedException {
+    Map<String, String> idsByImage = new HashMap<>();
+    for (String service : project.services().keySet()) {
+      ComposeNode key = project.allServices().get(service, "build");
+      if (key.isSet()) {
+        ImageBuilder imageBuilder = imageBuilder(key, local);
+        String image = project.image(service);
+        out().println(service + ": building " + image + " with " + imageBuilder.program());
+        idsByImage.put(image, imageBuilder.build(key, image));
+      }
+    }
+    return idsByImage;
+  }
+
+  private ImageBuilder imageBuilder(ComposeNode key, boolean local) {
+    if (!local) {
+      throw key.error(
+          "a built image can be loaded only if all nodes run on this host; push it to a registry,"
+              + " set 'image', and use --no-build");
+    }
+    String program =
+        Optional.ofNullable(builder)
+            .or(() -> ImageBuilder.find(System.getenv().getOrDefault("PATH", "")))
+            .orElseThrow(() ->
+                key.error(
+                    "no builder found; install docker, podman or buildah, or use 'kontiki image"
+                        + " load' and --no-build"));
+    List<String> load =
+        new ArrayList<>(
+            List.of(System.getenv().getOrDefault("KONTIKI_LAUNCHER", "kontiki"), "image", "load"));
+    if (dataDirectory != null) {
+      load.add("--data-dir=" + dataDirectory);
+    }
+    return new ImageBuilder(program, load);
+  }
+
+  private void handleOrphans(ComposeProject project, ProjectClient client)
+      throws InterruptedException {
+    ProjectRemover remover =
+        new ProjectRemover(client, InstantSource.system(), timeout.duration(), out());
+    Set<String> orphans = new TreeSet<>(remover.services());
+    project
+        .allServices()
+        .entries()
+        .keySet()
+        .forEach(name -> orphans.remove(ObjectNames.dnsLabel(name)));
+    if (removeOrphans) {
+      remover.removeServices(orphans);
+    } else if (!orphans.isEmpty()) {
+      warn(
+          "these services are no longer in the files: "
+              + String.join(", ", orphans)
+              + "; delete them with --remove-orphans");
+    }
+  }
+
+  private void printAddresses(ProjectClient client, List<ServicePlan> plans) {
+    out().println();
+    ServiceTable.print(client, out());
+    for (ServicePlan plan : plans) {
+      if (!plan.privatePorts().isEmpty()) {
+        out()
+            .printf(
+                "To reach %1$s on 127.0.0.1: kontiki ctl port-forward -n %2$s service/%1$s %3$s%n",
+                plan.name(), client.namespace(), String.join(" ", plan.privatePorts()));
+      }
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package kontiki.orchestrator.compose;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import kontiki.orchestrator.compose.translate.ProjectTranslator;
+import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The options that {@code up} and {@code convert} share. */
+final class TranslationOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(paramLabel = "SERVICE", description = "Only these services and their dependencies.")
+  List<String> services = new ArrayList<>();
+
+  @Option(names = "--strict", description = "Fail if there is a warning.")
+  boolean strict;
+
+  private @Nullable BindMounts bindMounts;
+  private String volumeSize = "10Gi";
+
+  @Option(
+      names = "--bind-mounts",
+      paramLabel = "MODE",
+      description =
+          "'host' mounts the node's files; 'copy' mounts a read-only copy of files in the project"
+              + " directory (default: host, but copy for 'up' with nodes on other hosts).")
+  void bindMounts(String mode) {
+    bindMounts =
+        switch (mode) {
+          case "host" -> BindMounts.HOST;
+          case "copy" -> BindMounts.COPY;
+          default ->
+              throw new ParameterException(
+                  spec.commandLine(), "--bind-mounts must be host or copy");
+        };
+  }
+
+  @Option(
+      names = "--volume-size",
+      paramLabel = "SIZE",
+      description = "The storage that each new PVC requests (default: 10Gi).")
+  void volumeSize(String size) {
+    if (!size.matches("[1-9][0-9]{0,5}[MGT]i?")) {
+      throw new ParameterException(
+          spec.commandLine(), "--volume-size must be a size such as 500Mi or 10Gi");
+    }
+    volumeSize = size;
+  }
+
+  ProjectTranslator.Options resolve(BindMounts defaultMode, Map<String, String> imageIds) {
+    return new ProjectTranslator.Options(
+        Objects.requireNonNullElse(bindMounts, defaultMode), volumeSize, imageIds);
+  }
+}

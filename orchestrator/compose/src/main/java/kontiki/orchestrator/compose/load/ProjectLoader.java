@@ -1,0 +1,112 @@
+package kontiki.orchestrator.compose.load;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Finds a project's files, variables and name as Docker Compose does. Not thread-safe. */
+public final class ProjectLoader {
+  /** The command-line options. Paths are relative to the working directory. */
+  public record Options(
+      List<Path> files,
+      List<Path> envFiles,
+      Optional<Path> directory,
+      Optional<String> name,
+      List<String> profiles) {}
+
+  private static final String NAME_VARIABLE = "COMPOSE_PROJECT_NAME";
+  private static final Path STANDARD_INPUT = Path.of("/dev/stdin");
+
+  private final Options options;
+  private final ComposeFileReader reader;
+  private final List<Path> files;
+  private final Path directory;
+  private final Map<String, String> variables;
+
+  public ProjectLoader(
+      Options options,
+      Path workingDirectory,
+      Map<String, String> environment,
+      Consumer<String> warnings) {
+    this.options = options;
+    this.reader = new ComposeFileReader(workingDirectory, warnings);
+    UnaryOperator<Path> absolute =
+        path ->
+            path.toString().equals("-")
+                ? STANDARD_INPUT
+                : workingDirectory.resolve(path).normalize();
+    List<Path> envFiles = options.envFiles().stream().map(absolute).toList();
+    Path start = options.directory().map(absolute).orElse(workingDirectory);
+    List<Path> named = options.files();
+    Map<String, String> outer = environment;
+    if (named.isEmpty()) {
+      outer = reader.variables(envFiles, start, environment);
+      named = split(outer.getOrDefault("COMPOSE_FILE", ""), ":").stream().map(Path::of).toList();
+    }
+    this.files =
+        named.isEmpty() ? ProjectFiles.findDefault(start) : named.stream().map(absolute).toList();
+    this.directory =
+        options.directory().isPresent() || files.getFirst().equals(STANDARD_INPUT)
+            ? start
+            : ComposeFileReader.parent(files.getFirst());
+    this.variables = reader.variables(envFiles, directory, outer);
+  }
+
+  /** Returns the project's name without checking its services. */
+  public String name() {
+    return checkName(
+        options
+            .name()
+            .or(() ->
+                Optional.ofNullable(variables.get(NAME_VARIABLE)).filter(name -> !name.isEmpty()))
+            .orElseGet(() ->
+                reader
+                    .name(files, variables)
+                    .orElse(Objects.toString(directory.getFileName(), ""))
+                    .toLowerCase(Locale.ROOT)
+                    .replaceAll("[^a-z0-9_-]", "")
+                    .replaceFirst("^[_-]+", "")));
+  }
+
+  /** Returns the name if it is valid both as a project name and as a label value. */
+  public static String checkName(String name) {
+    if (!name.matches("[a-z0-9]([a-z0-9_-]{0,61}[a-z0-9])?")) {
+      throw new ComposeException(
+          "invalid project name '"
+              + name
+              + "': use -p with up to 63 lowercase letters and digits, with '-' or '_' between"
+              + " them");
+    }
+    return name;
+  }
+
+  /** Loads the given services and their dependencies, or else all that the profiles enable. */
+  public ComposeProject load(List<String> services) {
+    String name = name();
+    variables.put(NAME_VARIABLE, name);
+    ComposeNode merged = reader.read(files, directory, variables, 0);
+    List<String> profiles =
+        options.profiles().isEmpty()
+            ? split(variables.getOrDefault("COMPOSE_PROFILES", ""), ",")
+            : options.profiles();
+    ComposeNode model = ModelDefaults.apply(merged.with("name", name));
+    return new ComposeProject(
+        ServiceSelector.select(model, profiles, services),
+        directory,
+        Map.copyOf(variables),
+        model.get("services"));
+  }
+
+  private static List<String> split(String list, String separator) {
+    return Stream.of(list.split(separator, -1))
+        .map(String::strip)
+        .filter(item -> !item.isEmpty())
+        .toList();
+  }
+}

@@ -1,0 +1,101 @@
+package kontiki.orchestrator.compose.run;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import kontiki.orchestrator.compose.load.ComposeNode;
+
+/**
+ * Builds images with Docker, Podman or Buildah, and loads them into the nodes of this host.
+ *
+ * @param loadCommand {@code kontiki image load} with its options
+ */
+public record ImageBuilder(String program, List<String> loadCommand) {
+  /** Returns the first builder on a search path. */
+  public static Optional<String> find(String searchPath) {
+    return Stream.of("docker", "podman", "buildah")
+        .filter(name ->
+            Stream.of(searchPath.split(":", -1))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, name))))
+        .findFirst();
+  }
+
+  /** Builds and loads an image, and returns its ID. The builder writes to this process's output. */
+  public String build(ComposeNode build, String image) throws IOException, InterruptedException {
+    Path scratch = Files.createTempDirectory("kontiki-compose");
+    Path idFile = scratch.resolve("id");
+    Path archive = scratch.resolve("image.tar");
+    Path inline = scratch.resolve("Dockerfile");
+    try {
+      Files.writeString(inline, build.get("dockerfile_inline").text());
+      run(build, buildCommand(build, image, idFile, inline), "see its output above");
+      run(
+          build,
+          program.endsWith("buildah")
+              ? List.of(program, "push", "--quiet", "--", image, "docker-archive:" + archive)
+              : List.of(program, "save", "--output", archive.toString(), "--", image),
+          "see its output above");
+      run(
+          build,
+          Stream.concat(loadCommand.stream(), Stream.of("--name=" + image, archive.toString()))
+              .toList(),
+          "loading an image needs root, and the cluster's --data-dir");
+      return Files.readString(idFile).strip();
+    } finally {
+      for (Path file : List.of(idFile, archive, inline, scratch)) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+
+  private List<String> buildCommand(ComposeNode build, String image, Path idFile, Path inline) {
+    String context = build.get("context").text();
+    String dockerfile = build.get("dockerfile").text(inline.toString());
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                program,
+                "build",
+                "--tag=" + image,
+                "--iidfile=" + idFile,
+                "--file="
+                    + (context.startsWith("/") && !dockerfile.startsWith("/")
+                        ? context + "/" + dockerfile
+                        : dockerfile)));
+
+    for (String key : List.of("target", "network", "no_cache", "pull")) {
+      if (build.get(key).isSet()) {
+        command.add("--" + key.replace('_', '-') + "=" + build.get(key).text());
+      }
+    }
+    build
+        .get("args")
+        .entries()
+        .forEach((name, value) -> command.add("--build-arg=" + name + "=" + value.text()));
+    build
+        .get("labels")
+        .entries()
+        .forEach((name, value) -> command.add("--label=" + name + "=" + value.text()));
+    command.add(context);
+    return command;
+  }
+
+  private static void run(ComposeNode build, List<String> command, String advice)
+      throws IOException, InterruptedException {
+    Process process = new ProcessBuilder(command).inheritIO().start();
+    try {
+      int code = process.waitFor();
+      if (code != 0) {
+        throw build.error(
+            "'%s %s' exited with code %d; %s"
+                .formatted(command.get(0), command.get(1), code, advice));
+      }
+    } finally {
+      process.destroy();
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package kontiki.orchestrator.compose.run;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import kontiki.orchestrator.compose.load.ComposeException;
+import kontiki.orchestrator.compose.translate.ObjectKind;
+import kontiki.orchestrator.compose.translate.ObjectNames;
+import kontiki.orchestrator.compose.translate.ProjectObject;
+import kontiki.orchestrator.compose.translate.ServicePlan;
+
+/** Applies a project's objects. It never changes an object that lacks the project's label. */
+public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
+  /** Checks all objects, with a server-side dry run, and then applies all but the workloads. */
+  public void prepare() {
+    client.ensureNamespace();
+    plans.forEach(plan -> plan.external().forEach(this::checkExternal));
+    plans.forEach(plan -> plan.objects().forEach(this::check));
+    Set<String> external =
+        plans.stream()
+            .flatMap(plan -> plan.external().stream())
+            .map(ProjectObject::id)
+            .collect(Collectors.toSet());
+    client.list(ObjectKind.PVC).stream()
+        .filter(pvc -> external.contains(pvc.id()))
+        .forEach(client::release);
+    // A port that is no longer published must close even if the rollout fails.
+    deleteObsolete(List.of(ObjectKind.SERVICE));
+    deleteObsolete(ProjectClient.WORKLOADS);
+    plans.forEach(plan -> plan.supporting().forEach(this::apply));
+  }
+
+  /** Deletes what only the previous pods used. Call it after a successful rollout. */
+  public void prune() {
+    deleteObsolete(ProjectRemover.POD_DEPENDENCIES);
+  }
+
+  private void checkExternal(ProjectObject object) {
+    if (client.find(object).isEmpty()) {
+      String advice =
+          object.kind() == ObjectKind.PVC
+              ? "create it in the namespace " + client.namespace()
+              : "run 'kontiki ctl create %s %s -n %s --from-file content=FILE'"
+                  .formatted(
+                      object.kind() == ObjectKind.SECRET ? "secret generic" : "configmap",
+                      object.name(),
+                      client.namespace());
+      throw new ComposeException("the external " + object.id() + " does not exist; " + advice);
+    }
+  }
+
+  private void check(ProjectObject desired) {
+    ProjectObject live = client.find(desired).orElse(null);
+    if (live != null
+        && !live.text("metadata", "labels", ObjectNames.PROJECT_LABEL).equals(client.project())) {
+      throw new ComposeException(
+          "%s in the namespace %s does not belong to this project; choose another project name with -p"
+              .formatted(live.id(), client.namespace()));
+    }
+    if (live == null || (live.kind() != ObjectKind.PVC && !mustReplace(live, desired))) {
+      client.dryRun(desired);
+    }
+  }
+
+  /** Returns the object as it was before. An existing PVC is left unchanged. */
+  Optional<ProjectObject> apply(ProjectObject desired) {
+    Optional<ProjectObject> previous = client.find(desired);
+    previous.filter(live -> mustReplace(live, desired)).ifPresent(client::delete);
+    if (previous.isEmpty() || desired.kind() != ObjectKind.PVC) {
+      client.apply(desired);
+    }
+    return previous;
+  }
+
+  /** A Job's template and a cluster IP are immutable. As in Compose, a finished Job runs again. */
+  private static boolean mustReplace(ProjectObject live, ProjectObject desired) {
+    if (live.kind() == ObjectKind.JOB) {
+      return live.number("status", "active") == 0
+          || live.number("spec", "completions") != desired.number("spec", "completions")
+          || !ServiceStatus.templateHash(live).equals(ServiceStatus.templateHash(desired));
+    }
+    return live.text("spec", "clusterIP").equals("None")
+        != desired.text("spec", "clusterIP").equals("None");
+  }
+
+  private void deleteObsolete(List<ObjectKind> kinds) {
+    Set<String> services = plans.stream().map(ServicePlan::name).collect(Collectors.toSet());
+    Set<String> desired =
+        plans.stream()
+            .flatMap(plan -> plan.objects().stream())
+            .map(ProjectObject::id)
+            .collect(Collectors.toSet());
+    client.list(kinds).stream()
+        .filter(live -> services.contains(live.service()) && !desired.contains(live.id()))
+        .forEach(client::delete);
+  }
+}

@@ -1,0 +1,144 @@
+package kontiki.orchestrator.compose.run;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.compose.translate.ObjectKind;
+import kontiki.orchestrator.compose.translate.ObjectNames;
+import kontiki.orchestrator.compose.translate.ProjectObject;
+import kontiki.orchestrator.compose.translate.ProjectTranslator;
+
+/** Reads and writes the objects of one project, in its namespace. */
+public record ProjectClient(CtlApiConnection connection, String project) implements AutoCloseable {
+  static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  static final List<ObjectKind> WORKLOADS =
+      List.of(ObjectKind.DEPLOYMENT, ObjectKind.DAEMON_SET, ObjectKind.JOB);
+
+  public String namespace() {
+    return ObjectNames.namespace(project);
+  }
+
+  /** Lists only objects that have the project's label. */
+  List<ProjectObject> list(ObjectKind kind) {
+    String selector = CtlApiConnection.urlEncode(ObjectNames.selector(project, List.of()));
+    return connection
+        .get(kind.path(namespace()) + "?labelSelector=" + selector)
+        .objects("items")
+        .stream()
+        .map(item -> new ProjectObject(kind, item))
+        .toList();
+  }
+
+  List<ProjectObject> list(List<ObjectKind> kinds) {
+    return kinds.stream().flatMap(kind -> list(kind).stream()).toList();
+  }
+
+  Optional<ProjectObject> find(ProjectObject object) {
+    return connection.find(path(object)).map(json -> new ProjectObject(object.kind(), json));
+  }
+
+  void apply(ProjectObject object) {
+    patch(object, "");
+  }
+
+  void dryRun(ProjectObject object) {
+    patch(object, "&dryRun=All");
+  }
+
+  private void patch(ProjectObject object, String options) {
+    connection.send(
+        "PATCH",
+        path(object) + "?fieldManager=kontiki-compose&force=true" + options,
+        "application/apply-patch+yaml",
+        object.json());
+  }
+
+  /** Deletes an object that was read from the cluster, if it still exists. */
+  void delete(ProjectObject object) {
+    JsonObject options =
+        JsonObject.of(
+            "propagationPolicy",
+            "Background",
+            "preconditions",
+            JsonObject.of("uid", object.text("metadata", "uid")));
+    try {
+      connection.send("DELETE", path(object), CtlApiConnection.JSON, options);
+    } catch (ApiException e) {
+      if (!e.isNotFound()) {
+        throw e;
+      }
+    }
+  }
+
+  /** Removes the project's label from an object, so that {@code down} keeps it. */
+  void release(ProjectObject object) {
+    JsonObject metadata =
+        JsonObject.of("labels", new JsonObject().put(ObjectNames.PROJECT_LABEL, null));
+    connection.send(
+        "PATCH", path(object), "application/merge-patch+json", JsonObject.of("metadata", metadata));
+  }
+
+  void ensureNamespace() {
+    if (connection.find(ResourceDiscovery.NAMESPACES.path("", namespace())).isEmpty()) {
+      connection.send(
+          "POST",
+          ResourceDiscovery.NAMESPACES.path(""),
+          CtlApiConnection.JSON,
+          ProjectTranslator.namespace(project));
+    }
+  }
+
+  /** Returns the message of the latest warning event of an object. */
+  Optional<String> lastWarning(ProjectObject object) {
+    String selector =
+        CtlApiConnection.urlEncode(
+            "type=Warning,involvedObject.uid=" + object.text("metadata", "uid"));
+    return connection
+        .get(ResourceDiscovery.EVENTS.path(namespace()) + "?fieldSelector=" + selector)
+        .objects("items")
+        .stream()
+        .max(Comparator.comparing(event -> event.string("lastTimestamp", "")))
+        .map(event -> event.string("message", "").strip());
+  }
+
+  /** Returns whether all nodes use this host's files; false if the user may not list nodes. */
+  public boolean nodesAreLocal() throws IOException {
+    String bootId = Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+    String hostname = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    // Nodes in containers have the same boot ID too. Those of 'kontiki up' are named kn1 and so on.
+    Pattern localName = Pattern.compile("(?i)kn[0-9]+|" + Pattern.quote(hostname));
+    try {
+      List<CtlFetchedObject> nodes =
+          CtlFetchedObject.list(connection, ResourceDiscovery.NODES, "", null);
+      return !nodes.isEmpty()
+          && nodes.stream()
+              .allMatch(node ->
+                  node.string("status", "nodeInfo", "bootID").equals(bootId)
+                      && localName.matcher(node.name()).matches());
+    } catch (ApiException e) {
+      if (e.isForbidden()) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private String path(ProjectObject object) {
+    return object.kind().path(namespace()) + "/" + object.name();
+  }
+
+  @Override
+  public void close() {
+    connection.close();
+  }
+}

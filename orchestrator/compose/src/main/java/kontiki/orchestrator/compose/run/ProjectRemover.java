@@ -1,0 +1,79 @@
+package kontiki.orchestrator.compose.run;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.orchestrator.compose.load.ComposeException;
+import kontiki.orchestrator.compose.translate.ObjectKind;
+import kontiki.orchestrator.compose.translate.ProjectObject;
+
+/** Deletes a project's objects. The namespace stays, because it may hold other objects. */
+public record ProjectRemover(
+    ProjectClient client, InstantSource clock, Duration timeout, PrintWriter out) {
+  /** The kinds that must exist for as long as the pods run. */
+  static final List<ObjectKind> POD_DEPENDENCIES =
+      List.of(ObjectKind.SECRET, ObjectKind.CONFIG_MAP, ObjectKind.NETWORK_POLICY);
+
+  /** Returns the services that have objects in the cluster. */
+  public Set<String> services() {
+    return Stream.of(ProjectClient.WORKLOADS, POD_DEPENDENCIES, List.of(ObjectKind.SERVICE))
+        .flatMap(kinds -> client.list(kinds).stream())
+        .map(ProjectObject::service)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Deletes services, but not their volumes, and waits until their pods have stopped. */
+  public void removeServices(Set<String> services) throws InterruptedException {
+    Predicate<ProjectObject> selected = object -> services.contains(object.service());
+    client.list(ProjectClient.WORKLOADS).stream().filter(selected).forEach(this::delete);
+    client.list(ObjectKind.SERVICE).stream().filter(selected).forEach(this::delete);
+    awaitDeletion(ObjectKind.POD, selected);
+    client.list(POD_DEPENDENCIES).stream().filter(selected).forEach(this::delete);
+  }
+
+  public List<String> volumes() {
+    return client.list(ObjectKind.PVC).stream().map(ProjectObject::name).toList();
+  }
+
+  public void removeVolumes() throws InterruptedException {
+    client.list(ObjectKind.PVC).forEach(this::delete);
+    awaitDeletion(ObjectKind.PVC, _ -> true);
+  }
+
+  private void delete(ProjectObject object) {
+    client.delete(object);
+    out.println(object.id() + " deleted");
+  }
+
+  private void awaitDeletion(ObjectKind kind, Predicate<ProjectObject> selected)
+      throws InterruptedException {
+    Instant deadline = clock.instant().plus(timeout);
+    for (boolean first = true; ; first = false) {
+      String left =
+          client.list(kind).stream()
+              .filter(selected)
+              .map(ProjectObject::id)
+              .collect(Collectors.joining(", "));
+      if (left.isEmpty()) {
+        return;
+      }
+      if (clock.instant().isAfter(deadline)) {
+        throw new ComposeException(
+            "still terminating after --wait-timeout: "
+                + left
+                + "; see 'kontiki ctl problems', then run this command again");
+      }
+      if (first) {
+        out.println("Waiting for the deletion of " + left);
+      }
+      Thread.sleep(ProjectClient.POLL_INTERVAL);
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package kontiki.orchestrator.compose.run;
+
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.compose.translate.ObjectKind;
+import kontiki.orchestrator.compose.translate.ProjectObject;
+import kontiki.orchestrator.compose.translate.ServicePlan;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts each service once its dependencies allow it, and waits for all. Used once, by one thread.
+ */
+public final class ProjectRollout {
+  /** The time that the kubelet may take to report the result of a probe. */
+  private static final Duration STATUS_DELAY = Duration.ofSeconds(10);
+
+  private final ProjectApplier applier;
+  private final ProjectClient client;
+  private final InstantSource clock;
+  private final PrintWriter out;
+  private final Map<String, ProjectObject> previous = new HashMap<>();
+  private final Map<String, Instant> unhealthySince = new HashMap<>();
+  private final Map<String, String> lastProgress = new HashMap<>();
+  private final Set<String> applied = new HashSet<>();
+  private final Set<String> started = new HashSet<>();
+  private final Set<String> ready = new HashSet<>();
+  private final Map<String, String> failures = new LinkedHashMap<>();
+
+  public ProjectRollout(ProjectApplier applier, InstantSource clock, PrintWriter out) {
+    this.applier = applier;
+    this.client = applier.client();
+    this.clock = clock;
+    this.out = out;
+  }
+
+  /** Returns the reason for each service that failed or was not ready in time. */
+  public Map<String, String> run(Duration timeout) throws InterruptedException {
+    Instant deadline = clock.instant().plus(timeout);
+    while (!step(clock.instant().isAfter(deadline))) {
+      Thread.sleep(ProjectClient.POLL_INTERVAL);
+    }
+    return failures;
+  }
+
+  /** Returns whether every service is now ready or has failed. */
+  private boolean step(boolean timedOut) {
+    Map<String, ServiceStatus> statuses =
+        ServiceStatus.list(client).stream()
+            .collect(Collectors.toMap(status -> status.workload().id(), status -> status));
+    ready.clear();
+    for (ServicePlan plan : applier.plans()) {
+      if (failures.containsKey(plan.name())) {
+        continue;
+      }
+      ServiceStatus status = statuses.get(plan.workload().id());
+      if (!applied.contains(plan.name())) {
+        startIfPossible(plan, status);
+      } else if (status == null) {
+        fail(plan, "another client deleted its " + plan.workload().kind());
+      } else {
+        observe(plan, status, timedOut);
+      }
+    }
+    return ready.size() + failures.size() == applier.plans().size();
+  }
+
+  private void startIfPossible(ServicePlan plan, @Nullable ServiceStatus existing) {
+    for (ServicePlan.Dependency dependency : plan.startup().dependencies()) {
+      String other = dependency.service();
+      if (failures.containsKey(other)) {
+        if (dependency.required()) {
+          fail(plan, "not started or updated, because " + other + " failed");
+          return;
+        }
+      } else if (!(dependency.needsReady() ? ready : started).contains(other)) {
+        progress(plan, "waiting for " + other);
+        return;
+      }
+    }
+    if (existing != null && existing.hasFailed()) {
+      // The cause may have been fixed since the last run, so retry without the kubelet's backoff.
+      (existing.isJob() ? List.of(existing.workload()) : existing.failedPods())
+          .forEach(client::delete);
+    }
+    applier.apply(plan.workload()).ifPresent(old -> previous.put(plan.name(), old));
+    applied.add(plan.name());
+  }
+
+  private void observe(ServicePlan plan, ServiceStatus status, boolean timedOut) {
+    progress(plan, status.describe() + " (" + status.readyPods() + "/" + status.desired() + ")");
+    if (status.hasStarted()) {
+      started.add(plan.name());
+    }
+    if (status.isReady()) {
+      ready.add(plan.name());
+    } else if (status.hasFailed()) {
+      fail(plan, status.describe() + rollBack(plan));
+    } else if (isUnhealthy(plan, status)) {
+      fail(plan, "unhealthy" + lastWarning(status) + rollBack(plan));
+    } else if (timedOut) {
+      fail(
+          plan,
+          "not ready within --wait-timeout: "
+              + status.describe()
+              + lastWarning(status)
+              + rollBack(plan));
+    }
+  }
+
+  private boolean isUnhealthy(ServicePlan plan, ServiceStatus status) {
+    Instant now = clock.instant();
+    Duration limit = plan.startup().healthTimeout().plus(STATUS_DELAY);
+    return status.unhealthyContainers().stream()
+        .anyMatch(id ->
+            Duration.between(unhealthySince.computeIfAbsent(id, _ -> now), now).compareTo(limit)
+                > 0);
+  }
+
+  private String lastWarning(ServiceStatus status) {
+    ProjectObject subject =
+        status.pods().stream()
+            .filter(pod -> pod.condition("Ready", "True").isEmpty())
+            .findFirst()
+            .orElse(status.workload());
+    return client.lastWarning(subject).map(message -> " (" + message + ")").orElse("");
+  }
+
+  /** Restores the previous pod template if the service asks for it, and returns a note if so. */
+  private String rollBack(ServicePlan plan) {
+    ProjectObject old = previous.get(plan.name());
+    if (old == null
+        || !plan.startup().rollback()
+        || old.kind() == ObjectKind.JOB
+        || ServiceStatus.templateHash(old).equals(ServiceStatus.templateHash(plan.workload()))) {
+      return "";
+    }
+    JsonObject restored = plan.workload().json().deepCopy();
+    restored.ensureObject("spec").put("template", old.json().at("spec", "template"));
+    client.apply(new ProjectObject(old.kind(), restored));
+    return "; rolling back to the previous version";
+  }
+
+  private void fail(ServicePlan plan, String reason) {
+    failures.put(plan.name(), reason);
+    progress(plan, "failed");
+  }
+
+  private void progress(ServicePlan plan, String message) {
+    if (!message.equals(lastProgress.put(plan.name(), message))) {
+      out.println(plan.name() + ": " + message);
+    }
+  }
+}

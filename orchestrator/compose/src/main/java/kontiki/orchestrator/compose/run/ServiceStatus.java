@@ -1,0 +1,174 @@
+package kontiki.orchestrator.compose.run;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.compose.translate.ObjectKind;
+import kontiki.orchestrator.compose.translate.ObjectNames;
+import kontiki.orchestrator.compose.translate.ProjectObject;
+
+/**
+ * The state of a service at one moment.
+ *
+ * @param pods the pods of the workload's current template that are not terminating
+ */
+record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
+  /** Many applications exit a few times until their database accepts connections. */
+  private static final int MAX_RESTARTS = 3;
+
+  private static final Set<String> FATAL_REASONS =
+      Set.of(
+          "ImagePullBackOff",
+          "ErrImageNeverPull",
+          "InvalidImageName",
+          "CreateContainerConfigError");
+
+  static List<ServiceStatus> list(ProjectClient client) {
+    List<ProjectObject> workloads = client.list(ProjectClient.WORKLOADS);
+    List<ProjectObject> pods = client.list(ObjectKind.POD);
+    return workloads.stream()
+        .map(workload ->
+            new ServiceStatus(
+                workload, pods.stream().filter(pod -> isCurrent(pod, workload)).toList()))
+        .toList();
+  }
+
+  static String templateHash(ProjectObject workload) {
+    return workload.text(
+        "spec", "template", "metadata", "annotations", ObjectNames.TEMPLATE_HASH_ANNOTATION);
+  }
+
+  private static boolean isCurrent(ProjectObject pod, ProjectObject workload) {
+    if (workload.kind() == ObjectKind.JOB) {
+      return pod.objects("metadata", "ownerReferences").stream()
+          .anyMatch(owner -> workload.text("metadata", "uid").equals(owner.string("uid")));
+    }
+    return pod.service().equals(workload.service())
+        && pod.text("metadata", "deletionTimestamp").isEmpty()
+        && pod.text("metadata", "annotations", ObjectNames.TEMPLATE_HASH_ANNOTATION)
+            .equals(templateHash(workload));
+  }
+
+  boolean isJob() {
+    return workload.kind() == ObjectKind.JOB;
+  }
+
+  long desired() {
+    return workload.kind() == ObjectKind.DAEMON_SET
+        ? workload.number("status", "desiredNumberScheduled")
+        : workload.number("spec", isJob() ? "completions" : "replicas");
+  }
+
+  long readyPods() {
+    return isJob()
+        ? workload.number("status", "succeeded")
+        : pods.stream().filter(pod -> pod.condition("Ready", "True").isPresent()).count();
+  }
+
+  boolean hasStarted() {
+    return isReady()
+        || pods.stream().anyMatch(pod -> pod.text("status", "phase").matches("Running|Succeeded"));
+  }
+
+  /** Returns whether the rollout has finished, or the Job has completed. */
+  boolean isReady() {
+    if (isJob()) {
+      return workload.condition("Complete", "True").isPresent();
+    }
+    Stream<String> fields =
+        workload.kind() == ObjectKind.DAEMON_SET
+            ? Stream.of("updatedNumberScheduled", "numberAvailable")
+            : Stream.of("replicas", "updatedReplicas", "availableReplicas");
+    return workload.number("status", "observedGeneration")
+            >= workload.number("metadata", "generation")
+        && readyPods() >= desired()
+        && fields.allMatch(field -> workload.number("status", field) == desired());
+  }
+
+  /** Returns whether waiting longer is unlikely to help. */
+  boolean hasFailed() {
+    return workload.condition("Failed", "True").isPresent() || !failedPods().isEmpty();
+  }
+
+  List<ProjectObject> failedPods() {
+    return pods.stream().filter(pod -> containers(pod).anyMatch(ServiceStatus::isFailing)).toList();
+  }
+
+  private static boolean isFailing(JsonObject container) {
+    return FATAL_REASONS.contains(waitingReason(container))
+        || (container.integer("restartCount", 0) >= MAX_RESTARTS
+            && !container.bool("ready")
+            && container.at("state", "running") == null);
+  }
+
+  /** Returns the IDs of the containers that run but do not pass their health check. */
+  List<String> unhealthyContainers() {
+    return pods.stream()
+        .flatMap(pod -> pod.objects("status", "containerStatuses").stream())
+        .filter(container ->
+            !isJob() && !container.bool("ready") && container.at("state", "running") != null)
+        .map(container -> container.string("containerID", ""))
+        .toList();
+  }
+
+  String describe() {
+    if (isReady()) {
+      return isJob() ? "completed" : "ready";
+    }
+    Stream<String> conditions =
+        Stream.concat(
+                workload.condition("ReplicaFailure", "True").stream(),
+                pods.stream().flatMap(pod -> pod.condition("PodScheduled", "False").stream()))
+            .map(condition -> condition.string("message", ""));
+    return Stream.of(
+            pods.stream().flatMap(ServiceStatus::containers).map(this::problem),
+            conditions,
+            pods.stream().map(pod -> pod.text("status", "message")))
+        .flatMap(messages -> messages)
+        .filter(message -> !message.isEmpty())
+        .findFirst()
+        .orElse(
+            unhealthyContainers().isEmpty()
+                ? (hasStarted() ? "running" : "starting")
+                : "waiting for the health check");
+  }
+
+  private String problem(JsonObject container) {
+    String reason = waitingReason(container);
+    JsonObject exit =
+        container.objectAt(reason.equals("CrashLoopBackOff") ? "lastState" : "state", "terminated");
+    boolean copiesFiles = ObjectNames.COPY_CONTAINER.equals(container.string("name"));
+    String problem;
+    if (exit == null) {
+      String message = container.stringAt("state", "waiting", "message");
+      problem = message == null ? "" : reason + ": " + message;
+    } else if (exit.integer("exitCode", 0) == 0) {
+      return copiesFiles || isJob()
+          ? ""
+          : "exited with code 0; to run it once, set deploy.mode to replicated-job";
+    } else {
+      problem =
+          "exited with code %d (%s) %s"
+              .formatted(
+                  exit.integer("exitCode", 0),
+                  exit.string("reason", ""),
+                  exit.string("message", ""))
+              .strip();
+    }
+    return copiesFiles && (exit != null || reason.equals("RunContainerError"))
+        ? "cannot fill its volumes; if the image has no sh, ls or cp, mount them with nocopy: "
+            + problem
+        : problem;
+  }
+
+  private static String waitingReason(JsonObject container) {
+    return Objects.toString(container.stringAt("state", "waiting", "reason"), "");
+  }
+
+  private static Stream<JsonObject> containers(ProjectObject pod) {
+    return Stream.of("initContainerStatuses", "containerStatuses")
+        .flatMap(field -> pod.objects("status", field).stream());
+  }
+}

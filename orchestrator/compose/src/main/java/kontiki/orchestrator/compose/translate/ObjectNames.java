@@ -1,0 +1,50 @@
+package kontiki.orchestrator.compose.translate;
+
+import java.util.List;
+import java.util.Locale;
+import kontiki.orchestrator.api.value.Sha256;
+
+/** The names and labels of a project's objects. */
+public final class ObjectNames {
+  public static final String PROJECT_LABEL = "compose.kontiki.io/project";
+  public static final String SERVICE_LABEL = "compose.kontiki.io/service";
+
+  /** Distinguishes the pods of the current template from older ones. */
+  public static final String TEMPLATE_HASH_ANNOTATION = "compose.kontiki.io/template-hash";
+
+  /** The init container that copies an image's files into new volumes. */
+  public static final String COPY_CONTAINER = "copy-image-files";
+
+  private static final int MAX_LENGTH = 63;
+
+  private ObjectNames() {}
+
+  public static String namespace(String project) {
+    return project.replace('_', '-');
+  }
+
+  /** Returns the name itself if it is an RFC 1035 label, or else a similar one that is. */
+  public static String dnsLabel(String name) {
+    String label =
+        name.toLowerCase(Locale.ROOT)
+            .replaceAll("[^a-z0-9]", "-")
+            .replaceFirst("^(?![a-z])", "x-")
+            .replaceFirst("-$", "-x");
+    return label.length() <= MAX_LENGTH
+        ? label
+        : label.substring(0, MAX_LENGTH - 9) + "-" + hash(name);
+  }
+
+  static String hash(String content) {
+    return Sha256.hex(content).substring(0, 8);
+  }
+
+  /** Returns a label selector for the given services, or for the project if there are none. */
+  public static String selector(String project, List<String> services) {
+    String names = String.join(",", services.stream().map(ObjectNames::dnsLabel).toList());
+    return PROJECT_LABEL
+        + "="
+        + project
+        + (services.isEmpty() ? "" : "," + SERVICE_LABEL + " in (" + names + ")");
+  }
+}

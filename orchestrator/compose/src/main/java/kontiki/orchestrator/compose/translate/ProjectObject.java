@@ -1,0 +1,46 @@
+package kontiki.orchestrator.compose.translate;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+
+/** An API object of a project, either as translated or as read from the cluster. */
+public record ProjectObject(ObjectKind kind, JsonObject json) {
+  public String name() {
+    return text("metadata", "name");
+  }
+
+  /** Returns the service that the object belongs to, or an empty string for a PVC. */
+  public String service() {
+    return text("metadata", "labels", ObjectNames.SERVICE_LABEL);
+  }
+
+  /** Returns the kind and name, which identify the object in its project. */
+  public String id() {
+    return kind + " " + name();
+  }
+
+  /** Returns an empty string for a missing field. */
+  public String text(String... path) {
+    return Objects.toString(json.stringAt(path), "");
+  }
+
+  /** Returns 0 for a missing field. */
+  public long number(String... path) {
+    return Objects.requireNonNullElse(json.integerAt(path), 0L);
+  }
+
+  /** Returns an empty list for a missing field. */
+  public List<JsonObject> objects(String... path) {
+    return json.at(path) instanceof JsonArray items ? items.objects() : List.of();
+  }
+
+  public Optional<JsonObject> condition(String type, String status) {
+    return objects("status", "conditions").stream()
+        .filter(condition ->
+            type.equals(condition.string("type")) && status.equals(condition.string("status")))
+        .findFirst();
+  }
+}

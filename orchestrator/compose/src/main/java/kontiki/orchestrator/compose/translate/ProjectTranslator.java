@@ -1,0 +1,157 @@
+package kontiki.orchestrator.compose.translate;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.compose.load.ComposeNode;
+import kontiki.orchestrator.compose.load.ComposeProject;
+import kontiki.orchestrator.compose.load.KeySchema;
+
+/** Translates a project. The same files and options always give the same objects. */
+public final class ProjectTranslator {
+  /**
+   * The choices that a Compose file does not make.
+   *
+   * @param volumeSize the storage that each PVC requests
+   * @param imageIds the IDs of built images by name, so that a new build replaces the pods
+   */
+  public record Options(BindMounts bindMounts, String volumeSize, Map<String, String> imageIds) {}
+
+  /** How the pods get the files of bind mounts. */
+  public enum BindMounts {
+    /** The nodes run on this host, and mount the files themselves. */
+    LOCAL,
+    /** The user provides the same paths on the nodes. */
+    HOST,
+    /** Files in the project directory are copied into Secrets. */
+    COPY
+  }
+
+  private ProjectTranslator() {}
+
+  /** Returns the services in start order. Do not apply them if {@code diagnostics} has errors. */
+  public static List<ServicePlan> translate(
+      ComposeProject project, Options options, Diagnostics diagnostics) {
+    reportUnsupported(project.model(), KeySchema.ROOT, diagnostics);
+    checkUnique(project.allServices(), ObjectNames::dnsLabel, diagnostics);
+    checkUnique(
+        project.model().get("volumes"),
+        key -> VolumeTranslator.objectName(project, "volumes", key),
+        diagnostics);
+    Map<String, String> serviceOwners = new HashMap<>();
+    project
+        .allServices()
+        .entries()
+        .keySet()
+        .forEach(key -> serviceOwners.put(ObjectNames.dnsLabel(key), key));
+    List<ServicePlan> plans = new ArrayList<>();
+    for (String key : project.services().keySet()) {
+      plans.add(service(new ServiceContext(project, key, options, diagnostics), serviceOwners));
+    }
+    return plans;
+  }
+
+  public static JsonObject namespace(String project) {
+    return JsonObject.of(
+        "apiVersion",
+        "v1",
+        "kind",
+        "Namespace",
+        "metadata",
+        JsonObject.of("name", ObjectNames.namespace(project)));
+  }
+
+  private static ServicePlan service(ServiceContext service, Map<String, String> serviceOwners) {
+    JsonObject container = ContainerTranslator.translate(service);
+    JsonObject pod = PodTranslator.translate(service, container);
+    VolumeTranslator volumes = new VolumeTranslator(service, pod, container);
+    volumes.translate();
+    PortTranslator ports = new PortTranslator(service, serviceOwners);
+    ports.translate(container);
+    List<ProjectObject> supporting = new ArrayList<>(volumes.objects());
+    NetworkPolicyTranslator.translate(service, ports.publicPorts()).ifPresent(supporting::add);
+    supporting.addAll(ports.services());
+    ServicePlan.Startup startup =
+        new ServicePlan.Startup(
+            dependencies(service),
+            ContainerTranslator.healthTimeout(service.get("healthcheck")),
+            service.get("deploy", "update_config", "failure_action").is("rollback"));
+    return new ServicePlan(
+        WorkloadTranslator.translate(service, pod),
+        supporting,
+        volumes.external(),
+        ports.privatePorts(),
+        startup);
+  }
+
+  private static List<ServicePlan.Dependency> dependencies(ServiceContext service) {
+    List<ServicePlan.Dependency> dependencies = new ArrayList<>();
+    service
+        .get("depends_on")
+        .entries()
+        .forEach((key, dependency) -> {
+          ComposeNode other = service.project().services().get(key);
+          if (other == null) {
+            return;
+          }
+          ComposeNode condition = dependency.get("condition");
+          if (condition.is("service_healthy")
+              && !ContainerTranslator.hasTest(other.get("healthcheck"))) {
+            service
+                .diagnostics()
+                .warn(
+                    condition,
+                    key
+                        + " has no healthcheck test, and an image's HEALTHCHECK is not run, so it"
+                        + " is healthy once it runs");
+          }
+          dependencies.add(
+              new ServicePlan.Dependency(
+                  ObjectNames.dnsLabel(key),
+                  !condition.is("service_started"),
+                  dependency.get("required").isTrue()));
+        });
+    return dependencies;
+  }
+
+  private static void reportUnsupported(
+      ComposeNode node, KeySchema schema, Diagnostics diagnostics) {
+    if (!node.isSet() || new JsonObject().equals(node.toJson(text -> text))) {
+      return;
+    }
+    switch (schema.support()) {
+      case WARN -> {
+        // A link implies "restart", which the user did not write.
+        if (!node.location().key().equals("links")) {
+          diagnostics.ignore(node, schema.reason());
+        }
+      }
+      case REFUSE -> diagnostics.refuse(node, schema.reason());
+      case TRANSLATE -> {
+        BiConsumer<String, ComposeNode> visit =
+            (key, child) ->
+                schema.child(key).ifPresent(type -> reportUnsupported(child, type, diagnostics));
+        node.entries().forEach(visit);
+        node.items().forEach(item -> visit.accept("*", item));
+      }
+    }
+  }
+
+  private static void checkUnique(
+      ComposeNode section, UnaryOperator<String> objectName, Diagnostics diagnostics) {
+    Map<String, String> keys = new HashMap<>();
+    section
+        .entries()
+        .forEach((key, node) -> {
+          String other = keys.put(objectName.apply(key), key);
+          if (other != null) {
+            diagnostics.refuse(
+                node, "it would have the same object name as '" + other + "'; rename one of them");
+          }
+        });
+  }
+}

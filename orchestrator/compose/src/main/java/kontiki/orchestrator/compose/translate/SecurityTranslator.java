@@ -1,0 +1,90 @@
+package kontiki.orchestrator.compose.translate;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.compose.load.ComposeNode;
+
+/** Translates a service's user and privileges. A restriction that cannot be kept is refused. */
+final class SecurityTranslator {
+  private SecurityTranslator() {}
+
+  static void translate(ServiceContext service, JsonObject pod, JsonObject container) {
+    // Docker applies its seccomp profile by default, and Kubernetes does not.
+    JsonObject podContext =
+        pod.ensureObject("securityContext")
+            .put("seccompProfile", JsonObject.of("type", "RuntimeDefault"));
+    for (ComposeNode group : service.get("group_add").items()) {
+      id(service, group, group.text()).ifPresent(podContext.ensureList("supplementalGroups")::add);
+    }
+    service
+        .get("sysctls")
+        .entries()
+        .forEach((name, value) ->
+            podContext
+                .ensureList("sysctls")
+                .add(JsonObject.of("name", name, "value", value.text())));
+    if (podContext.has("sysctls")) {
+      service
+          .diagnostics()
+          .warn(
+              service.get("sysctls"),
+              "the kubelet rejects the pod unless these sysctls are safe or explicitly allowed");
+    }
+    JsonObject context = new JsonObject();
+    ComposeNode user = service.get("user");
+    if (user.isSet()) {
+      String[] ids = user.text().split(":", 2);
+      id(service, user, ids[0]).ifPresent(id -> context.put("runAsUser", id));
+      if (ids.length == 2) {
+        id(service, user, ids[1]).ifPresent(id -> context.put("runAsGroup", id));
+      }
+    }
+    ContainerTranslator.copy(service.get("privileged"), context, "privileged");
+    ContainerTranslator.copy(service.get("read_only"), context, "readOnlyRootFilesystem");
+    for (String change : List.of("add", "drop")) {
+      for (String capability : service.get("cap_" + change).texts()) {
+        context
+            .ensureObject("capabilities")
+            .ensureList(change)
+            .add(capability.toUpperCase(Locale.ROOT).replaceFirst("^CAP_", ""));
+      }
+    }
+    service.get("security_opt").items().forEach(option -> addOption(service, option, context));
+    if (!context.isEmpty()) {
+      container.put("securityContext", context);
+    }
+  }
+
+  private static Optional<Long> id(ServiceContext service, ComposeNode key, String text) {
+    if (text.matches("root|[0-9]{1,10}")) {
+      return Optional.of(text.equals("root") ? 0 : Long.parseLong(text));
+    }
+    service
+        .diagnostics()
+        .refuse(
+            key,
+            "a pod needs numeric IDs such as 999:999; run 'id NAME' in the image to find them");
+    return Optional.empty();
+  }
+
+  private static void addOption(ServiceContext service, ComposeNode option, JsonObject context) {
+    switch (option.text().replace('=', ':')) {
+      case "no-new-privileges", "no-new-privileges:true" ->
+          context.put("allowPrivilegeEscalation", false);
+      case "no-new-privileges:false" -> context.put("allowPrivilegeEscalation", true);
+      case "seccomp:unconfined" ->
+          context.put("seccompProfile", JsonObject.of("type", "Unconfined"));
+      case "apparmor:unconfined" ->
+          context.put("appArmorProfile", JsonObject.of("type", "Unconfined"));
+      case "label:disable" ->
+          service.diagnostics().ignore(option, "the container keeps its SELinux label");
+      default ->
+          service
+              .diagnostics()
+              .refuse(
+                  option, "remove it, use 'convert', and set the profile in the securityContext");
+    }
+  }
+}

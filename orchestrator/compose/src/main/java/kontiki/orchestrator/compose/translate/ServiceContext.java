@@ -1,0 +1,70 @@
+package kontiki.orchestrator.compose.translate;
+
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Names;
+import kontiki.orchestrator.compose.load.ComposeNode;
+import kontiki.orchestrator.compose.load.ComposeProject;
+
+/** One service, and what its translators need to know about the project. */
+record ServiceContext(
+    ComposeProject project,
+    String key,
+    ProjectTranslator.Options options,
+    Diagnostics diagnostics) {
+  ComposeNode get(String... path) {
+    return project.allServices().get(key).get(path);
+  }
+
+  String name() {
+    return ObjectNames.dnsLabel(key);
+  }
+
+  long replicas() {
+    return get("deploy", "replicas").or(get("scale")).integer(1);
+  }
+
+  ObjectKind workloadKind() {
+    boolean awaited =
+        project.allServices().entries().values().stream()
+            .anyMatch(other ->
+                other.get("depends_on", key, "condition").is("service_completed_successfully"));
+    if (awaited || get("deploy", "mode").is("replicated-job")) {
+      return ObjectKind.JOB;
+    }
+    return get("deploy", "mode").is("global") ? ObjectKind.DAEMON_SET : ObjectKind.DEPLOYMENT;
+  }
+
+  /** Returns whether several pods can serve at once, at least during an update. */
+  boolean isReplicated() {
+    return workloadKind() != ObjectKind.JOB
+        && (replicas() > 1
+            || get("deploy", "mode").is("global")
+            || get("deploy", "update_config").isSet());
+  }
+
+  JsonObject labels() {
+    return JsonObject.of(
+        ObjectNames.PROJECT_LABEL, project.name(), ObjectNames.SERVICE_LABEL, name());
+  }
+
+  /** Creates an object with the service's labels and one top-level field. */
+  ProjectObject newObject(ObjectKind kind, String name, String field, JsonObject content) {
+    JsonObject metadata =
+        JsonObject.of(
+            "name", name, "namespace", ObjectNames.namespace(project.name()), "labels", labels());
+    return new ProjectObject(kind, kind.newObject().put("metadata", metadata).put(field, content));
+  }
+
+  /** Adds Docker labels as annotations, because their values are free text. */
+  void annotate(JsonObject object, ComposeNode labels) {
+    labels
+        .entries()
+        .forEach((name, value) -> {
+          if (Names.qualifiedName(name).isEmpty()) {
+            object.ensureObject("metadata").ensureObject("annotations").put(name, value.text());
+          } else {
+            diagnostics.ignore(value, "the label is not a valid annotation name");
+          }
+        });
+  }
+}

@@ -1,0 +1,39 @@
+package kontiki.orchestrator.compose.translate;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The objects of one service, and how {@code up} starts it.
+ *
+ * @param supporting the objects that must exist before the workload; PVCs may be shared
+ * @param external objects that the user must have created
+ * @param privatePorts the TCP ports that are not published because of their host address, as
+ *     LOCAL:TARGET
+ */
+public record ServicePlan(
+    ProjectObject workload,
+    List<ProjectObject> supporting,
+    List<ProjectObject> external,
+    List<String> privatePorts,
+    Startup startup) {
+  /** A service that must have started or, with {@code needsReady}, be healthy or complete. */
+  public record Dependency(String service, boolean needsReady, boolean required) {}
+
+  /**
+   * When a service starts, and when it has failed.
+   *
+   * @param healthTimeout how long a running container may take to pass its health check
+   * @param rollback whether to restore the previous pod template after a failed update
+   */
+  public record Startup(List<Dependency> dependencies, Duration healthTimeout, boolean rollback) {}
+
+  public String name() {
+    return workload.name();
+  }
+
+  public List<ProjectObject> objects() {
+    return Stream.concat(supporting.stream(), Stream.of(workload)).toList();
+  }
+}

@@ -1,0 +1,333 @@
+package kontiki.orchestrator.compose.translate;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Names;
+import kontiki.orchestrator.compose.load.ComposeNode;
+import kontiki.orchestrator.compose.load.ComposeProject;
+import kontiki.orchestrator.compose.load.ProjectFiles;
+import kontiki.orchestrator.compose.load.ScalarTypes;
+
+/** Adds one service's volumes, secrets and configs to its pod. Not thread-safe. */
+final class VolumeTranslator {
+  /** Takes pairs of an image directory and a volume, and fills empty volumes as Docker does. */
+  private static final String COPY_SCRIPT =
+      """
+      while [ $# -gt 0 ]; do
+        files=$(ls -A "$2")
+        if [ -d "$1" ] && [ -z "${files#lost+found}" ]; then cp -a "$1/." "$2"; fi
+        shift 2
+      done
+      """;
+
+  private final ServiceContext service;
+  private final Diagnostics diagnostics;
+  private final JsonObject pod;
+  private final JsonObject container;
+  private final Map<JsonObject, String> volumeNames = new HashMap<>();
+  private final Map<String, JsonObject> mounts = new TreeMap<>(); // parents before their children
+  private final List<JsonObject> mountsToFill = new ArrayList<>();
+  private final List<ProjectObject> objects = new ArrayList<>();
+  private final List<ProjectObject> external = new ArrayList<>();
+
+  VolumeTranslator(ServiceContext service, JsonObject pod, JsonObject container) {
+    this.service = service;
+    this.diagnostics = service.diagnostics();
+    this.pod = pod;
+    this.container = container;
+  }
+
+  /** Returns the name of a top-level resource, without the default prefix of the project. */
+  static String objectName(ComposeProject project, String section, String key) {
+    ComposeNode resource = project.model().get(section, key);
+    boolean hasDefaultName =
+        !resource.get("external").isTrue() && resource.get("name").is(project.name() + "_" + key);
+    String name = hasDefaultName ? key : resource.get("name").text();
+    return Names.dnsSubdomain(name).isEmpty() ? name : ObjectNames.dnsLabel(name);
+  }
+
+  List<ProjectObject> objects() {
+    return objects;
+  }
+
+  List<ProjectObject> external() {
+    return external;
+  }
+
+  void translate() {
+    for (ComposeNode mount : service.get("volumes").items()) {
+      String target = mount.get("target").text();
+      switch (mount.get("type").text()) {
+        case "volume" -> addVolume(mount, target);
+        case "bind" -> addBindMount(mount, target);
+        case "tmpfs" -> addMemory(mount, target, mount.get("tmpfs", "size").text());
+        default -> diagnostics.refuse(mount.get("type"), "use volume, bind or tmpfs");
+      }
+    }
+    service.get("tmpfs").items().forEach(this::addTmpfs);
+    if (service.get("shm_size").isSet()) {
+      addMemory(service.get("shm_size"), "/dev/shm", service.get("shm_size").text());
+    }
+    service
+        .get("secrets")
+        .items()
+        .forEach(secret -> addFile(secret, "secrets", ObjectKind.SECRET, "/run/secrets/"));
+    service
+        .get("configs")
+        .items()
+        .forEach(config -> addFile(config, "configs", ObjectKind.CONFIG_MAP, "/"));
+    mounts.values().forEach(mount -> container.ensureList("volumeMounts").add(mount));
+    if (!mountsToFill.isEmpty()) {
+      pod.ensureList("initContainers").add(copyContainer());
+    }
+  }
+
+  /** Adds a volume, unless the pod already has it, and returns its new mount. */
+  private JsonObject mount(ComposeNode key, String target, String type, JsonObject source) {
+    JsonArray volumes = pod.ensureList("volumes");
+    String fresh = "volume-" + volumes.size();
+    String name = type.equals("emptyDir") ? fresh : volumeNames.computeIfAbsent(source, _ -> fresh);
+    if (name.equals(fresh)) {
+      volumes.add(JsonObject.of("name", name, type, source));
+    }
+    JsonObject mount = JsonObject.of("name", name, "mountPath", target);
+    ContainerTranslator.copy(key.get("read_only"), mount, "readOnly");
+    if (!target.startsWith("/") || mounts.put(target, mount) != null) {
+      throw key.error("the target must be an absolute path that no other mount has");
+    }
+    return mount;
+  }
+
+  private void addVolume(ComposeNode key, String target) {
+    JsonObject mount;
+    if (key.get("source").isSet()) {
+      mount = mount(key, target, "persistentVolumeClaim", JsonObject.of("claimName", addPvc(key)));
+    } else {
+      diagnostics.warn(
+          key, "an anonymous volume is deleted with its pod; name it to keep its data");
+      mount = mount(key, target, "emptyDir", new JsonObject());
+    }
+    ContainerTranslator.copy(key.get("volume", "subpath"), mount, "subPath");
+    if (!key.get("volume", "nocopy").isTrue() && !mount.has("subPath")) {
+      mountsToFill.add(mount);
+    }
+  }
+
+  private String addPvc(ComposeNode mount) {
+    String key = mount.get("source").text();
+    ComposeNode volume = service.project().model().get("volumes", key);
+    if (!volume.get("driver").text("local").equals("local")) {
+      diagnostics.refuse(
+          volume.get("driver"), "create a PVC for this storage, and mark the volume as external");
+    }
+    JsonObject spec = JsonObject.of("accessModes", List.of("ReadWriteOnce"));
+    spec.ensureObject("resources")
+        .ensureObject("requests")
+        .put("storage", service.options().volumeSize());
+    ProjectObject pvc =
+        service.newObject(
+            ObjectKind.PVC, objectName(service.project(), "volumes", key), "spec", spec);
+    pvc.json().ensureObject("metadata").ensureObject("labels").remove(ObjectNames.SERVICE_LABEL);
+    service.annotate(pvc.json(), volume.get("labels"));
+    if (volume.get("external").isTrue()) {
+      external.add(pvc);
+      return pvc.name();
+    }
+    objects.add(pvc);
+    if (service.workloadKind() == ObjectKind.DAEMON_SET) {
+      diagnostics.refuse(
+          mount, "a global service cannot have a separate PVC on each node; use a bind mount");
+    } else if (service.replicas() > 1) {
+      diagnostics.warn(mount, "all replicas share this volume, so they must run on one node");
+    }
+    return pvc.name();
+  }
+
+  private void addBindMount(ComposeNode key, String target) {
+    Path source = Path.of(key.get("source").text()).normalize();
+    ProjectTranslator.BindMounts mode = service.options().bindMounts();
+    if (mode == ProjectTranslator.BindMounts.COPY
+        && source.startsWith(service.project().directory())) {
+      addCopy(key, target);
+      return;
+    }
+    JsonObject hostPath = JsonObject.of("path", source.toString());
+    if (source.endsWith("docker.sock")) {
+      diagnostics.warn(key, "this needs Docker on the node, and Docker's API does not show pods");
+      hostPath.put("type", "Socket");
+    } else if (mode != ProjectTranslator.BindMounts.LOCAL) {
+      diagnostics.warn(key, source + " must exist on the node that runs the pod");
+    } else if (Files.notExists(source)) {
+      if (!key.get("bind").isSet() || key.get("bind", "create_host_path").isFalse()) {
+        throw key.error(source + " does not exist; create it, or set bind.create_host_path");
+      }
+      // The container runtime creates the directory. A hostPath type would change the pod template
+      // once it exists.
+      diagnostics.warn(key, source + " does not exist, and is created as an empty directory");
+    }
+    JsonObject mount = mount(key, target, "hostPath", hostPath);
+    ComposeNode propagation = key.get("bind", "propagation");
+    if (propagation.text().endsWith("slave")) {
+      mount.put("mountPropagation", "HostToContainer");
+    } else if (propagation.text().endsWith("shared")) {
+      mount.put("mountPropagation", "Bidirectional");
+      if (!service.get("privileged").isTrue()) {
+        diagnostics.refuse(propagation, "shared propagation needs privileged: true");
+      }
+    }
+  }
+
+  /** Uses a Secret, because a project directory often contains keys and passwords. */
+  private void addCopy(ComposeNode key, String target) {
+    CopiedFiles files = CopiedFiles.read(key, service.project().directory());
+    diagnostics.warn(
+        key, "the pod gets a read-only copy of these files; run 'up' again after you change them");
+    if (service.get("volumes").items().stream()
+        .anyMatch(other -> other.get("target").text().startsWith(target + "/"))) {
+      diagnostics.refuse(
+          key, "a copied directory cannot contain another mount; put the files in the image");
+    }
+    String name = addContent(ObjectKind.SECRET, "files", "data", files.data()).name();
+    JsonObject mount =
+        mount(key, target, "secret", JsonObject.of("secretName", name, "items", files.items()))
+            .put("readOnly", true);
+    if (!files.isDirectory()) {
+      mount.put("subPath", CopiedFiles.KEY);
+    }
+  }
+
+  private void addTmpfs(ComposeNode key) {
+    List<String> parts = List.of(key.text().split("[:,]", -1));
+    String size = "";
+    for (String option : parts.subList(1, parts.size())) {
+      if (option.startsWith("size=")) {
+        size = ScalarTypes.bytes(option.substring("size=".length()), key.location());
+      } else {
+        diagnostics.warn(key, "options other than size are ignored");
+      }
+    }
+    addMemory(key, parts.getFirst(), size);
+  }
+
+  private void addMemory(ComposeNode key, String target, String size) {
+    JsonObject emptyDir = JsonObject.of("medium", "Memory");
+    mount(key, target, "emptyDir", size.isEmpty() ? emptyDir : emptyDir.put("sizeLimit", size));
+  }
+
+  private void addFile(ComposeNode reference, String section, ObjectKind kind, String directory) {
+    String key = reference.get("source").text();
+    ComposeNode resource = service.project().model().get(section, key);
+    String name = objectName(service.project(), section, key);
+    boolean secret = kind == ObjectKind.SECRET;
+    ProjectObject object;
+    if (resource.get("external").isTrue()) {
+      object = service.newObject(kind, name, "data", new JsonObject());
+      external.add(object);
+    } else {
+      byte[] bytes = content(resource);
+      String text = new String(bytes, UTF_8);
+      boolean plain = !secret && Arrays.equals(bytes, text.getBytes(UTF_8));
+      object =
+          addContent(
+              kind,
+              name,
+              secret || plain ? "data" : "binaryData",
+              JsonObject.of(
+                  CopiedFiles.KEY, plain ? text : Base64.getEncoder().encodeToString(bytes)));
+      service.annotate(object.json(), resource.get("labels"));
+    }
+    JsonObject item =
+        JsonObject.of(
+            "key",
+            CopiedFiles.KEY,
+            "path",
+            CopiedFiles.KEY,
+            "mode",
+            Integer.parseInt(reference.get("mode").text("0444"), 8));
+    JsonObject source =
+        JsonObject.of(secret ? "secretName" : "name", object.name(), "items", List.of(item));
+    String target = reference.get("target").text(key);
+    mount(
+            reference,
+            target.startsWith("/") ? target : directory + target,
+            secret ? "secret" : "configMap",
+            source)
+        .put("subPath", CopiedFiles.KEY)
+        .put("readOnly", true);
+  }
+
+  private byte[] content(ComposeNode resource) {
+    if (Stream.of("file", "environment", "content").filter(key -> resource.get(key).isSet()).count()
+        != 1) {
+      throw resource.error("expected exactly one of file, environment, content and external");
+    }
+    if (resource.get("file").isSet()) {
+      return ProjectFiles.read(Path.of(resource.get("file").text()), resource.get("file"));
+    }
+    ComposeNode variable = resource.get("environment");
+    String text =
+        variable.isSet()
+            ? service.project().variables().get(variable.text())
+            : resource.get("content").text();
+    if (text == null) {
+      throw variable.error("the variable is not set; export it, or add it to .env");
+    }
+    return text.getBytes(UTF_8);
+  }
+
+  /** The name depends on the content, so a change replaces the pods and can be rolled back. */
+  private ProjectObject addContent(ObjectKind kind, String name, String field, JsonObject data) {
+    String prefix = service.name() + "." + ObjectNames.dnsLabel(name);
+    ProjectObject object =
+        service.newObject(
+            kind,
+            prefix + "-" + ObjectNames.hash(service.project().name() + prefix + data),
+            field,
+            data);
+    objects.add(object);
+    return object;
+  }
+
+  private JsonObject copyContainer() {
+    List<String> command = new ArrayList<>(List.of("sh", "-ec", COPY_SCRIPT, "sh"));
+    List<JsonObject> targets = new ArrayList<>();
+    for (JsonObject mount : mountsToFill) {
+      String path = "/.kontiki-volume-" + targets.size();
+      command.addAll(List.of(mount.string("mountPath", ""), path));
+      targets.add(JsonObject.of("name", mount.get("name"), "mountPath", path));
+    }
+    // Only root can keep the owners of the files.
+    JsonObject security =
+        JsonObject.of(
+            "runAsUser",
+            0,
+            "allowPrivilegeEscalation",
+            false,
+            "capabilities",
+            JsonObject.of(
+                "drop",
+                List.of("ALL"),
+                "add",
+                List.of("CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID")));
+    JsonObject copier = JsonObject.of("name", ObjectNames.COPY_CONTAINER);
+    Stream.of("image", "imagePullPolicy", "resources")
+        .filter(container::has)
+        .forEach(field -> copier.put(field, JsonObject.deepCopyOf(container.get(field))));
+    return copier
+        .put("command", command.stream().map(ContainerTranslator::escape).toList())
+        .put("securityContext", security)
+        .put("volumeMounts", targets);
+  }
+}

@@ -1,0 +1,45 @@
+package kontiki.orchestrator.compose.run;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Objects;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.compose.translate.ObjectKind;
+import kontiki.orchestrator.compose.translate.ProjectObject;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ServiceStatusTest {
+  private static ProjectObject object(ObjectKind kind, String yaml) {
+    return new ProjectObject(
+        kind,
+        (JsonObject)
+            Objects.requireNonNull(
+                Yaml.parseAll(yaml.getBytes(UTF_8), JsonLimits.TRUSTED).getFirst()));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          state: {waiting: {reason: ContainerCreating}}                  | false | starting
+          state: {waiting: {reason: ImagePullBackOff, message: denied}}  | true  | ImagePullBackOff: denied
+          restartCount: 5, state: {running: {}}                          | false | waiting for the health check
+          restartCount: 1, state: {terminated: {exitCode: 7}}            | false | exited with code 7
+          restartCount: 3, state: {terminated: {exitCode: 0}}            | true  | replicated-job
+          name: copy-image-files, state: {terminated: {exitCode: 128}}   | false | nocopy
+          """)
+  void explainsAContainer(String container, boolean failed, String description) {
+    ServiceStatus status =
+        new ServiceStatus(
+            object(ObjectKind.DEPLOYMENT, "spec: {replicas: 1}"),
+            List.of(object(ObjectKind.POD, "status: {containerStatuses: [{" + container + "}]}")));
+    assertThat(status.hasFailed()).isEqualTo(failed);
+    assertThat(status.describe()).contains(description);
+  }
+}

@@ -1,0 +1,5 @@
+services:
+  base:
+    build: ./src
+    environment: {A: base, B: base}
+    volumes: [./conf:/conf]
