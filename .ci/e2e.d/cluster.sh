@@ -24,6 +24,7 @@ cluster() {
   workloads
   storage
   ingress_and_load_balancer
+  compose_stack
   ctl_verbs
   log_search
   images_and_registries
