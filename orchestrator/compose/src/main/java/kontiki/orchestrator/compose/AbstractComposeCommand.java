@@ -51,6 +51,10 @@ abstract class AbstractComposeCommand implements Callable<Integer> {
     return parent.projectName(this::warn);
   }
 
+  final List<String> externalPvcNames() {
+    return parent.externalVolumes(this::warn).stream().map(ObjectNames::resourceName).toList();
+  }
+
   final ProjectClient connect(KubeconfigOptions kubeconfig, String project) throws IOException {
     return new ProjectClient(
         new CtlApiConnection(kubeconfig.load(), ObjectNames.namespace(project), this::warn),

@@ -87,4 +87,9 @@ public final class ComposeCommand implements Runnable {
   String projectName(Consumer<String> warnings) {
     return name == null ? loader(warnings).name() : ProjectLoader.checkName(name);
   }
+
+  /** With only {@code -p}, no file is read. */
+  List<String> externalVolumes(Consumer<String> warnings) {
+    return name != null && files.isEmpty() ? List.of() : loader(warnings).externalVolumes();
+  }
 }

@@ -2,6 +2,7 @@ package kontiki.orchestrator.compose;
 
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.compose.run.ProjectClient;
@@ -31,6 +32,7 @@ final class ComposeDownCommand extends AbstractComposeCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    List<String> external = volumes ? externalPvcNames() : List.of();
     try (ProjectClient client = connect(kubeconfig, projectName())) {
       ProjectRemover remover =
           new ProjectRemover(client, InstantSource.system(), timeout.duration(), out());
@@ -40,7 +42,7 @@ final class ComposeDownCommand extends AbstractComposeCommand {
       }
       remover.removeServices(services);
       if (volumes) {
-        remover.removeVolumes();
+        remover.removeVolumesExcept(external);
       } else {
         remover
             .volumes()

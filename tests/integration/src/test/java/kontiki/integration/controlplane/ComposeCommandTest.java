@@ -83,6 +83,9 @@ class ComposeCommandTest {
     String external = WITH_VOLUME + "volumes: {data: {external: true}}";
     assertThat(up(1, external)).contains("the external PersistentVolumeClaim data does not exist");
     up(0, WITH_VOLUME + "volumes: {data: {}}");
+    Files.writeString(file, external);
+    run(0, "compose -f " + file + " -p " + project + " down --volumes");
+    assertThat(names("pvc")).hasSize(1);
     up(0, external);
     down("--volumes");
     assertThat(names("pvc")).hasSize(1);

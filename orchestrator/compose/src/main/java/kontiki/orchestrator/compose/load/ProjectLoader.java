@@ -88,19 +88,31 @@ public final class ProjectLoader {
 
   /** Loads the given services and their dependencies, or else all that the profiles enable. */
   public ComposeProject load(List<String> services) {
-    String name = name();
-    variables.put(NAME_VARIABLE, name);
-    ComposeNode merged = reader.read(files, directory, variables, 0);
+    ComposeNode model = readModel();
     List<String> profiles =
         options.profiles().isEmpty()
             ? split(variables.getOrDefault("COMPOSE_PROFILES", ""), ",")
             : options.profiles();
-    ComposeNode model = ModelDefaults.apply(merged.with("name", name));
+
     return new ComposeProject(
         ServiceSelector.select(model, profiles, services),
         directory,
         Map.copyOf(variables),
         model.get("services"));
+  }
+
+  /** Returns the names of all external volumes, whichever services and profiles use them. */
+  public List<String> externalVolumes() {
+    return readModel().get("volumes").entries().values().stream()
+        .filter(volume -> volume.get("external").isTrue())
+        .map(volume -> volume.get("name").text())
+        .toList();
+  }
+
+  private ComposeNode readModel() {
+    String name = name();
+    variables.put(NAME_VARIABLE, name);
+    return ModelDefaults.apply(reader.read(files, directory, variables, 0).with("name", name));
   }
 
   private static List<String> split(String list, String separator) {

@@ -42,9 +42,10 @@ public record ProjectRemover(
     return client.list(ObjectKind.PVC).stream().map(ProjectObject::name).toList();
   }
 
-  public void removeVolumes() throws InterruptedException {
-    client.list(ObjectKind.PVC).forEach(this::delete);
-    awaitDeletion(ObjectKind.PVC, _ -> true);
+  public void removeVolumesExcept(List<String> kept) throws InterruptedException {
+    Predicate<ProjectObject> selected = pvc -> !kept.contains(pvc.name());
+    client.list(ObjectKind.PVC).stream().filter(selected).forEach(this::delete);
+    awaitDeletion(ObjectKind.PVC, selected);
   }
 
   private void delete(ProjectObject object) {

@@ -2,6 +2,7 @@ package kontiki.orchestrator.compose.translate;
 
 import java.util.List;
 import java.util.Locale;
+import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Sha256;
 
 /** The names and labels of a project's objects. */
@@ -46,5 +47,10 @@ public final class ObjectNames {
         + "="
         + project
         + (services.isEmpty() ? "" : "," + SERVICE_LABEL + " in (" + names + ")");
+  }
+
+  /** Returns the object name for a volume, secret or config. */
+  public static String resourceName(String name) {
+    return Names.dnsSubdomain(name).isEmpty() ? name : dnsLabel(name);
   }
 }

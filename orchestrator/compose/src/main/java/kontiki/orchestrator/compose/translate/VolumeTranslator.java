@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.load.ProjectFiles;
@@ -55,7 +54,7 @@ final class VolumeTranslator {
     boolean hasDefaultName =
         !resource.get("external").isTrue() && resource.get("name").is(project.name() + "_" + key);
     String name = hasDefaultName ? key : resource.get("name").text();
-    return Names.dnsSubdomain(name).isEmpty() ? name : ObjectNames.dnsLabel(name);
+    return ObjectNames.resourceName(name);
   }
 
   List<ProjectObject> objects() {
