@@ -21,23 +21,27 @@ foreign_kubelet() {
   stop_machines
 }
 
-run_on_foreign() { # run_on_foreign LOG COMMAND...: runs in the background until the machine stops
-  in_machine beta setsid -f sh -c 'echo $$ >"/run/$0.pid"; exec "$@"' "$@" </dev/null >>"$work/beta/kontiki/log/$1.log" 2>&1
+run_on_machine() { # run_on_machine MACHINE LOG COMMAND...: runs in the background until the machine stops
+  mkdir -p "$work/upstream-log"
+  in_machine "$1" setsid -f sh -c 'echo $$ >"/run/$0.pid"; exec "$@"' "${@:2}" </dev/null >>"$work/upstream-log/$1-$2.log" 2>&1
 }
-foreign_containerd() { # uses the containerd configuration of the other machine
-  local image own=/var/lib/engine
-  mkdir -p "$work"/beta/{engine/cni,kubelet/conf.d,kontiki/log}
-  sed "s|/var/lib/kontiki/nodes/alpha|$own|; /tls_/d" "$work/alpha/kontiki/nodes/alpha/containerd.toml" >"$work/beta/engine/config.toml"
-  cp -a "$work/alpha/kontiki/nodes/alpha/cni-bin" "$work/beta/engine" || return 1
+guard_sysctls() { # guard_sysctls MACHINE
   # The kubelet writes kernel-wide sysctls. These mounts keep them inside the test machine.
-  in_machine beta sh -ec '
+  in_machine "$1" sh -ec '
     for setting in vm/overcommit_memory vm/panic_on_oom kernel/panic kernel/panic_on_oops kernel/keys/root_maxkeys kernel/keys/root_maxbytes; do
       cat /proc/sys/$setting >/run/${setting##*/}
       mount --bind /run/${setting##*/} /proc/sys/$setting
     done
     sysctl -qw net.ipv4.ip_forward=1 net.bridge.bridge-nf-call-iptables=1
-    touch /run/guarded' || return 1
-  run_on_foreign containerd containerd -c $own/config.toml
+    touch /run/guarded'
+}
+foreign_containerd() { # uses the containerd configuration of the other machine
+  local image own=/var/lib/engine
+  mkdir -p "$work"/beta/{engine/cni,kubelet/conf.d}
+  sed "s|/var/lib/kontiki/nodes/alpha|$own|; /tls_/d" "$work/alpha/kontiki/nodes/alpha/containerd.toml" >"$work/beta/engine/config.toml"
+  cp -a "$work/alpha/kontiki/nodes/alpha/cni-bin" "$work/beta/engine" || return 1
+  guard_sysctls beta || return 1
+  run_on_machine beta containerd containerd -c $own/config.toml
   for image in pause kubia; do
     within 60 in_machine beta ctr -a $own/containerd.sock -n k8s.io images import "$work/alpha/kontiki/images/$image.tar" || return 1
   done
@@ -66,12 +70,12 @@ YAML
 foreign_start() {
   local own=/var/lib/kubelet
   in_machine beta test -e /run/guarded || return 1
-  run_on_foreign kubelet "$KUBELET" --config $own/config.yaml --config-dir $own/conf.d --node-ip 10.201.0.2 \
+  run_on_machine beta kubelet "$KUBELET" --config $own/config.yaml --config-dir $own/conf.d --node-ip 10.201.0.2 \
     --bootstrap-kubeconfig $own/bootstrap.conf --kubeconfig $own/kubelet.conf
 }
 foreign_ready() {
   foreign_start && within 90 kubectl_on_alpha get node beta || return 1
-  run_on_foreign proxy "$kontiki" proxy --kubeconfig /var/lib/kubelet/kubelet.conf --node-name beta --node-ip 10.201.0.2 \
+  run_on_machine beta proxy "$kontiki" proxy --kubeconfig /var/lib/kubelet/kubelet.conf --node-name beta --node-ip 10.201.0.2 \
     --cluster-dns 10.96.0.10 --upstream-dns '' --cni-conf-dir /var/lib/engine/cni
   kubectl_on_alpha wait --for=condition=Ready node/beta --timeout=180s
 }

@@ -125,6 +125,11 @@ public final class CommandTable {
               "kontiki.node.host.command.BackupCommand"),
           new Entry(
               CLUSTER,
+              "migrate",
+              "Take over a kubeadm cluster.",
+              "kontiki.node.host.migrate.MigrateCommand"),
+          new Entry(
+              CLUSTER,
               "secrets",
               "Show and rotate the encryption key for Secrets.",
               "kontiki.node.host.command.SecretsCommand"),

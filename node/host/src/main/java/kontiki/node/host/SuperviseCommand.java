@@ -85,7 +85,9 @@ public final class SuperviseCommand implements Callable<Integer> {
       for (LocalNode node : spec.localNodes()) {
         new KubeletConfigDirectory(spec, node.name()).prepare();
       }
-      SupervisorContainerdSync.start(spec);
+      if (spec.runsNodes()) {
+        SupervisorContainerdSync.start(spec);
+      }
       Supervisor supervisor =
           new Supervisor(spec, new ProcessTopology(spec, pki).processes(), renewal, clock);
       AtomicReference<ClusterSpec> current = new AtomicReference<>(spec);
@@ -97,7 +99,9 @@ public final class SuperviseCommand implements Callable<Integer> {
             network.wake();
             supervisor.updateProcesses(new ProcessTopology(changed, pki).processes());
           };
-      Thread.ofVirtual().name("host-network").start(network::run);
+      if (spec.runsNodes()) {
+        Thread.ofVirtual().name("host-network").start(network::run);
+      }
       Thread.ofVirtual().name("settings").start(new ClusterSpecWatcher(spec, onSpecChange)::run);
       if (networkSpec.isHostNode()) {
         KubeconfigApiServerUpdater watch =

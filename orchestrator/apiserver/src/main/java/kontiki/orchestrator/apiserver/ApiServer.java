@@ -241,9 +241,7 @@ public final class ApiServer implements AutoCloseable {
     if (handlers.logSearchClient != null) {
       handlers.logSearchClient.close();
     }
-    if (handlers.kubeletClient != null) {
-      handlers.kubeletClient.close();
-    }
+    handlers.kubelets.close();
   }
 
   /** Loads the TLS identity that the server uses to connect to the datastore. */

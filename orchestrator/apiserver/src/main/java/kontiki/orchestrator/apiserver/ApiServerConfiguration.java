@@ -12,6 +12,7 @@ import kontiki.orchestrator.apiserver.authorization.WebhookAuthorizer;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
 import kontiki.orchestrator.apiserver.events.EventArchiveSettings;
 import kontiki.orchestrator.apiserver.monitoring.MetricsTargetSettings;
+import kontiki.orchestrator.apiserver.outbound.KubeadmKubelets;
 import kontiki.orchestrator.apiserver.registry.ServiceAllocator.PortRange;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig;
@@ -82,7 +83,8 @@ public record ApiServerConfiguration(
       @Nullable Path signingKey) {}
 
   /** TLS settings for connections to kubelets. */
-  public record Kubelets(Path caFile, Path certificate, Path privateKey) {}
+  public record Kubelets(
+      Path caFile, Path certificate, Path privateKey, @Nullable KubeadmKubelets kubeadm) {}
 
   /**
    * TLS settings for connections to aggregated API servers.

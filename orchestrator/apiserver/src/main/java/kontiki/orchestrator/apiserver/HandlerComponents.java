@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 final class HandlerComponents {
   final Auditor audit;
   final AuthenticatorChain authenticators;
-  final @Nullable HttpsClient kubeletClient;
+  final KubeletConnector kubelets;
   final @Nullable HttpsClient logSearchClient;
   final ConnectRoutes connections;
   final FlowControl flowControl;
@@ -86,7 +86,12 @@ final class HandlerComponents {
     ResourceRegistry registry = core.registry;
     TableConverter tables = new TableConverter(clock);
     this.responses = new ResponseWriter(tables);
-    this.kubeletClient = kubeletClient(configuration.kubelets(), HttpsClient::create);
+    ApiServerConfiguration.Kubelets kubeletTls = configuration.kubelets();
+    this.kubelets =
+        new KubeletConnector(
+            core.registry,
+            kubeletClient(kubeletTls, HttpsClient::create),
+            kubeletTls == null ? null : kubeletTls.kubeadm());
     this.logSearchClient = kubeletClient(configuration.kubelets(), HttpsClient::createHttp1);
     AuthnAuditLimitSettings settings = configuration.access();
     this.audit = Auditor.start(settings.audit(), clock);
@@ -102,7 +107,7 @@ final class HandlerComponents {
                 authenticators.serviceAccounts, authenticators.tokens),
             clock);
     this.connections =
-        new ConnectRoutes(registry, core.admission, core.authorizer, kubeletClient, random);
+        new ConnectRoutes(registry, core.admission, core.authorizer, kubelets, random);
     connections.addTo(special.subresources());
     this.flowControl =
         new FlowControl(
@@ -151,15 +156,15 @@ final class HandlerComponents {
         new FlowControlFilter(flowControl, registry),
         new RequestDispatcher(
             List.of(
-                metricsTargets.routes(new KubeletConnector(registry, kubeletClient), paths),
+                metricsTargets.routes(kubelets, paths),
                 new ControlPlaneStatusRoutes(
                     new DatastoreMemberReader(datastoreEndpoints, this::openDatastore),
                     certificates),
-                new UsageHistoryRoutes(registry, new KubeletConnector(registry, kubeletClient)),
+                new UsageHistoryRoutes(registry, kubelets),
                 new LogSearchRoute(
                     registry,
                     core.authorizer,
-                    new KubeletConnector(registry, logSearchClient),
+                    new KubeletConnector(registry, logSearchClient, null),
                     clock),
                 new EventSearchRoute(core.eventArchiver, registry, core.authorizer),
                 new AggregatedRoutes(core.aggregation, core.frontProxy),
@@ -169,8 +174,7 @@ final class HandlerComponents {
                     new DatastoreEndpointProbe(datastoreEndpoints, this::openDatastore),
                     responses,
                     clock),
-                new ResourceMetricsRoutes(
-                    registry, new KubeletConnector(registry, kubeletClient), responses, clock)),
+                new ResourceMetricsRoutes(registry, kubelets, responses, clock)),
             paths,
             routes),
         responses);

@@ -245,7 +245,8 @@ public final class TestApiServer implements AutoCloseable {
         new ApiServerConfiguration.Kubelets(
             pki.authority(CertificateSet.API_SERVER_NODE),
             pki.certificate(CertificateSet.API_SERVER_NODE, "apiserver"),
-            pki.key(CertificateSet.API_SERVER_NODE, "apiserver")),
+            pki.key(CertificateSet.API_SERVER_NODE, "apiserver"),
+            null),
         new ApiServerConfiguration.FrontProxy(
             pki.authority(CertificateSet.API_SERVER),
             pki.certificate(CertificateSet.API_SERVER, "front-proxy"),

@@ -104,7 +104,7 @@ public final class ControllersCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description = {
         "Maintain a default StorageClass of this name, which provisions directories on the",
-        "local disks of Kontiki nodes."
+        "local disks of Kontiki nodes. Empty for none."
       })
   private @Nullable String diskClass;
 
@@ -164,7 +164,7 @@ public final class ControllersCommand implements Callable<Integer> {
             signing.options(),
             podCidrs.cidrSets(),
             Optional.ofNullable(clusterDns),
-            Optional.ofNullable(diskClass),
+            Optional.ofNullable(diskClass).filter(name -> !name.isEmpty()),
             Optional.ofNullable(loadBalancerPool).map(LoadBalancerAddressPool::of),
             nodeGracePeriod,
             evictions,

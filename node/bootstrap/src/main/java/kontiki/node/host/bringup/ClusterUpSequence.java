@@ -192,6 +192,9 @@ public final class ClusterUpSequence {
   }
 
   private Void createNetwork() throws IOException {
+    if (!spec.runsNodes()) {
+      return null;
+    }
     NetworkSpec networkSpec = spec.network();
     if (networkSpec.isHostNode() || !NodeBridgeNetwork.isComplete(spec)) {
       NodeBridgeNetwork.build(spec);

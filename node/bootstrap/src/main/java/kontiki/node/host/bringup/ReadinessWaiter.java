@@ -86,15 +86,15 @@ final class ReadinessWaiter {
         checkFailures(reports);
         boolean isApiServerUp = !spec.hasControlPlane() || healthyComponents.contains("apiserver");
         // Polling for the images any earlier would take CPU time from the control plane's startup.
-        if (!importing && isApiServerUp && areRuntimesHealthy()) {
+        if (spec.runsNodes() && !importing && isApiServerUp && areRuntimesHealthy()) {
           importing = true;
           awaitImport(images, imports);
         }
         if (isApiServerUp) {
           reportReadyNodes(api);
         }
-        if (isComplete(reports) && imports.isDone()) {
-          imports.join();
+        if (isComplete(reports) && (imports.isDone() || !spec.runsNodes())) {
+          imports.getNow(null);
           return;
         }
         if (System.nanoTime() > Math.min(deadline, lastProgress + TIMEOUT.toNanos())) {

@@ -127,7 +127,7 @@ public record ClusterSpec(
 
   /** Returns the nodes on this host. */
   public List<LocalNode> localNodes() {
-    return network.isHostNode()
+    return network.isHostNode() && runsNodes()
         ? List.of(new LocalNode(network.node(), network.address()))
         : IntStream.rangeClosed(1, nodes)
             .mapToObj(one ->
@@ -147,6 +147,14 @@ public record ClusterSpec(
             .toList();
   }
 
+  /**
+   * Returns false for a migrated control plane whose host still runs kubeadm's kubelet. Kontiki
+   * must then leave the host's container runtime and pod network alone.
+   */
+  public boolean runsNodes() {
+    return nodes > 0;
+  }
+
   /** Returns whether this host runs the control plane components. */
   public boolean hasControlPlane() {
     return members > 0;
@@ -157,9 +165,10 @@ public record ClusterSpec(
     if (!network.isHostNode()) {
       return ClusterNetworkDefaults.hostPorts(members);
     }
-    List<Integer> ports =
-        new ArrayList<>(
-            List.of(ClusterNetworkDefaults.KUBELET_PORT, ClusterNetworkDefaults.PROXY_PORT));
+    List<Integer> ports = new ArrayList<>();
+    if (runsNodes()) {
+      ports.addAll(List.of(ClusterNetworkDefaults.KUBELET_PORT, ClusterNetworkDefaults.PROXY_PORT));
+    }
     if (ingress.gateway()) {
       ports.addAll(
           List.of(
@@ -226,6 +235,23 @@ public record ClusterSpec(
 
   public ClusterSpec withJoined(EtcdJoinState store) {
     return with(processes, kubeconfig, ingress, Optional.of(store), proxyMode, outbound, arguments);
+  }
+
+  public ClusterSpec withNodes(int count) {
+    return new ClusterSpec(
+        id,
+        machineId,
+        dataDirectory,
+        members,
+        count,
+        processes,
+        kubeconfig,
+        network,
+        ingress,
+        joined,
+        proxyMode,
+        outbound,
+        arguments);
   }
 
   /** Returns the spec for restoring this cluster elsewhere, with a newly bootstrapped etcd. */

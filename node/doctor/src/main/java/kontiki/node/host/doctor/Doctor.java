@@ -88,6 +88,12 @@ public final class Doctor {
     add(DoctorCheck.start("runtime-config", cluster::runtimeConfiguration));
     DoctorCheck server = add(DoctorCheck.start("api-server", cluster::apiServer));
     add(server.then("nodes", timeout, cluster::nodes));
+    if (!spec.runsNodes()) {
+      add(
+          DoctorCheck.done(
+              "probe-pods", CheckResult.skipped("this host still runs kubeadm's kubelet")));
+      return;
+    }
     add(server.then("node-to-node", timeout, cluster::nodeToNode));
     add(server.then("clock-skew", timeout, cluster::clockSkew));
 

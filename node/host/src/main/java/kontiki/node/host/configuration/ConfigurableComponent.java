@@ -103,13 +103,13 @@ public enum ConfigurableComponent {
    * Returns whether the user may set a flag to this value, or remove it. The controller manager and
    * the scheduler may listen on all addresses, which include the one that Kontiki uses.
    */
-  boolean isSettable(String flag) {
+  public boolean isSettable(String flag) {
     return !isReserved(ComponentArguments.name(flag))
         || (this == CONTROLLERS || this == SCHEDULER) && ALL_ADDRESSES.matcher(flag).matches();
   }
 
   /** Returns whether the component has this flag and the user may set it to this value. */
-  boolean accepts(String name, String value) {
+  public boolean accepts(String name, String value) {
     return isSettable(name + "=" + value)
         && parser().getCommandSpec().optionsMap().containsKey("--" + name);
   }

@@ -49,6 +49,10 @@ public final class HostImageStore implements AutoCloseable {
 
   /** Connects to every node's containerd, and throws if one does not respond. */
   public static HostImageStore connect(ClusterSpec spec) throws IOException {
+    if (!spec.runsNodes()) {
+      throw new IOException(
+          "this host still runs kubeadm's kubelet: use its container runtime to manage images");
+    }
     HostImageStore images = new HostImageStore(spec);
     for (NodeImageStore node : images.nodes) {
       try {

@@ -60,9 +60,12 @@ final class HostNetworkSetup {
 
   /** Removes the rules, the routes, the pod bridge and the cluster DNS address. */
   static void remove(ClusterSpec spec) throws IOException {
-    ProxyCommand.removeRules();
     ApiServerRedirect.remove();
     RestartSynDropRules.remove();
+    if (!spec.runsNodes()) {
+      return;
+    }
+    ProxyCommand.removeRules();
     PodNetwork.remove(NetworkNamespaceCommandRunner.CURRENT);
     PortmapCleanup.remove();
     String dns = spec.network().dnsAddress();

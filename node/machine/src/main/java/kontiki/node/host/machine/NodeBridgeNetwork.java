@@ -35,7 +35,7 @@ public final class NodeBridgeNetwork {
   /** Returns whether all parts of the cluster's network exist. */
   public static boolean isComplete(ClusterSpec spec) {
     if (spec.network().isHostNode()) {
-      return HostNetworkSetup.isPrepared();
+      return !spec.runsNodes() || HostNetworkSetup.isPrepared();
     }
     return namespaceNames(spec).stream().allMatch(name -> Files.exists(namespace(name)))
         && Files.exists(LINKS.resolve(HOST_LINK));

@@ -283,7 +283,8 @@ public final class PreflightChecks {
    * same bridge.
    */
   private void checkHostNode() throws IOException {
-    if (CommandRunner.tryRun("", List.of("ip", "link", "show", PodNetwork.BRIDGE)).isSuccess()) {
+    if (spec.runsNodes()
+        && CommandRunner.tryRun("", List.of("ip", "link", "show", PodNetwork.BRIDGE)).isSuccess()) {
       problems.add(
           "the interface "
               + PodNetwork.BRIDGE

@@ -255,6 +255,13 @@ public final class ClusterBackup {
     if (content.resolvConf().length > 0) {
       Files.write(layout.userResolvConf(), content.resolvConf());
     }
+    restoreDatastore(content.store(), target, restore);
+  }
+
+  /** Creates the data directories of a cluster's members from a snapshot. */
+  public static void restoreDatastore(Path snapshot, ClusterSpec target, SnapshotRestorer restore)
+      throws IOException {
+    ClusterDataDirLayout layout = target.layout();
     String initialCluster =
         target
             .memberNumbers()
@@ -265,7 +272,7 @@ public final class ClusterBackup {
       int code =
           restore.run(
               List.of(
-                  content.store().toString(),
+                  snapshot.toString(),
                   "--name=" + name,
                   "--data-dir=" + layout.store(name),
                   "--initial-cluster-token=" + target.id(),

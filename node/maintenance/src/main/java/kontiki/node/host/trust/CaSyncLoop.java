@@ -172,12 +172,12 @@ public final class CaSyncLoop {
             .append(AuthorityFiles.read(pki, set).shown().digest());
       }
     }
-    Map<String, String> values =
-        Map.of(
-            ANNOTATION,
-            text.toString(),
-            CertificateEnds.ANNOTATION,
-            CertificateEnds.of(pki).text());
+    Map<String, String> values = new TreeMap<>();
+    values.put(CertificateEnds.ANNOTATION, CertificateEnds.of(pki).text());
+    // The kubeadm kubelet on a migrated control plane does not use these CAs.
+    if (spec.runsNodes()) {
+      values.put(ANNOTATION, text.toString());
+    }
     String name = spec.network().node();
     Optional<Node> node = api.resource(Node.class).find(name);
     if (node.isPresent()

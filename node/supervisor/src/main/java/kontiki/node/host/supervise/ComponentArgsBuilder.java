@@ -32,6 +32,17 @@ record ComponentArgsBuilder(List<String> args) {
         .add("--leader-elect-retry-period", "1s");
   }
 
+  /** In a migrated cluster, adds a client certificate that kubeadm's kubelets accept. */
+  void kubeadmKubeletClient(ClusterSpec spec, PkiDirectory pki) {
+    if (spec.arguments().of("apiserver").stream()
+        .anyMatch(flag -> flag.startsWith("kubeadm-nodes-before="))) {
+      add(
+          "--kubeadm-kubelet-client-certificate",
+          pki.certificate(CertificateSet.API_SERVER, "admin"));
+      add("--kubeadm-kubelet-client-key", pki.key(CertificateSet.API_SERVER, "admin"));
+    }
+  }
+
   /** Adds the flags that sign approved CSRs with a set's CA, if the CA key is on this host. */
   ComponentArgsBuilder csrSigner(String signer, CertificateSet set, PkiDirectory pki) {
     if (!Files.exists(pki.authorityKey(set))) {

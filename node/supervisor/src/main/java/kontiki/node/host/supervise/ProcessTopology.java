@@ -178,6 +178,7 @@ public final class ProcessTopology {
             .add("--requestheader-allowed-names", "front-proxy-client")
             .add("--enable-bootstrap-token-auth", network.isHostNode());
     MetricsTargetFlags.addToApiServer(arguments, spec, pki);
+    arguments.kubeadmKubeletClient(spec, pki);
     if (!network.isHostNode()) {
       arguments.add("--certificate-metrics-dir", pki.root());
     }

@@ -100,6 +100,13 @@ public final class Warnings {
     return found;
   }
 
+  /** Returns a message for each field of a pod spec that Kontiki does not implement. */
+  public static List<String> unsupportedPodFields(JsonObject podSpec) {
+    List<String> found = new ArrayList<>();
+    UnsupportedPodFields.add(ValidatedObjectView.root(podSpec), found);
+    return found;
+  }
+
   private static void warnOnCreate(ValidatedObjectView root, String kind, List<String> found) {
     ValidatedObjectView metadata = root.child("metadata");
     String use = NAME_USAGE.get(kind);

@@ -74,6 +74,10 @@ public final class KubernetesProtobuf {
    * on malformed input or if the kind has no schema.
    */
   public static JsonObject decode(byte[] bytes) {
+    return decode(bytes, false);
+  }
+
+  private static JsonObject decode(byte[] bytes, boolean isStrict) {
     Envelope envelope = envelope(bytes);
     StructType type = BuiltinSchemas.forKind(envelope.apiVersion(), envelope.kind());
     if (type == null) {
@@ -81,11 +85,16 @@ public final class KubernetesProtobuf {
           "no kind \"%s\" is registered for version \"%s\""
               .formatted(envelope.kind(), envelope.apiVersion()));
     }
-    return decode(bytes, envelope, type);
+    return decode(bytes, envelope, type, isStrict);
   }
 
   /** Decodes the message in an envelope as an object of the given type. */
   public static JsonObject decode(byte[] bytes, Envelope envelope, StructType type) {
+    return decode(bytes, envelope, type, false);
+  }
+
+  private static JsonObject decode(
+      byte[] bytes, Envelope envelope, StructType type, boolean isStrict) {
     JsonObject object = new JsonObject(type.size() + 2);
     if (!envelope.kind().isEmpty()) {
       object.append("kind", envelope.kind());
@@ -94,8 +103,13 @@ public final class KubernetesProtobuf {
       object.append("apiVersion", envelope.apiVersion());
     }
     ProtoReader in = new ProtoReader(bytes, envelope.bodyFrom());
-    new ProtobufMessageDecoder(in).struct(type, envelope.bodyTo(), object);
+    new ProtobufMessageDecoder(in, isStrict).struct(type, envelope.bodyTo(), object);
     return object;
+  }
+
+  /** Like {@link #decode(byte[])}, but throws instead of dropping the value of an unknown field. */
+  public static JsonObject decodeStrictly(byte[] bytes) {
+    return decode(bytes, true);
   }
 
   /** Returns whether a kind supports protobuf encoding. */

@@ -9,6 +9,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +20,13 @@ final class ProtobufMessageDecoder {
   private static final int MAX_DEPTH = JsonLimits.REQUEST.depth() / 2 - 1;
 
   private final ProtoReader in;
+  private final boolean isStrict;
   private int depth;
 
-  ProtobufMessageDecoder(ProtoReader in) {
+  /** A strict decoder rejects an unknown field unless its value is zero or empty. */
+  ProtobufMessageDecoder(ProtoReader in, boolean isStrict) {
     this.in = in;
+    this.isStrict = isStrict;
   }
 
   /** Decodes a struct that ends at the given position and appends its fields to an object. */
@@ -34,7 +38,14 @@ final class ProtobufMessageDecoder {
     while (in.position() < end) {
       int tag = in.tag();
       Field field = type.byNumber(tag >>> 3);
-      if (field == null) {
+      if (field == null && isStrict) {
+        // Older releases wrote empty values for fields that were removed since.
+        if (((tag & 7) != ProtoReader.VARINT && (tag & 7) != ProtoReader.LENGTH)
+            || in.varint() != 0) {
+          throw new TreeSyntaxException(
+              "unknown field number " + (tag >>> 3) + " in " + type.name());
+        }
+      } else if (field == null) {
         in.skip(tag & 7, end);
       } else {
         field(field, tag, slots, end);

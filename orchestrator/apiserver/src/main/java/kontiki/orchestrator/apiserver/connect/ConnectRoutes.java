@@ -6,9 +6,7 @@ import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.http.SubresourceHandlers;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
-import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.UnprovenClient;
-import org.jspecify.annotations.Nullable;
 
 /** Wires together the log, exec, attach, portforward and proxy subresources. Thread-safe. */
 public final class ConnectRoutes implements AutoCloseable {
@@ -18,16 +16,12 @@ public final class ConnectRoutes implements AutoCloseable {
   private final ConnectAdmission connectAdmission;
   private final ProxyTargetResolver destinations;
 
-  /**
-   * @param kubeletClient null if no kubelet client certificate is configured
-   */
   public ConnectRoutes(
       ResourceRegistry registry,
       AdmissionChain admission,
       Authorizer authorizer,
-      @Nullable HttpsClient kubeletClient,
+      KubeletConnector kubelets,
       RandomGenerator random) {
-    KubeletConnector kubelets = new KubeletConnector(registry, kubeletClient);
     this.connectAdmission = new ConnectAdmission(admission, authorizer);
     this.logs = new PodLogRoute(registry, kubelets);
     this.streams = new PodStreamRoute(registry, kubelets, connectAdmission);

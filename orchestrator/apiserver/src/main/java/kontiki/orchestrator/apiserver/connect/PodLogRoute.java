@@ -52,11 +52,10 @@ record PodLogRoute(ResourceRegistry registry, KubeletConnector kubelets)
       return;
     }
     String path = "/containerLogs/" + call.namespace() + "/" + call.name() + "/" + container;
-    URI address =
-        kubelets.address(
-            PodSubresourceTargetResolver.nodeName(pod), path + options(request.query()));
+    String node = PodSubresourceTargetResolver.nodeName(pod);
+    URI address = kubelets.address(node, path + options(request.query()));
     HttpResponse<InputStream> response =
-        send(HttpRequest.newBuilder(address).header("X-Request-Id", request.id()).build());
+        send(node, HttpRequest.newBuilder(address).header("X-Request-Id", request.id()).build());
     try (InputStream log = response.body()) {
       if (response.statusCode() != 200) {
         throw failure(response.statusCode(), log);
@@ -91,9 +90,10 @@ record PodLogRoute(ResourceRegistry registry, KubeletConnector kubelets)
     }
   }
 
-  private HttpResponse<InputStream> send(HttpRequest request) throws InterruptedException {
+  private HttpResponse<InputStream> send(String node, HttpRequest request)
+      throws InterruptedException {
     try {
-      return kubelets.client().send(request);
+      return kubelets.client(node).send(request);
     } catch (IOException e) {
       throw ApiErrors.internal("Get \"" + request.uri() + "\": " + e.getMessage());
     }

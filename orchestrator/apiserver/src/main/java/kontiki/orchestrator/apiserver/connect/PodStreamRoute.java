@@ -59,27 +59,25 @@ record PodStreamRoute(
                 + "/"
                 + PodSubresourceTargetResolver.resolveContainer(
                     options.string("container", ""), pod);
-    URI address =
-        kubelets.address(
-            PodSubresourceTargetResolver.nodeName(pod),
-            path + PodStreamOptionsConverter.toKubeletQuery(options));
+    String node = PodSubresourceTargetResolver.nodeName(pod);
+    URI address = kubelets.address(node, path + PodStreamOptionsConverter.toKubeletQuery(options));
     if (!StreamCopier.isUpgrade(request)) {
       throw ApiErrors.badRequest("Upgrade request required");
     }
-    connect(request, address, isPortForward ? null : options);
+    connect(request, node, address, isPortForward ? null : options);
   }
 
   /**
    * @param command the exec or attach options; null for port forwarding
    */
-  private void connect(ApiRequest request, URI address, @Nullable JsonObject command)
+  private void connect(ApiRequest request, String node, URI address, @Nullable JsonObject command)
       throws IOException, InterruptedException {
     List<String> offered = WebSocketConnection.offered(request.exchange().headers());
     Optional<String> tunnel =
         offered.stream().filter(protocol -> protocol.startsWith(TUNNEL_PREFIX)).findFirst();
     if (tunnel.isPresent()) {
       String inner = tunnel.get().substring(TUNNEL_PREFIX.length());
-      try (UpgradedConnection kubelet = dialSpdy(request, address, inner)) {
+      try (UpgradedConnection kubelet = dialSpdy(request, node, address, inner)) {
         if (kubelet.isAgreed()) {
           new WebSocketTunnel(request.upgradeToWebSocket(tunnel.get()), kubelet).run();
         } else {
@@ -87,7 +85,7 @@ record PodStreamRoute(
         }
       }
     } else if (command != null && offered.contains(PROTOCOL_V5)) {
-      try (UpgradedConnection kubelet = dialSpdy(request, address, PROTOCOL_V4)) {
+      try (UpgradedConnection kubelet = dialSpdy(request, node, address, PROTOCOL_V4)) {
         if (kubelet.isAgreed()) {
           new StreamTranslator(request.upgradeToWebSocket(PROTOCOL_V5), new SpdyConnection(kubelet))
               .run(command);
@@ -99,28 +97,28 @@ record PodStreamRoute(
       Headers.Builder headers = Headers.builder().add("connection", "Upgrade");
       ProxyHeaderFilter.copyRequestHeaders(request, headers::add);
       headers.add("upgrade", request.header("upgrade"));
-      try (UpgradedConnection kubelet = dial(request, request.method(), address, headers)) {
+      try (UpgradedConnection kubelet = dial(request, request.method(), node, address, headers)) {
         StreamCopier.relayUpgrade(request, kubelet);
       }
     }
   }
 
-  private UpgradedConnection dialSpdy(ApiRequest request, URI address, String protocol)
+  private UpgradedConnection dialSpdy(ApiRequest request, String node, URI address, String protocol)
       throws IOException {
     Headers.Builder headers =
         Headers.builder()
             .add("connection", "Upgrade")
             .add("upgrade", "SPDY/3.1")
             .add("x-stream-protocol-version", protocol);
-    return dial(request, "POST", address, headers);
+    return dial(request, "POST", node, address, headers);
   }
 
   private UpgradedConnection dial(
-      ApiRequest request, String method, URI address, Headers.Builder headers) {
+      ApiRequest request, String method, String node, URI address, Headers.Builder headers) {
     headers.add("x-request-id", request.id()).add("content-length", "0");
     try {
       return kubelets
-          .client()
+          .client(node)
           .upgrade(new UpgradedConnection.Request(method, address, headers.build()));
     } catch (IOException e) {
       throw new StatusException(500, "", "error dialing backend: " + e.getMessage());

@@ -137,7 +137,8 @@ record ProxyTargetResolver(
     URI kubelet = kubelets.address(requested.name(), "");
     int port = ProxyTarget.port(requested.port());
     if (port < 0 || port == kubelet.getPort()) {
-      return new ProxyTarget("https", kubelet.getHost(), kubelet.getPort(), kubelets.client());
+      return new ProxyTarget(
+          "https", kubelet.getHost(), kubelet.getPort(), kubelets.client(requested.name()));
     }
     try {
       List<InetAddress> addresses = List.of(InetAddress.getAllByName(kubelet.getHost()));

@@ -116,14 +116,15 @@ final class MetricsTargetRoutes implements RequestDispatcher.PathRoute {
     URI kubelet = kubelets.address(node, path);
     boolean isKubelet = job == MetricsJob.KUBELET;
     return new Upstream(
-        isKubelet ? kubelets.client() : clients.components(),
+        isKubelet ? kubelets.client(node) : clients.components(),
         HttpRequest.newBuilder(isKubelet ? kubelet : url(kubelet.getHost(), proxyPort, path)),
         certificate -> belongsTo(certificate, node));
   }
 
   private static boolean belongsTo(X509Certificate certificate, String node) {
     String name = CertificateSubject.of(certificate).user();
-    return name.equals(node) || name.equals("system:node:" + node);
+    // The self-signed certificate of a kubeadm node is for NODE@TIMESTAMP.
+    return name.equals(node) || name.equals("system:node:" + node) || name.startsWith(node + "@");
   }
 
   private void serveControlPlane(ApiRequest request, MetricsJob job, String instance, String path)

@@ -24,7 +24,7 @@ import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.Provider;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings.Rule;
 
 /** Parses an apiserver.config.k8s.io {@code EncryptionConfiguration}. Errors never reveal keys. */
-final class EncryptionConfigFile {
+public final class EncryptionConfigFile {
   private static final String DEFAULT_KMS_TIMEOUT = "3s";
   private static final String UNIX = "unix://";
 
@@ -36,7 +36,7 @@ final class EncryptionConfigFile {
   /**
    * @throws IllegalArgumentException if the file is invalid, naming the field
    */
-  static EncryptionSettings read(byte[] text) {
+  public static EncryptionSettings read(byte[] text) {
     JsonObject file = ApiServerConfigParser.read(text, "EncryptionConfiguration", "resources");
     EncryptionConfigFile reader = new EncryptionConfigFile();
     List<Rule> rules = new ArrayList<>();

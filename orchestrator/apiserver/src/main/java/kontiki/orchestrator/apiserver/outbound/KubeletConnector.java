@@ -12,7 +12,7 @@ import kontiki.pki.transport.HttpsClient;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves kubelet addresses and holds the shared client for calling them. Thread-safe. */
-public final class KubeletConnector {
+public final class KubeletConnector implements AutoCloseable {
   private static final long PORT_DEFAULT = 10_250;
 
   /** Like {@code --kubelet-preferred-address-types}: the addresses in kubelet certificates. */
@@ -20,13 +20,39 @@ public final class KubeletConnector {
 
   private final ResourceRegistry registry;
   private final @Nullable HttpsClient client;
+  private final @Nullable KubeadmKubelets kubeadm;
+  private final @Nullable HttpsClient kubeadmClient;
 
   /**
    * @param client null if no kubelet client certificate is configured
+   * @param kubeadm null unless the cluster was migrated from kubeadm
    */
-  public KubeletConnector(ResourceRegistry registry, @Nullable HttpsClient client) {
+  public KubeletConnector(
+      ResourceRegistry registry, @Nullable HttpsClient client, @Nullable KubeadmKubelets kubeadm) {
     this.registry = registry;
     this.client = client;
+    this.kubeadm = kubeadm;
+    this.kubeadmClient = kubeadm == null ? null : HttpsClient.create(kubeadm.identity());
+  }
+
+  /** Closes the clients. */
+  @Override
+  public void close() {
+    if (client != null) {
+      client.close();
+    }
+    if (kubeadmClient != null) {
+      kubeadmClient.close();
+    }
+  }
+
+  /** Returns the client for a node's kubelet. */
+  public HttpsClient client(String node) {
+    if (kubeadm == null || kubeadmClient == null) {
+      return client();
+    }
+    JsonObject tree = registry.resource("nodes").cachedTree("", node);
+    return tree != null && kubeadm.includes(tree) ? kubeadmClient : client();
   }
 
   public HttpsClient client() {

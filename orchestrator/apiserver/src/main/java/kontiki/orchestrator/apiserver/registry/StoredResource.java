@@ -67,7 +67,8 @@ public record StoredResource(
         CUSTOM);
   }
 
-  static String prefixOf(String group, String plural) {
+  /** Returns the prefix of the keys of a resource. The core group is empty. */
+  public static String prefixOf(String group, String plural) {
     return WatchCacheUpdater.ROOT + (group.isEmpty() ? "core" : group) + "/" + plural + "/";
   }
 

@@ -16,7 +16,8 @@ public final class KubeApiserverDataException extends IllegalStateException {
         "the datastore holds a kube-apiserver cluster (it has the key "
             + KUBE_APISERVER_KEY
             + "). Kontiki uses different keys, and its controllers would delete objects there."
-            + " Nothing was changed. Point --etcd-servers at an empty datastore");
+            + " Nothing was changed. Point --etcd-servers at an empty datastore, or use 'kontiki"
+            + " migrate'");
   }
 
   /** Throws if kube-apiserver has used the datastore and Kontiki never has. */

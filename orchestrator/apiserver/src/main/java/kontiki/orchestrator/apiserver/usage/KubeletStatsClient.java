@@ -35,7 +35,7 @@ final class KubeletStatsClient {
             .build();
     permits.acquire();
     try {
-      HttpResponse<byte[]> response = send(request);
+      HttpResponse<byte[]> response = send(node, request);
       if (response.statusCode() != 200) {
         throw new IOException("the kubelet returned status " + response.statusCode());
       }
@@ -45,10 +45,11 @@ final class KubeletStatsClient {
     }
   }
 
-  private HttpResponse<byte[]> send(HttpRequest request) throws IOException, InterruptedException {
+  private HttpResponse<byte[]> send(String node, HttpRequest request)
+      throws IOException, InterruptedException {
     CompletableFuture<HttpResponse<byte[]>> response =
         kubelets
-            .client()
+            .client(node)
             .sendAsync(
                 request,
                 HttpResponse.BodyHandlers.limiting(

@@ -1,0 +1,88 @@
+package kontiki.node.host.migrate;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.catalog.ResourceType;
+import kontiki.orchestrator.api.custom.DefinitionRules;
+import kontiki.orchestrator.api.internal.JsonFields;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.validation.Warnings;
+import org.jspecify.annotations.Nullable;
+
+/** Reports what an object uses that Kontiki lacks. See docs/compatibility.md. */
+record CompatibilityChecker(MigrationReport report) {
+  private static final Set<String> VOLUME_SOURCES = Set.of("csi", "hostPath", "local", "nfs");
+
+  void check(RegistryKey key, JsonObject object) {
+    ResourceType type = key.builtin();
+    if (type == null) {
+      return;
+    }
+    String subject = type.kind() + " " + key.name();
+    JsonObject spec = JsonFields.objectOrEmpty(object, "spec");
+    switch (type.kind()) {
+      case "Pod" -> checkPod(subject, spec);
+      case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController", "Job" ->
+          checkPod(subject, spec.objectAt("template", "spec"));
+      case "CronJob" -> checkPod(subject, spec.objectAt("jobTemplate", "spec", "template", "spec"));
+      case "CustomResourceDefinition" -> checkCrd(subject, object);
+      case "ResourceClaim", "ResourceClaimTemplate" ->
+          report.warn(
+              subject, "Kontiki allocates no devices, so new pods that use it stay Pending");
+      case "PersistentVolume" -> {
+        if (VOLUME_SOURCES.stream().noneMatch(spec::has)) {
+          report.warn(subject, "Kontiki supports only CSI, NFS, local and hostPath volumes");
+        }
+      }
+      case "HorizontalPodAutoscaler" -> {
+        if (spec.integer("minReplicas", 1) == 0) {
+          report.warn(subject, "Kontiki does not scale to or from zero");
+        }
+      }
+      case "Node" -> {
+        if ("windows".equals(object.stringAt("status", "nodeInfo", "operatingSystem"))) {
+          report.warn(
+              subject, "Kontiki's kubelet runs only on Linux, so keep the upstream kubelet");
+        }
+      }
+      default -> {}
+    }
+    if (subject.equals("DaemonSet kube-system/kube-proxy")) {
+      report.warn(
+          subject,
+          "Kontiki nodes have their own proxy: restrict this to the kubeadm nodes before you add"
+              + " one");
+    }
+  }
+
+  private void checkPod(String subject, @Nullable JsonObject spec) {
+    if (spec == null) {
+      return;
+    }
+    Warnings.unsupportedPodFields(spec)
+        .forEach(warning -> report.warn(subject, "on a Kontiki node, " + warning));
+    Stream.concat(spec.objects("initContainers").stream(), spec.objects("containers").stream())
+        .flatMap(container ->
+            JsonFields.objectOrEmpty(JsonFields.objectOrEmpty(container, "resources"), "limits")
+                .keys()
+                .stream())
+        .filter(resource -> resource.contains("/") || resource.startsWith("hugepages-"))
+        .distinct()
+        .forEach(resource ->
+            report.warn(
+                subject,
+                "needs " + resource + ", but Kontiki nodes have no device plugins or huge pages"));
+  }
+
+  /**
+   * A CRD that Kontiki would reject is an error, because its objects might not be served intact.
+   */
+  private void checkCrd(String subject, JsonObject crd) {
+    List<FieldError> errors = DefinitionRules.check(crd);
+    if (!errors.isEmpty()) {
+      report.error(subject, "change it so that Kontiki accepts it: " + FieldError.all(errors));
+    }
+  }
+}
