@@ -28,7 +28,7 @@ migration_take_over() {
   check 'neither created a data directory' test ! -e "$work/alpha/kontiki"
   check 'the old control plane stops' migration_record_and_stop
   check 'a migration is killed' migration_interrupt
-  check 'a rerun migrates from the running etcd' migration_cli migrate
+  check 'a rerun migrates from the running etcd' migration_cli migrate --kubelet-insecure-tls
   check 'etcd stops' kubeadm_stop etcd
   migration_source_digest >"$work/source.before"
   check 'init starts the control plane' migration_cli init --yes
@@ -52,6 +52,8 @@ migration_roll_back() {
 
 migration_replace_nodes() {
   check 'a second migration reads a snapshot' migration_from_snapshot
+  check 'by default, a self-signed kubelet is not trusted' fails 'certificate|SSL|TLS' kubeadm_kubectl logs db-0
+  check 'init can turn the verification off' migration_cli init --apiserver-arg kubeadm-kubelet-insecure-tls=true
   check "migrate node refuses a host with kubeadm's kubelet" fails 'port 10250 is in use' migration_cli migrate node
   check 'the cluster is backed up and restored' migration_backup
   check 'down stops only the control plane' migration_cli down --keep-data

@@ -136,6 +136,8 @@ class StyleTest {
                         && !one.startsWith("kontiki.node.proxy.ServiceHealthServer")
                         // Loopback only: docs/decisions/0033-dashboard.md.
                         && !one.equals("kontiki.orchestrator.dashboard.Dashboard")
+                        // Enabled by --kubeadm-kubelet-insecure-tls.
+                        && !one.equals("kontiki.orchestrator.apiserver.outbound.KubeadmKubelets")
                         // Enabled by --insecure-skip-tls-verify.
                         && !one.equals("kontiki.kvstore.cli.KvConnectionConfig")
                         // Enabled by --discovery-insecure-skip-tls-verify.

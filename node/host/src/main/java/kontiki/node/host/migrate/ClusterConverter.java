@@ -37,7 +37,8 @@ record ClusterConverter(
   Optional<ClusterSpec> convert(Path database, Path dataDirectory, boolean isCheck)
       throws IOException, InterruptedException {
     ComponentArguments arguments =
-        new FlagTranslator(flags.skippedFlags, report).translate(source, Instant.now());
+        new FlagTranslator(flags.skippedFlags, flags.kubeletInsecureTls, report)
+            .translate(source, Instant.now());
     if (credentials.keepsEncryptionFile()) {
       report.warn(
           "--encryption-provider-config",

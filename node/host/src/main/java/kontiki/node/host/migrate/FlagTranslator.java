@@ -19,7 +19,7 @@ import kontiki.node.host.configuration.ConfigurableComponent;
  *
  * @param skipped the names of the flags that the operator chose to drop
  */
-record FlagTranslator(List<String> skipped, MigrationReport report) {
+record FlagTranslator(List<String> skipped, boolean kubeletInsecureTls, MigrationReport report) {
   /** Flags that are not reserved, but whose kubeadm values do not fit Kontiki's identities. */
   private static final Set<String> REPLACED =
       Set.of(
@@ -30,13 +30,15 @@ record FlagTranslator(List<String> skipped, MigrationReport report) {
     apiServer.add("kubeadm-nodes-before=" + now.truncatedTo(ChronoUnit.SECONDS));
     Optional<Path> kubeletCa =
         source.apiServer().value("kubelet-certificate-authority").map(source.apiServer()::hostPath);
-    if (kubeletCa.isEmpty()) {
+    if (kubeletInsecureTls) {
       apiServer.add("kubeadm-kubelet-insecure-tls=true");
-    } else if (Files.mismatch(kubeletCa.get(), source.apiServer().requiredFile("client-ca-file"))
-        >= 0) {
+    } else if (kubeletCa.isEmpty()
+        || Files.mismatch(kubeletCa.get(), source.apiServer().requiredFile("client-ca-file"))
+            >= 0) {
       report.warn(
-          "--kubelet-certificate-authority",
-          "logs and exec will work only on nodes whose serving certificate is from the cluster CA");
+          "kubelets",
+          "logs and exec will work only on nodes whose serving certificate is from the cluster CA;"
+              + " for self-signed ones, use --kubelet-insecure-tls");
     }
     if (!source
         .apiServer()

@@ -35,6 +35,13 @@ final class MigrationFlags {
   @Nullable String podCidr;
 
   @Option(
+      names = "--kubelet-insecure-tls",
+      description =
+          "Do not verify the serving certificates of the existing kubelets, which kubeadm leaves"
+              + " self-signed. Nodes that join later are always verified.")
+  boolean kubeletInsecureTls;
+
+  @Option(
       names = "--skip-key",
       paramLabel = "KEY",
       description =

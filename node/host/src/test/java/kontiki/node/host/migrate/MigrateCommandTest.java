@@ -273,6 +273,15 @@ class MigrateCommandTest {
   }
 
   @Test
+  void kubeletsAreVerifiedUnlessTheOperatorOptsOut() throws Exception {
+    assertThat(migrate(0, "--check"))
+        .contains("use --kubelet-insecure-tls")
+        .doesNotContain("--kubeadm-kubelet-insecure-tls");
+    assertThat(migrate(0, "--check", "--kubelet-insecure-tls"))
+        .contains("--kubeadm-kubelet-insecure-tls=true");
+  }
+
+  @Test
   void asksForAMissingPodCidr() throws Exception {
     source.writeManifest("kube-controller-manager", List.of());
 
