@@ -196,12 +196,13 @@ migration_measure() { # migration_measure COUNT: fills the cluster up to COUNT p
   kubeadm_stop kube-controller-manager kube-scheduler || return 1
   kubeadm_kubectl get pod db-0 -o json | jq -r --argjson have "$have" --argjson count "$1" \
     --arg token "$(kubeadm_kubectl create token default)" '("x" * 1024) as $text | [
-      ["api/v1", "pods", {spec: (.spec | del(.nodeName))}], ["api/v1", "secrets", {stringData: {$text}}], ["api/v1", "configmaps", {data: {$text}}],
+      ["api/v1", "pods", {spec: (.spec | del(.nodeName) | .schedulingGates = [{name: "never"}])}],
+      ["api/v1", "secrets", {stringData: {$text}}], ["api/v1", "configmaps", {data: {$text}}],
       ["apis/example.com/v1", "widgets", {apiVersion: "example.com/v1", kind: "Widget", spec: {color: $text}}]] as $kinds |
     range($have; $count) as $i | $kinds[$i % 4] | (if $i > $have then "next" else empty end), "fail", "noproxy *", "output /dev/null",
       "url https://10.201.0.1:6443/\(.[0])/namespaces/default/\(.[1])", "cacert /var/lib/ca.crt", "oauth2-bearer \($token)",
       "json \(.[2] + {metadata: {name: "fill-\($i)"}} | tojson | tojson)"' | in_machine alpha curl --no-progress-meter --parallel --fail-early -K - &&
-    kubeadm_stop kube-apiserver && within 30 migration_lease_expired &&
+    kubeadm_stop kube-apiserver && within 30 migration_lease_expired >/dev/null &&
     in_machine alpha /usr/bin/time -f 'migrate: %e s, %U s user CPU, %M KiB peak' "$kontiki" migrate | grep migrated && kubeadm_stop etcd &&
     in_machine alpha /usr/bin/time -f 'init: %e s' "$kontiki" init --yes >/dev/null &&
     says "^$(($1 / 4 + 1))$" wc -l < <(kubeadm_kubectl get widgets -o name) && migration_cli reset --yes >/dev/null && kubeadm_start
