@@ -114,7 +114,7 @@ class ObjectMetricsTest {
     List<String> lines = page().lines().toList();
 
     assertThat(lines).contains("kontiki_object_metrics_skipped_objects{resource=\"pods\"} 2");
-    assertThat(lines).filteredOn(line -> line.startsWith("kube_pod_info")).hasSize(2);
+    assertThat(lines).filteredOn(line -> line.startsWith("kube_pod_info")).hasSize(3);
     assertThat(lines)
         .filteredOn(line -> line.startsWith("kube_pod_owner"))
         .hasSize(1)
