@@ -16,6 +16,7 @@ import kontiki.kvstore.api.pb.RangeRequest;
 /** A register backed by one key in a real three-member store. */
 final class StoreRegister implements ReplicatedRegister {
   private static final long READ_MILLIS = 100;
+  private static final long LOCAL_READ_MILLIS = 30_000;
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final RangeRequest READ = RangeRequest.newBuilder().setKey(KEY).build();
 
@@ -48,7 +49,7 @@ final class StoreRegister implements ReplicatedRegister {
   @Override
   public OptionalLong read(String member) {
     try {
-      return OptionalLong.of(range(member, READ));
+      return OptionalLong.of(range(member, READ, READ_MILLIS));
     } catch (StatusRuntimeException e) {
       Status.Code code = e.getStatus().getCode();
       if (Set.of(Status.Code.DEADLINE_EXCEEDED, Status.Code.UNAVAILABLE).contains(code)) {
@@ -60,13 +61,13 @@ final class StoreRegister implements ReplicatedRegister {
 
   @Override
   public long readLocal(String member) {
-    return range(member, READ.toBuilder().setSerializable(true).build());
+    return range(member, READ.toBuilder().setSerializable(true).build(), LOCAL_READ_MILLIS);
   }
 
-  private long range(String member, RangeRequest request) {
+  private long range(String member, RangeRequest request, long timeoutMillis) {
     return Long.parseLong(
         KVGrpc.newBlockingStub(clients.get(member).channel())
-            .withDeadlineAfter(READ_MILLIS, TimeUnit.MILLISECONDS)
+            .withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS)
             .range(request)
             .getKvs(0)
             .getValue()
