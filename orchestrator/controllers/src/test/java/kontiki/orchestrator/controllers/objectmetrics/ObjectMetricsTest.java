@@ -117,7 +117,7 @@ class ObjectMetricsTest {
     assertThat(lines).filteredOn(line -> line.startsWith("kube_pod_info")).hasSize(3);
     assertThat(lines)
         .filteredOn(line -> line.startsWith("kube_pod_owner"))
-        .hasSize(1)
+        .hasSize(2)
         .noneMatch(line -> line.contains("many-owners"));
     assertThat(lines)
         .filteredOn(line -> line.startsWith("kube_pod_container_resource_requests"))
