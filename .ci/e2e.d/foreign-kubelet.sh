@@ -16,10 +16,22 @@ foreign_kubelet() {
   check 'pods on both nodes reach each other and their Service' pods_and_service_reachable
   check 'logs of a pod on the upstream kubelet' says 'Kubia server starting' kubectl_on_alpha logs on-beta
   check 'exec in a pod on the upstream kubelet' says '^on-beta$' kubectl_on_alpha exec on-beta -- hostname
+  [ -z "${PODS:-}" ] || TRANSCRIPT=1 check "both kubelets start $PODS pods" compare_pod_startup
   check 'a CA that the kubelet does not use is rotated' says 'no longer trusted' in_machine alpha "$kontiki" pki rotate node
   check "the kubelet's CA is rotated step by step" foreign_rotation
   stop_machines
 }
+
+compare_pod_startup() { # three interleaved runs; alpha has Kontiki's kubelet
+  local node
+  for node in beta alpha alpha beta beta alpha; do
+    printf '%s: ' $node
+    in_machine alpha "$kontiki" ctl bench run --kubeconfig /var/lib/kontiki/admin.kubeconfig --node $node --pods "$PODS" \
+      --rate 10 --idle 1 --yes 2>&1 | grep -E 'startup in ms|^error' || return 1
+    within 120 no_benchmark_pods || return 1
+  done
+}
+no_benchmark_pods() { [[ $(kubectl_on_alpha get pods -A) != *kontiki-bench* ]]; }
 
 run_on_machine() { # run_on_machine MACHINE LOG COMMAND...: runs in the background until the machine stops
   mkdir -p "$work/upstream-log"
