@@ -20,7 +20,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import kontiki.node.cri.pb.AuthConfig;
-import kontiki.node.kubelet.pod.ImageNames;
+import kontiki.node.kubelet.image.ImageNames;
 import kontiki.node.kubelet.pod.ImagePullManager;
 import kontiki.node.kubelet.pod.RegistryPattern;
 import kontiki.orchestrator.api.tree.Json;

@@ -26,6 +26,7 @@ import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.FilesystemUsage;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
+import kontiki.node.kubelet.image.ImageNames;
 import kontiki.node.kubelet.settings.PidLogImageLimits;
 import kontiki.orchestrator.client.Pods;
 import org.slf4j.Logger;

@@ -24,6 +24,7 @@ import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.kubelet.image.ImageArchive;
+import kontiki.node.kubelet.image.ImageNames;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -15,6 +15,7 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.PodSandboxConfig;
+import kontiki.node.kubelet.image.ImageNames;
 
 /**
  * Runs image pulls: at most {@link ImagePullManager#MAX_PARALLEL} at once per namespace, so that

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.node.cri.pb.AuthConfig;
+import kontiki.node.kubelet.image.ImageNames;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.client.ApiException;

@@ -20,6 +20,7 @@ import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.KeyValue;
 import kontiki.node.cri.pb.LinuxContainerConfig;
 import kontiki.node.cri.pb.LinuxContainerResources;
+import kontiki.node.kubelet.image.ImageNames;
 import kontiki.node.kubelet.plan.ContainerSpecHash;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.orchestrator.api.tree.Json;
@@ -136,6 +137,7 @@ public final class ContainerConfigBuilder {
         .putLabels(CriLabels.POD_UID, pod.getMetadata().getUid())
         .putLabels(CriLabels.CONTAINER_NAME, name)
         .putAnnotations(CriLabels.HASH, ContainerSpecHash.of(container))
+        .putAnnotations(CriLabels.IMAGE, ImageNames.normalized(container.getImage()))
         .putAnnotations(CriLabels.RESTART_COUNT, Integer.toString(context.attempt()))
         .putAnnotations(CriLabels.TERMINATION_MESSAGE_PATH, terminationMessagePath)
         .putAnnotations(

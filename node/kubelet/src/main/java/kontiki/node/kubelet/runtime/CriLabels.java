@@ -18,6 +18,12 @@ public final class CriLabels {
   /** Annotation of a sandbox: whether the pod uses the host network. */
   public static final String HOST_NETWORK = "kontiki.dev/host-network";
 
+  /**
+   * Annotation of a container: the image in its spec. If an image has several names, the runtime
+   * reports any one of them.
+   */
+  public static final String IMAGE = "kontiki.dev/image";
+
   /** Annotation of a container: the host path of its termination message file. */
   public static final String TERMINATION_FILE = "kontiki.dev/termination-message-file";
 

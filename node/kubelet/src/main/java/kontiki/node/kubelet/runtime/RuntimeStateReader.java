@@ -157,7 +157,7 @@ public final class RuntimeStateReader {
         status.getExitCode(),
         status.getReason(),
         status.getMessage(),
-        status.getImage().getImage(),
+        annotations.getOrDefault(CriLabels.IMAGE, status.getImage().getImage()),
         status.getImageRef(),
         annotations.getOrDefault(CriLabels.HASH, ""),
         annotations.get(CriLabels.TERMINATION_FILE));

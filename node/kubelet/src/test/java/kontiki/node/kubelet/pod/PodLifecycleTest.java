@@ -257,6 +257,16 @@ class PodLifecycleTest {
   }
 
   @Test
+  void statusNamesTheImageOfTheSpec() {
+    node.runtime().addImage("team/app");
+    kubelet.create("named", spec(FakeNode.container().withImage("team/app")).build());
+
+    Pod running = kubelet.await("named", "running", pod -> running(pod, "c"));
+
+    assertThat(status(running, "c").getImage()).isEqualTo("docker.io/team/app:latest");
+  }
+
+  @Test
   void annotationDoesNotMakePodStatic() {
     kubelet
         .pods()

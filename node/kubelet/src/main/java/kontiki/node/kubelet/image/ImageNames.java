@@ -1,4 +1,4 @@
-package kontiki.node.kubelet.pod;
+package kontiki.node.kubelet.image;
 
 import java.util.regex.Pattern;
 
@@ -22,12 +22,12 @@ public final class ImageNames {
   private ImageNames() {}
 
   /** Returns whether the name is a valid image reference. */
-  static boolean isValid(String name) {
+  public static boolean isValid(String name) {
     return name.length() <= MAX_LENGTH && NAME.matcher(name).matches();
   }
 
   /** Returns the name with an explicit registry and, unless it has a digest, an explicit tag. */
-  static String normalized(String image) {
+  public static String normalized(String image) {
     String version = image.substring(withoutVersion(image).length());
     return repository(image) + (version.isEmpty() ? ":latest" : version);
   }
