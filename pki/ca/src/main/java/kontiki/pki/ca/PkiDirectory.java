@@ -49,6 +49,9 @@ public final class PkiDirectory {
    */
   public static final String HEALTH = "health";
 
+  /** The name of a certificate that only a cluster migrated from kubeadm has. */
+  public static final String KUBEADM_KUBELET_CLIENT = "kubeadm-kubelet-client";
+
   private static final Logger LOG = LoggerFactory.getLogger(PkiDirectory.class);
 
   private final Path root;
@@ -100,6 +103,17 @@ public final class PkiDirectory {
           return directory;
         });
     return directory;
+  }
+
+  /** Issues {@link #KUBEADM_KUBELET_CLIENT} in the API server's set, unless it is valid. */
+  public void ensureKubeadmKubeletClient(InstantSource clock) {
+    LeafCertificateSpec leaf = LeafCertificateSpec.kubeadmKubeletClient();
+    PkiDirectoryLock.withLock(
+        this,
+        () -> {
+          issue(EnumSet.of(leaf.set()), List.of(leaf), clock.instant());
+          return leaf;
+        });
   }
 
   public Path root() {

@@ -165,8 +165,7 @@ public final class ClusterUpSequence {
     }
     PkiDirectory pki =
         spec.hasControlPlane()
-            ? PkiDirectory.create(
-                layout.pki(), CertificatePlanner.plan(spec), InstantSource.system())
+            ? CertificatePlanner.issue(spec, InstantSource.system())
             : PkiDirectory.open(layout.pki());
     if (spec.hasControlPlane()) {
       SecretEncryptionKeys.ensure(spec);

@@ -234,7 +234,7 @@ public final class KubeconfigApiServerUpdater {
     if (!servers.isEmpty() && SavedApiServerAddresses.write(layout, servers)) {
       LOG.info("API servers: {}", String.join(", ", servers));
       if (spec.hasControlPlane()) {
-        PkiDirectory.create(layout.pki(), CertificatePlanner.plan(spec), clock);
+        CertificatePlanner.issue(spec, clock);
       }
       new KubeconfigGenerator(pki, spec.network()).write(spec);
     }

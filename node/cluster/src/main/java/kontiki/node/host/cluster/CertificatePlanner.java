@@ -1,14 +1,25 @@
 package kontiki.node.host.cluster;
 
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.pki.ca.ClusterPlan;
+import kontiki.pki.ca.PkiDirectory;
 
 /** Determines the certificates that a control plane issues, and their SANs. */
 public final class CertificatePlanner {
 
   private CertificatePlanner() {}
+
+  /** Issues this host's missing and outdated certificates. */
+  public static PkiDirectory issue(ClusterSpec spec, InstantSource clock) throws IOException {
+    PkiDirectory pki = PkiDirectory.create(spec.layout().pki(), plan(spec), clock);
+    if (spec.arguments().hasKubeadmNodes()) {
+      pki.ensureKubeadmKubeletClient(clock);
+    }
+    return pki;
+  }
 
   /**
    * Returns the plan for this host. Its API server certificate also covers the other servers'

@@ -69,4 +69,9 @@ public record ComponentArguments(Map<String, List<String>> byComponent) {
     json.forEach((component, _) -> byComponent.put(component, json.strings(component)));
     return new ComponentArguments(byComponent);
   }
+
+  /** Returns whether the cluster was migrated from kubeadm and may still have its kubelets. */
+  public boolean hasKubeadmNodes() {
+    return of("apiserver").stream().anyMatch(flag -> flag.startsWith("kubeadm-nodes-before="));
+  }
 }

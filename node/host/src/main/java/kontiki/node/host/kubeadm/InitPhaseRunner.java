@@ -89,7 +89,7 @@ record InitPhaseRunner(
     InstantSource clock = InstantSource.system();
     Renewal renewal = new Renewal(PkiDirectory.empty(cluster.layout().pki()), clock);
     List<Renewal.Leaf> before = renewal.all();
-    PkiDirectory.create(cluster.layout().pki(), CertificatePlanner.plan(cluster), clock);
+    CertificatePlanner.issue(cluster, clock);
     if (validity != null) {
       renewal.all().stream()
           .filter(leaf -> !before.contains(leaf))

@@ -27,6 +27,7 @@ import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.OfflineMaintenance;
 import kontiki.node.host.Main;
+import kontiki.node.host.cluster.CertificatePlanner;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ComponentArguments;
@@ -39,6 +40,7 @@ import kontiki.orchestrator.apiserver.options.EncryptionConfigFile;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.internal.files.PkiFiles;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -181,6 +183,11 @@ class MigrateCommandTest {
         .containsExactly("anonymous-auth", "kubeadm-nodes-before");
     assertThat(spec().localNodes()).isEmpty();
     assertThat(spec().ports()).contains(6443).doesNotContain(10250);
+    PkiDirectory issued = CertificatePlanner.issue(spec(), InstantSource.system());
+    Path kubeletClient =
+        issued.certificate(CertificateSet.API_SERVER, PkiDirectory.KUBEADM_KUBELET_CLIENT);
+    assertThat(PkiFiles.certificate(kubeletClient).getSubjectX500Principal())
+        .hasToString("CN=kube-apiserver-kubelet-client");
   }
 
   @Test

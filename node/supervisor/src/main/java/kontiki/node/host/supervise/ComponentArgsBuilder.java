@@ -34,12 +34,10 @@ record ComponentArgsBuilder(List<String> args) {
 
   /** In a migrated cluster, adds a client certificate that kubeadm's kubelets accept. */
   void kubeadmKubeletClient(ClusterSpec spec, PkiDirectory pki) {
-    if (spec.arguments().of("apiserver").stream()
-        .anyMatch(flag -> flag.startsWith("kubeadm-nodes-before="))) {
-      add(
-          "--kubeadm-kubelet-client-certificate",
-          pki.certificate(CertificateSet.API_SERVER, "admin"));
-      add("--kubeadm-kubelet-client-key", pki.key(CertificateSet.API_SERVER, "admin"));
+    if (spec.arguments().hasKubeadmNodes()) {
+      String name = PkiDirectory.KUBEADM_KUBELET_CLIENT;
+      add("--kubeadm-kubelet-client-certificate", pki.certificate(CertificateSet.API_SERVER, name));
+      add("--kubeadm-kubelet-client-key", pki.key(CertificateSet.API_SERVER, name));
     }
   }
 

@@ -133,6 +133,14 @@ public record LeafCertificateSpec(
     };
   }
 
+  /** Returns the API server's client certificate for kubelets that trust only the cluster CA. */
+  public static LeafCertificateSpec kubeadmKubeletClient() {
+    return client(
+        CertificateSet.API_SERVER,
+        PkiDirectory.KUBEADM_KUBELET_CLIENT,
+        "kube-apiserver-kubelet-client");
+  }
+
   private static void addControlPlane(List<LeafCertificateSpec> leaves, ClusterPlan plan) {
     CertificateSet set = CertificateSet.API_SERVER;
     List<String> sans = plan.allApiServerSans();
