@@ -24,10 +24,13 @@ final class HeapMonitor {
   private static final int MB = 1 << 20;
 
   /** Less garbage than this is not worth a GC pause, which grows with the live data. */
-  private static final long MIN_GARBAGE_BYTES = 48L * MB;
+  private static final long MIN_GARBAGE_BYTES = 64L * MB;
 
   /** The garbage of the startup is collected after this many polls, however little it is. */
   private static final int STARTUP_POLLS = 20;
+
+  /** A small heap is collected this often, so that an idle process does not slowly grow. */
+  private static final int SMALL_HEAP_POLLS = 120;
 
   private boolean hasWarned;
 
@@ -52,9 +55,8 @@ final class HeapMonitor {
       if (live != null) {
         warning(live.getUsed(), live.getMax()).ifPresent(LOG::warn);
       }
-      if (poll == STARTUP_POLLS
-          || shouldCollect(
-              oldGeneration.get().getUsage().getUsed(), live == null ? 0 : live.getUsed())) {
+      long used = oldGeneration.get().getUsage().getUsed();
+      if (isScheduled(poll, used) || shouldCollect(used, live == null ? 0 : live.getUsed())) {
         System.gc();
       }
       Thread.sleep(PERIOD);
@@ -67,7 +69,12 @@ final class HeapMonitor {
    * @param live the bytes in use after the last full GC
    */
   static boolean shouldCollect(long used, long live) {
-    return used > live + live / 2 + MIN_GARBAGE_BYTES;
+    return used > live + Math.max(live / 2, MIN_GARBAGE_BYTES);
+  }
+
+  /** Returns whether a full GC is due regardless of the amount of garbage. */
+  static boolean isScheduled(long poll, long used) {
+    return poll == STARTUP_POLLS || (poll % SMALL_HEAP_POLLS == 0 && used < MIN_GARBAGE_BYTES);
   }
 
   /** Returns the warning to log, only once until heap usage has dropped again. */

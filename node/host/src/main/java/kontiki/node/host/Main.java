@@ -1,5 +1,8 @@
 package kontiki.node.host;
 
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -73,6 +76,9 @@ public final class Main implements Runnable {
       }
     }
     if (findCommand(arguments).filter(CommandTable.Entry::isLongRunning).isPresent()) {
+      // The JDK's own stream may add a carrier thread whenever a virtual thread writes a log line.
+      System.setErr(
+          new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
       HeapMonitor.start();
     }
     int code =

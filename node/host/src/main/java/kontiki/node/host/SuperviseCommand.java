@@ -110,6 +110,7 @@ public final class SuperviseCommand implements Callable<Integer> {
         CaSyncLoop caWatch = new CaSyncLoop(spec, pki, renewal, clock);
         Thread.ofVirtual().name("ca-sync").start(caWatch::run);
       }
+      HeapMonitor.start();
       supervisor.run();
     }
     return 0;

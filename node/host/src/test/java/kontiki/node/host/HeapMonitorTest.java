@@ -2,16 +2,17 @@ package kontiki.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class HeapMonitorTest {
   @Test
   void allowsHalfAsMuchGarbageAsLiveData() {
     long mb = 1 << 20;
-    assertThat(HeapMonitor.shouldCollect(48 * mb, 0)).isFalse();
-    assertThat(HeapMonitor.shouldCollect(49 * mb, 0)).isTrue();
-    assertThat(HeapMonitor.shouldCollect(798 * mb, 500 * mb)).isFalse();
-    assertThat(HeapMonitor.shouldCollect(799 * mb, 500 * mb)).isTrue();
+    assertThat(HeapMonitor.shouldCollect(64 * mb, 0)).isFalse();
+    assertThat(HeapMonitor.shouldCollect(65 * mb, 0)).isTrue();
+    assertThat(HeapMonitor.shouldCollect(750 * mb, 500 * mb)).isFalse();
+    assertThat(HeapMonitor.shouldCollect(751 * mb, 500 * mb)).isTrue();
   }
 
   @Test
@@ -27,5 +28,15 @@ class HeapMonitorTest {
     assertThat(watch.warning(90, 100)).isEmpty();
     assertThat(watch.warning(50, 100)).isEmpty();
     assertThat(watch.warning(90, 100)).isPresent();
+  }
+
+  @Test
+  void collectsOnlySmallHeapsPeriodically() {
+    assertThat(
+            LongStream.rangeClosed(1, 300).filter(poll -> HeapMonitor.isScheduled(poll, 30 << 20)))
+        .containsExactly(20L, 120L, 240L);
+    assertThat(
+            LongStream.rangeClosed(1, 300).filter(poll -> HeapMonitor.isScheduled(poll, 300 << 20)))
+        .containsExactly(20L);
   }
 }

@@ -8,11 +8,10 @@ import java.nio.file.Path;
  */
 enum JvmOptions {
   // Range results and log entries are short-lived, and without its own limit the young generation
-  // would be 128 MB. Native memory freed by RocksDB and networking is returned to the OS every 10
-  // s, and free heap is returned right after a full GC.
+  // would be 128 MB.
   ETCD(
-      "-Xms48m -Xmn16m -Xmx384m -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
-          + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000"
+      "-Xms48m -Xmn16m -Xmx384m"
+          + Heap.SHRINK
           // Huge pages for heap and code cut the CPU time of a single-client put by a fifth to a
           // third in a VM, where each page table walk costs twice as much.
           + " -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=64m",
@@ -28,7 +27,7 @@ enum JvmOptions {
   NODE(Heap.NODE_HEAP, C2Thresholds.RARE),
   // C2 makes the gateway about 25% faster.
   NODE_WITH_GATEWAY(Heap.NODE_HEAP, C2Thresholds.LATE),
-  SUPERVISE("-Xms12m -Xmn4m -Xmx64m -XX:TrimNativeHeapInterval=10000", C2Thresholds.NEVER);
+  SUPERVISE("-Xms12m -Xmn4m -Xmx64m" + Heap.SHRINK, C2Thresholds.NEVER);
 
   private final String heap;
   private final C2Thresholds c2Thresholds;
@@ -63,21 +62,30 @@ enum JvmOptions {
 
   /** Heap limits. */
   private static final class Heap {
+    /** Returns free heap to the OS after each full GC, and freed native memory every 10 s. */
+    static final String SHRINK =
+        " -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps"
+            + " -XX:TrimNativeHeapInterval=10000";
+
+    /** Netty's default allocator keeps about three times as much memory. Chunks are 1 MB. */
+    private static final String BUFFER_POOL =
+        " -Dio.netty.allocator.type=pooled -Dio.netty.allocator.maxOrder=7"
+            + " -Dio.netty.allocator.numDirectArenas=2 -Dio.netty.allocator.numHeapArenas=0";
+
     /**
      * Components whose memory grows with the object count may use a quarter of host memory. The
      * young generation grows with the live data.
      */
     static final String CONTROL_PLANE =
         "-Xms40m -XX:MaxRAMPercentage=25 -XX:NewSize=16m -XX:MaxNewSize=64m -XX:NewRatio=3"
-            + " -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps"
-            + " -XX:TrimNativeHeapInterval=10000 -XX:+UseTransparentHugePages"
+            + SHRINK
+            + " -XX:+UseTransparentHugePages"
             + " -XX:ReservedCodeCacheSize=128m -Dkontiki.tuneCarriers=true"
-            + " -Dkontiki.cpusPerEventLoop=2";
+            + " -Dkontiki.cpusPerEventLoop=2"
+            + BUFFER_POOL;
 
     /** Memory used while starting pods is returned to the OS afterwards. */
-    static final String NODE_HEAP =
-        "-Xms24m -Xmn8m -Xmx192m -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30"
-            + " -XX:-ShrinkHeapInSteps -XX:TrimNativeHeapInterval=10000";
+    static final String NODE_HEAP = "-Xms24m -Xmn8m -Xmx192m" + SHRINK;
   }
 
   /** When C2 compiles a method. */

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.Interner;
@@ -36,10 +37,11 @@ public final class CachedObject {
 
   private final String key;
   private final long revision;
-  private final byte[] json;
+  private final int size;
   private final int bodyOffset;
   private final String apiVersion;
   private final SelectorFieldExtractor index;
+  private volatile Supplier<byte[]> jsonSource;
   private volatile @Nullable SelectorAttributes selectorAttributes;
   private volatile @Nullable SoftReference<byte[]> protobuf;
 
@@ -50,15 +52,17 @@ public final class CachedObject {
       String key, long revision, byte[] json, int bodyOffset, SelectorFieldExtractor index) {
     this.key = key;
     this.revision = revision;
-    this.json = json;
+    this.size = json.length;
+    this.jsonSource = () -> json;
     this.bodyOffset = bodyOffset;
     this.index = index;
     int version = find(json, API_VERSION, 0, bodyOffset) + API_VERSION.length;
     this.apiVersion =
         version < API_VERSION.length
             ? ""
-            : new String(
-                json, version, closingQuote(json, version) - version, StandardCharsets.UTF_8);
+            : STRINGS.intern(
+                new String(
+                    json, version, closingQuote(json, version) - version, StandardCharsets.UTF_8));
   }
 
   /** Creates an object from its stored form. */
@@ -77,6 +81,7 @@ public final class CachedObject {
 
   /** Returns the stored form: the same bytes without the resource version. */
   public Storage.Entry stored() {
+    byte[] json = json();
     int from = bodyOffset + METADATA.length;
     int to = closingQuote(json, from + VERSION.length) + 2; // skip the closing quote and the comma
     return new Storage.Entry(key, splice(json, from, to, new byte[0]), revision);
@@ -84,6 +89,7 @@ public final class CachedObject {
 
   /** Returns the object's last state with the revision of its deletion. */
   public CachedObject deletedAt(long deletionRevision) {
+    byte[] json = json();
     int from = bodyOffset + METADATA.length + VERSION.length;
     byte[] updated =
         splice(json, from, closingQuote(json, from), ascii(Long.toString(deletionRevision)));
@@ -122,7 +128,18 @@ public final class CachedObject {
 
   /** Returns the whole object as JSON. The array must not be modified. */
   public byte[] json() {
-    return json;
+    return jsonSource.get();
+  }
+
+  /** Returns the length of the JSON. */
+  int size() {
+    return size;
+  }
+
+  /** Releases the JSON and the protobuf encoding. The source must return the same JSON. */
+  void readJsonFrom(Supplier<byte[]> source) {
+    jsonSource = source;
+    protobuf = null;
   }
 
   /** Returns the offset of the metadata key in {@link #json}, right after apiVersion and kind. */
@@ -173,7 +190,7 @@ public final class CachedObject {
 
   /** Returns a newly parsed tree that the caller may modify. */
   public JsonObject tree() {
-    return Json.parseObject(json, JsonLimits.TRUSTED);
+    return Json.parseObject(json(), JsonLimits.TRUSTED);
   }
 
   /** Returns a copy with the bytes from {@code from} to {@code to} replaced. */

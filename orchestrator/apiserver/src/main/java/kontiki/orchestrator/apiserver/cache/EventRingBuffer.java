@@ -60,9 +60,9 @@ final class EventRingBuffer {
     first++;
   }
 
-  /** Returns the memory that a change retains. */
+  /** Returns the memory that a change retains before compression. */
   private static long bytes(WatchCacheEvent change) {
-    return change.object().json().length;
+    return change.object().size();
   }
 
   private void grow() {

@@ -27,6 +27,7 @@ public final class WatchCache {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final TreeMap<String, CachedObject> objects = new TreeMap<>();
+  private final HistoryCompressor compressor = new HistoryCompressor();
   private EventRingBuffer history = new EventRingBuffer(0);
   private long revision;
   private long epoch;
@@ -118,6 +119,7 @@ public final class WatchCache {
         parsed.add(CachedObject.of(new Storage.Entry(event.key(), value, event.revision()), index));
       }
     }
+    List<CachedObject> outdated = new ArrayList<>();
     lock.lock();
     try {
       if (!synced) {
@@ -138,6 +140,8 @@ public final class WatchCache {
           if (last != null) {
             CachedObject deleted = last.deletedAt(event.revision());
             history.add(new WatchCacheEvent(WatchCacheEvent.Type.DELETED, deleted, deleted));
+            outdated.add(last);
+            outdated.add(deleted);
           }
         } else {
           CachedObject current = parsed.get(nextParsed++);
@@ -145,6 +149,9 @@ public final class WatchCache {
           WatchCacheEvent.Type type =
               last == null ? WatchCacheEvent.Type.ADDED : WatchCacheEvent.Type.MODIFIED;
           history.add(new WatchCacheEvent(type, current, last));
+          if (last != null) {
+            outdated.add(last);
+          }
         }
       }
       countChanges(events.size());
@@ -153,6 +160,7 @@ public final class WatchCache {
     } finally {
       lock.unlock();
     }
+    outdated.forEach(compressor::add);
   }
 
   /** Records that the resource did not change up to a revision. */

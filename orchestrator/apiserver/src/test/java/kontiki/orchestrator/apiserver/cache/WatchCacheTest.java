@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import kontiki.orchestrator.apiserver.cache.WatchCache.PollResult;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import org.junit.jupiter.api.Test;
@@ -138,5 +139,36 @@ class WatchCacheTest {
     }
     assertThat(history.next() - history.first()).isBetween(5L, 15L);
     assertThat(history.completeAfter()).isEqualTo(100 - (history.next() - history.first()));
+  }
+
+  @Test
+  void slowWatcherReadsCompressedVersionsUnchanged() throws InterruptedException {
+    cache.reset(List.of(), 0);
+    WatchCache.Cursor fast = cache.cursorAfter(0);
+    WatchCache.Cursor slow = cache.cursorAfter(0);
+    Random random = new Random(1);
+    List<byte[]> original = new ArrayList<>();
+    for (int revision = 1; revision <= 3_000; revision++) {
+      int name = random.nextInt(50);
+      apply(event("n" + name + "x".repeat(name * 40), revision, random.nextInt(4) == 0));
+      original.addAll(drain(fast));
+    }
+
+    List<byte[]> replayed = drain(slow);
+
+    assertThat(replayed.toArray()).isEqualTo(original.toArray());
+    assertThat(replayed.getFirst())
+        .as("an old version is released")
+        .isNotSameAs(original.getFirst());
+    assertThat(replayed.getLast()).isSameAs(original.getLast());
+    assertThat(cache.all()).allMatch(current -> original.contains(current.json()));
+  }
+
+  private static List<byte[]> drain(WatchCache.Cursor cursor) throws InterruptedException {
+    List<byte[]> objects = new ArrayList<>();
+    while (cursor.poll(0) instanceof PollResult.Changes batch && !batch.changes().isEmpty()) {
+      batch.changes().forEach(change -> objects.add(change.object().json()));
+    }
+    return objects;
   }
 }
