@@ -1,6 +1,8 @@
 package kontiki.kvstore.cli;
 
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** The flags shared by all commands, with etcdctl's names and environment variables. */
 public final class GlobalOptions {
-  private final Supplier<List<String>> endpoints;
+  private final Supplier<@Nullable List<String>> endpoints;
   private final Supplier<@Nullable Path> cacert;
   private final Supplier<@Nullable Path> cert;
   private final Supplier<@Nullable Path> key;
@@ -38,8 +40,9 @@ public final class GlobalOptions {
                 .auxiliaryTypes(String.class)
                 .splitRegex(",")
                 .paramLabel("HOST:PORT")
-                .defaultValue("${env:ETCDCTL_ENDPOINTS:-127.0.0.1:2379}"),
-            "The members to connect to (ETCDCTL_ENDPOINTS; default: 127.0.0.1:2379).");
+                .defaultValue("${env:ETCDCTL_ENDPOINTS}"),
+            "The members to connect to (ETCDCTL_ENDPOINTS; default: 127.0.0.1:2379, or the port of"
+                + " the named cluster in --data-dir).");
     cacert =
         builder.inheritedOption(
             fileOption("--cacert", "${env:ETCDCTL_CACERT}"),
@@ -137,7 +140,18 @@ public final class GlobalOptions {
   }
 
   public List<String> endpoints() {
-    return endpoints.get();
+    List<String> given = endpoints.get();
+    if (given != null) {
+      return given;
+    }
+    // Written by 'kontiki up --name'.
+    Path file = dataDirectory().resolve("etcd-endpoint");
+    try {
+      return List.of(Files.exists(file) ? Files.readString(file).strip() : "127.0.0.1:2379");
+    } catch (IOException e) {
+      throw KvCommandException.badArguments(
+          "cannot read " + file + ": try sudo, or pass --endpoints");
+    }
   }
 
   /** Returns the token of --auth-jwt-token, or an empty string. */

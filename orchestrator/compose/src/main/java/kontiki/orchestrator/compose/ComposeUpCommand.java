@@ -82,7 +82,7 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       // Translate first, so that errors appear before a long build.
       List<ServicePlan> plans =
           translate(project, translation.resolve(mode, Map.of()), translation.strict);
-      Map<String, String> imageIds = build ? buildImages(project, local) : Map.of();
+      Map<String, String> imageIds = build ? buildImages(project, client, local) : Map.of();
       if (!imageIds.isEmpty()) {
         plans = translate(project, translation.resolve(mode, imageIds), translation.strict);
       }
@@ -109,13 +109,14 @@ final class ComposeUpCommand extends AbstractComposeCommand {
     }
   }
 
-  private Map<String, String> buildImages(ComposeProject project, boolean local)
+  private Map<String, String> buildImages(
+      ComposeProject project, ProjectClient client, boolean local)
       throws IOException, InterruptedException {
     Map<String, String> idsByImage = new HashMap<>();
     for (String service : project.services().keySet()) {
       ComposeNode key = project.allServices().get(service, "build");
       if (key.isSet()) {
-        ImageBuilder imageBuilder = imageBuilder(key, local);
+        ImageBuilder imageBuilder = imageBuilder(key, client, local);
         String image = project.image(service);
         out().println(service + ": building " + image + " with " + imageBuilder.program());
         idsByImage.put(image, imageBuilder.build(key, image));
@@ -124,7 +125,7 @@ final class ComposeUpCommand extends AbstractComposeCommand {
     return idsByImage;
   }
 
-  private ImageBuilder imageBuilder(ComposeNode key, boolean local) {
+  private ImageBuilder imageBuilder(ComposeNode key, ProjectClient client, boolean local) {
     if (!local) {
       throw key.error(
           "a built image can be loaded only if all nodes run on this host; push it to a registry,"
@@ -142,6 +143,8 @@ final class ComposeUpCommand extends AbstractComposeCommand {
             List.of(System.getenv().getOrDefault("KONTIKI_LAUNCHER", "kontiki"), "image", "load"));
     if (dataDirectory != null) {
       load.add("--data-dir=" + dataDirectory);
+    } else {
+      client.localClusterName().ifPresent(name -> load.add("--cluster=" + name));
     }
     return new ImageBuilder(program, load);
   }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.Release;
 import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.firewall.HostFirewallAllowRules;
@@ -55,8 +55,8 @@ public final class ClusterReconfigurer {
     if (!isSupported(before)) {
       throw new IOException(
           "the cluster runs another release, which cannot apply new settings: run '"
-              + ProgramName.NAME
-              + " upgrade apply' first");
+              + before.slot().command("upgrade apply")
+              + "' first");
     }
     try {
       apply(before, desired);
@@ -80,7 +80,7 @@ public final class ClusterReconfigurer {
     ClusterDataDirLayout layout = to.layout();
     List<ComponentReport> before = SupervisorStateFile.read(layout.state());
     to.write(layout.spec());
-    to.write(ClusterDataDirLayout.ACTIVE_SPEC);
+    to.write(HostClusters.LOCAL.activeSpec(to.slot()));
     if (from.outbound() != to.outbound()) {
       NodeOutboundNatConfigurer.apply(to);
       HostFirewallAllowRules.allow(to);

@@ -18,6 +18,7 @@ import kontiki.node.host.cluster.CertificatePlanner;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
 import kontiki.node.host.cluster.LocalNode;
@@ -74,7 +75,7 @@ public final class ClusterUpSequence {
     Files.createDirectories(Objects.requireNonNull(ClusterDataDirLayout.ACTIVE_SPEC.getParent()));
     boolean isNew = !Files.exists(layout.spec());
     spec.write(layout.spec());
-    spec.write(ClusterDataDirLayout.ACTIVE_SPEC);
+    spec.write(HostClusters.LOCAL.activeSpec(spec.slot()));
     if (!isNew && !NodeBridgeNetwork.isComplete(spec)) {
       cleanUpLeftovers();
     }
@@ -88,7 +89,7 @@ public final class ClusterUpSequence {
       for (LocalNode localNode : spec.localNodes()) {
         ContainerdSetup.configure(layout, localNode.name());
       }
-      ClusterCgroups.setCpuWeight();
+      ClusterCgroups.setCpuWeight(spec.slot());
       supervisor.begin();
       try {
         new ReadinessWaiter(spec, certificates, printer).await(images);
@@ -175,6 +176,9 @@ public final class ClusterUpSequence {
     if (!spec.network().isHostNode()) {
       NodeResolvConf.write(spec);
     }
+    if (spec.slot().isNamed()) {
+      ClusterSpec.writeAtomically(layout.etcdEndpoint(), spec.etcdEndpoints().getFirst() + "\n");
+    }
     for (LocalNode localNode : spec.localNodes()) {
       ContainerdSetup.ensureStreamingCertificate(layout, localNode.name());
       new KubeletConfigDirectory(spec, localNode.name()).prepare();
@@ -237,8 +241,8 @@ public final class ClusterUpSequence {
       throw new IOException(
           "the host's firewall blocks the nodes from the API server: run the commands in the"
               + " warning above, then '"
-              + ProgramName.NAME
-              + " up' again");
+              + spec.slot().command("up")
+              + "' again");
     }
   }
 
@@ -246,9 +250,12 @@ public final class ClusterUpSequence {
     Path file = UserKubeconfig.locate();
     ClusterSpec withFile = spec.withKubeconfig(file);
     withFile.write(layout.spec());
-    withFile.write(ClusterDataDirLayout.ACTIVE_SPEC);
-    new UserKubeconfig(file).merge(new KubeconfigGenerator(pki, spec.network()).admin());
-    printer.step("context " + KubeconfigGenerator.CONTEXT + " is in " + file);
+    withFile.write(HostClusters.LOCAL.activeSpec(spec.slot()));
+    new UserKubeconfig(file)
+        .merge(
+            new KubeconfigGenerator(pki, spec.network()).admin(),
+            HostClusters.LOCAL.contextsExcept(spec.slot()));
+    printer.step("context " + spec.slot().context() + " is in " + file);
   }
 
   /** Returns a task's result, or rethrows its original exception. */

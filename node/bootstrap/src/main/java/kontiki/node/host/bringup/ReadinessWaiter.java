@@ -183,8 +183,8 @@ final class ReadinessWaiter {
         + "; its log is "
         + log
         + "; the supervisor keeps trying, and '"
-        + ProgramName.NAME
-        + " status' shows its progress";
+        + spec.slot().command("status")
+        + "' shows its progress";
   }
 
   private String timeoutMessage(List<ComponentReport> reports) {

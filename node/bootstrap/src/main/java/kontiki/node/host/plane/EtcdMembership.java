@@ -25,7 +25,7 @@ import kontiki.kvstore.api.pb.MemberListRequest;
 import kontiki.kvstore.api.pb.MemberPromoteRequest;
 import kontiki.kvstore.api.pb.MemberRemoveRequest;
 import kontiki.kvstore.api.pb.MemberUpdateRequest;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
@@ -69,12 +69,12 @@ public final class EtcdMembership implements AutoCloseable {
 
   /** Returns the client URL of the member on a host. */
   public static String clientUrl(String address) {
-    return ClusterNetworkDefaults.clientUrl(address, 1);
+    return ClusterSlot.DEFAULT.clientUrl(address, 1);
   }
 
   /** Returns the peer URL of the member on a host. */
   public static String peerUrl(String address) {
-    return ClusterNetworkDefaults.peerUrl(address, 1);
+    return ClusterSlot.DEFAULT.peerUrl(address, 1);
   }
 
   /** Opens a client for these members. The caller closes it. */

@@ -2,6 +2,7 @@ package kontiki.node.host.teardown;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +11,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.ProgramName;
@@ -72,16 +75,16 @@ public final class ClusterTeardown {
     killRemaining();
     HostMounts.detachBelow(layout.root(), ClusterTeardown::isPodMount);
     RuntimeLeftoverCleanup.remove(spec, sandboxes);
-    ClusterCgroups.remove();
+    ClusterCgroups.remove(spec.slot());
     NodeBridgeNetwork.remove(spec);
-    restoreHost(progress);
+    restoreHost(spec.slot(), progress);
     progress.accept("network, mounts and cgroups removed");
   }
 
-  /** Removes the host's firewall and NAT rules, and restores its kernel settings. */
-  public static void restoreHost(Consumer<String> progress) throws IOException {
-    HostFirewallAllowRules.remove();
-    List<String> bridges = NodeOutboundNatConfigurer.closeHost();
+  /** Removes a cluster's firewall and NAT rules, and restores the host's kernel settings. */
+  public static void restoreHost(ClusterSlot slot, Consumer<String> progress) throws IOException {
+    HostFirewallAllowRules.remove(slot);
+    List<String> bridges = NodeOutboundNatConfigurer.closeHost(slot);
     if (!bridges.isEmpty()) {
       progress.accept(
           "warning: IP forwarding stays on for %s, so this host can route between its networks; 'iptables -P FORWARD DROP' prevents that"
@@ -192,7 +195,7 @@ public final class ClusterTeardown {
   private List<ProcessIdentity> remainingProcesses() {
     try {
       List<ProcessIdentity> remaining = new ArrayList<>(processes.all());
-      remaining.addAll(ClusterCgroups.processes());
+      remaining.addAll(ClusterCgroups.processes(spec.slot()));
       remaining.removeIf(process -> process.pid() == ProcessHandle.current().pid());
       return remaining;
     } catch (IOException gone) {
@@ -208,8 +211,10 @@ public final class ClusterTeardown {
       removePodLogs();
       removeDataDirectory();
     }
-    Files.deleteIfExists(SystemdServiceControl.PID_FILE);
-    Files.deleteIfExists(ClusterDataDirLayout.ACTIVE_SPEC);
+    if (!spec.slot().isNamed()) {
+      Files.deleteIfExists(SystemdServiceControl.PID_FILE);
+    }
+    Files.deleteIfExists(HostClusters.LOCAL.activeSpec(spec.slot()));
     progress.accept(
         keepData
             ? "objects, volumes and images kept in " + layout.root()
@@ -234,6 +239,13 @@ public final class ClusterTeardown {
       DirectoryTrees.deleteAllExcept(root.resolve("lost+found"), root);
     } else {
       DirectoryTrees.delete(root);
+    }
+    Path parent = HostClusters.LOCAL.namedRoot();
+    if (parent.equals(root.getParent())
+        && Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)
+        && DirectoryTrees.isEmpty(parent)
+        && !HostMounts.isMountPoint(parent)) {
+      Files.delete(parent);
     }
   }
 }

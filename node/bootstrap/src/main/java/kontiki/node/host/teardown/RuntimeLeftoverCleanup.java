@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.DirectoryTrees;
 
@@ -43,6 +44,10 @@ final class RuntimeLeftoverCleanup {
       }
     }
     removeCniResults(sandboxes);
+    if (!HostClusters.LOCAL.activeExcept(spec.slot()).isEmpty()) {
+      // Another cluster's runtime may be about to create a file in these directories.
+      return;
+    }
     for (Path directory :
         List.of(SHIM_SOCKETS, SHIM_SOCKETS.getParent(), CNI_RESULTS, CNI_RESULTS.getParent())) {
       if (Files.isDirectory(directory) && DirectoryTrees.isEmpty(directory)) {

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 /** The paths of a cluster's files within its data directory. */
 public record ClusterDataDirLayout(Path root) {
 
-  /** A copy of the running cluster's spec. It is removed with the cluster, or by a reboot. */
+  /** A copy of the default cluster's spec. It is removed with the cluster, or by a reboot. */
   public static final Path ACTIVE_SPEC = Path.of("/run/kontiki/cluster.json");
 
   /** Locked by a command that starts or stops a cluster on this host. */
@@ -33,6 +33,11 @@ public record ClusterDataDirLayout(Path root) {
   /** Returns the file that lists the last known API servers. */
   public Path servers() {
     return root.resolve("kubeconfig").resolve("servers");
+  }
+
+  /** Returns the file from which {@code kontiki kv} reads a named cluster's etcd endpoint. */
+  public Path etcdEndpoint() {
+    return root.resolve("etcd-endpoint");
   }
 
   public Path store(String member) {

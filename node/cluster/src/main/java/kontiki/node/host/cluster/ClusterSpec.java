@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
@@ -132,9 +133,7 @@ public record ClusterSpec(
         : IntStream.rangeClosed(1, nodes)
             .mapToObj(one ->
                 new LocalNode(
-                    ClusterNetworkDefaults.nodeName(one),
-                    ClusterNetworkDefaults.inFamily(
-                        network.families().getFirst(), ClusterNetworkDefaults.nodeAddress(one))))
+                    slot().nodeName(one), slot().nodeAddress(network.families().getFirst(), one)))
             .toList();
   }
 
@@ -143,7 +142,7 @@ public record ClusterSpec(
     return network.isHostNode()
         ? network.addresses()
         : network.families().stream()
-            .map(family -> ClusterNetworkDefaults.inFamily(family, node.address()))
+            .map(family -> slot().inFamily(family, node.address()))
             .toList();
   }
 
@@ -163,7 +162,7 @@ public record ClusterSpec(
   /** Returns all ports that the cluster needs on the host's addresses. */
   public List<Integer> ports() {
     if (!network.isHostNode()) {
-      return ClusterNetworkDefaults.hostPorts(members);
+      return slot().hostPorts(members);
     }
     List<Integer> ports = new ArrayList<>();
     if (runsNodes()) {
@@ -177,16 +176,16 @@ public record ClusterSpec(
               ClusterNetworkDefaults.GATEWAY_PORT));
     }
     if (hasControlPlane()) {
-      ports.addAll(ClusterNetworkDefaults.hostPorts(members));
+      ports.addAll(slot().hostPorts(members));
       ports.remove((Integer) ClusterNetworkDefaults.API_PORT);
       ports.add(network.serverPort());
     }
     return ports;
   }
 
-  /** Returns the name of the command that stops the cluster on this host and deletes its data. */
+  /** Returns the subcommand that stops the cluster on this host and deletes its data. */
   public String teardownCommand() {
-    return network.isHostNode() ? "reset" : "down";
+    return network.isHostNode() ? "reset" : slot().subcommand("down");
   }
 
   public Stream<Integer> memberNumbers() {
@@ -201,7 +200,11 @@ public record ClusterSpec(
     return joined
         .flatMap(EtcdJoinState::voterEndpoint)
         .map(List::of)
-        .orElseGet(() -> ClusterNetworkDefaults.etcdEndpoints(members));
+        .orElseGet(() -> slot().etcdEndpoints(members));
+  }
+
+  public ClusterSlot slot() {
+    return network.slot();
   }
 
   public ClusterDataDirLayout layout() {
@@ -304,6 +307,8 @@ public record ClusterSpec(
     try {
       JsonObject json = Json.parseObject(Files.readAllBytes(file));
       JsonObject network = json.object("site");
+      ClusterSlot slot =
+          new ClusterSlot(json.string("name", ""), Math.toIntExact(json.integer("slot", 0)));
       return Optional.of(
           new ClusterSpec(
               required(json, "id"),
@@ -314,7 +319,7 @@ public record ClusterSpec(
               ProcessMode.of(json.string("processes", "")),
               Optional.ofNullable(json.string("kubeconfig")).map(Path::of),
               network == null
-                  ? IpFamilyMode.of(json.string(IP_FAMILY, "")).network()
+                  ? IpFamilyMode.of(json.string(IP_FAMILY, "")).network().inSlot(slot)
                   : NetworkSpec.of(network),
               new ExternalTrafficSettings(
                   json.bool("gateway"),
@@ -327,7 +332,7 @@ public record ClusterSpec(
               ProxyMode.of(json.string(PROXY_MODE, ProxyMode.NFTABLES.flagValue())),
               json.bool("outbound"),
               ComponentArguments.of(json.ensureObject("arguments"))));
-    } catch (IllegalArgumentException invalid) {
+    } catch (IllegalArgumentException | TreeSyntaxException invalid) {
       throw new IOException(
           file + " is not a valid cluster spec: " + invalid.getMessage(), invalid);
     }
@@ -350,6 +355,9 @@ public record ClusterSpec(
             "dataDirectory", dataDirectory.toString(),
             "members", members,
             "nodes", nodes);
+    if (slot().isNamed()) {
+      json.put("name", slot().name()).put("slot", slot().number());
+    }
     processes.flagValue().ifPresent(word -> json.put("processes", word));
     kubeconfig.ifPresent(path -> json.put("kubeconfig", path.toString()));
     if (network.isHostNode()) {

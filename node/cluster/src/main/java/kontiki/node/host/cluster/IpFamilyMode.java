@@ -17,7 +17,7 @@ public enum IpFamilyMode {
 
   IpFamilyMode(String flagValue, IpFamily... families) {
     this.flagValue = flagValue;
-    this.network = NetworkSpec.development(List.of(families));
+    this.network = NetworkSpec.development(ClusterSlot.DEFAULT, List.of(families));
   }
 
   /**
@@ -39,7 +39,7 @@ public enum IpFamilyMode {
   /** Returns the mode of a cluster started by {@code up}. */
   static IpFamilyMode of(NetworkSpec network) {
     return Arrays.stream(values())
-        .filter(one -> one.network.equals(network))
+        .filter(one -> one.network.families().equals(network.families()))
         .findFirst()
         .orElseThrow();
   }

@@ -18,9 +18,6 @@ import kontiki.pki.ca.PkiDirectory;
  */
 public final class KubeconfigGenerator {
 
-  /** The name of the context, cluster and user in the administrator's kubeconfig. */
-  public static final String CONTEXT = "kontiki";
-
   /** The name of the supervisor's kubeconfig on a control plane of a multi-machine cluster. */
   private static final String SUPERVISOR = "supervisor";
 
@@ -91,8 +88,8 @@ public final class KubeconfigGenerator {
             pki.certificate(CertificateSet.API_SERVER, "admin"),
             pki.key(CertificateSet.API_SERVER, "admin"));
     return KubeConfig.of(
-        CONTEXT,
-        CONTEXT,
+        network.slot().context(),
+        network.slot().context(),
         network.isHostNode() ? "https://" + network.publicEndpoint() : localServer,
         Files.readString(pki.authority(CertificateSet.API_SERVER)),
         credentials.chain().stream().map(Pem::encode).collect(Collectors.joining()),

@@ -21,6 +21,7 @@ import kontiki.orchestrator.api.value.IpFamily;
  * @param domain the DNS domain of Services
  * @param endpoint the host and port of a load balancer in front of the API servers; empty for none
  * @param secondaryAddress this host's address in the secondary IP family; empty for single-stack
+ * @param slot the names and ports that the cluster takes on this host
  */
 public record NetworkSpec(
     String node,
@@ -31,16 +32,42 @@ public record NetworkSpec(
     String serviceCidr,
     String domain,
     String endpoint,
-    String secondaryAddress) {
+    String secondaryAddress,
+    ClusterSlot slot) {
 
   /** The default for {@code up}: single-stack IPv4. */
-  public static final NetworkSpec DEVELOPMENT = development(List.of(IpFamily.IPV4));
+  public static final NetworkSpec DEVELOPMENT =
+      development(ClusterSlot.DEFAULT, List.of(IpFamily.IPV4));
 
   /** The {@code kubernetes} Service has the Service CIDR's first address, and DNS the tenth. */
   private static final int DNS_OFFSET = 10;
 
   public NetworkSpec {
     extraSans = List.copyOf(extraSans);
+  }
+
+  /** Creates the spec of a host that is itself a node. */
+  public NetworkSpec(
+      String node,
+      String address,
+      String server,
+      List<String> extraSans,
+      String podCidr,
+      String serviceCidr,
+      String domain,
+      String endpoint,
+      String secondaryAddress) {
+    this(
+        node,
+        address,
+        server,
+        extraSans,
+        podCidr,
+        serviceCidr,
+        domain,
+        endpoint,
+        secondaryAddress,
+        ClusterSlot.DEFAULT);
   }
 
   /** Creates a single-stack spec without a control plane endpoint. */
@@ -56,18 +83,24 @@ public record NetworkSpec(
   }
 
   /** Returns the spec that {@code up} uses for these IP families. */
-  static NetworkSpec development(List<IpFamily> families) {
-    List<String> hostAddresses = families.stream().map(ClusterNetworkDefaults::hostIp).toList();
+  static NetworkSpec development(ClusterSlot slot, List<IpFamily> families) {
+    List<String> hostAddresses = families.stream().map(slot::hostIp).toList();
     return new NetworkSpec(
         "",
         hostAddresses.getFirst(),
-        IpAddresses.withPort(hostAddresses.getFirst(), ClusterNetworkDefaults.API_PORT),
+        IpAddresses.withPort(hostAddresses.getFirst(), slot.apiServerPort()),
         List.of(),
-        families.stream().map(ClusterNetworkDefaults::podCidr).collect(Collectors.joining(",")),
-        families.stream().map(ClusterNetworkDefaults::serviceCidr).collect(Collectors.joining(",")),
+        families.stream().map(slot::podCidr).collect(Collectors.joining(",")),
+        families.stream().map(slot::serviceCidr).collect(Collectors.joining(",")),
         ClusterNetworkDefaults.DOMAIN,
         "",
-        secondaryAddress(hostAddresses));
+        secondaryAddress(hostAddresses),
+        slot);
+  }
+
+  /** Returns the spec that {@code up} uses for the same IP families in another slot. */
+  public NetworkSpec inSlot(ClusterSlot other) {
+    return development(other, families());
   }
 
   /** Returns whether the host itself is a node, as with {@code init} and {@code join}. */

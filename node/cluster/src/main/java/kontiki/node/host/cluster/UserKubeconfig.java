@@ -9,13 +9,15 @@ import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import kontiki.orchestrator.client.KubeConfig;
 
 /**
  * Edits the kubeconfig of the user who started the cluster. Like kind, it adds and removes one
- * context and leaves the rest unchanged. A backup of the original file is kept until the context is
- * removed.
+ * context and leaves the rest unchanged. A backup of the original file is kept until the last
+ * cluster's context is removed.
  */
 public final class UserKubeconfig {
 
@@ -106,8 +108,12 @@ public final class UserKubeconfig {
     return file.resolveSibling(file.getFileName() + BACKUP_SUFFIX);
   }
 
-  /** Adds the entries of {@code added} and makes its context the current one. */
-  public void merge(KubeConfig added) throws IOException {
+  /**
+   * Adds the entries of {@code added} and makes its context the current one.
+   *
+   * @param otherContexts those of the host's other clusters; a file with one is not the original
+   */
+  public void merge(KubeConfig added, List<String> otherContexts) throws IOException {
     KubeConfig before = KubeConfig.empty();
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
     Owner owner = Owner.of(directory);
@@ -115,7 +121,8 @@ public final class UserKubeconfig {
     if (Files.exists(file)) {
       before = load(file);
       owner = Owner.of(file);
-      if (!before.contexts().contains(added.currentContext())) {
+      if (!before.contexts().contains(added.currentContext())
+          && Collections.disjoint(before.contexts(), otherContexts)) {
         Files.copy(
             file,
             backup(),
@@ -144,8 +151,13 @@ public final class UserKubeconfig {
     }
   }
 
-  /** Removes the context, and deletes the file if it contained nothing else. */
-  public void remove(String context) throws IOException {
+  /**
+   * Removes the context, and deletes the file if it contained nothing else.
+   *
+   * @param otherContexts those of the host's other clusters; the first replaces a removed current
+   *     context
+   */
+  public void remove(String context, List<String> otherContexts) throws IOException {
     if (!Files.exists(file)) {
       return;
     }
@@ -155,6 +167,11 @@ public final class UserKubeconfig {
     }
     Owner owner = Owner.of(file);
     KubeConfig remaining = current.without(context);
+    if (current.currentContext().equals(context)) {
+      remaining =
+          remaining.withCurrentContext(
+              otherContexts.stream().filter(current.contexts()::contains).findFirst().orElse(""));
+    }
     if (Files.exists(backup()) && sameEntries(remaining)) {
       Files.move(
           backup(), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -80,7 +80,7 @@ class NetworkSpecTest {
             ProcessMode.SHARED,
             Optional.empty(),
             network,
-            ExternalTrafficSettings.development(network.families()));
+            ExternalTrafficSettings.development(network));
     assertRoundTrips(spec);
     assertThat(spec.addresses(spec.localNodes().getLast()))
         .isEqualTo(

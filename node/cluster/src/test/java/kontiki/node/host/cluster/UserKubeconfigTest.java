@@ -7,10 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import kontiki.orchestrator.client.KubeConfig;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UserKubeconfigTest {
 
@@ -44,11 +47,11 @@ class UserKubeconfigTest {
 
   @Test
   void createsAndRemovesMissingFile() throws IOException {
-    new UserKubeconfig(file).merge(ADDED);
+    new UserKubeconfig(file).merge(ADDED, List.of());
     assertThat(KubeConfig.load(file).currentContext()).isEqualTo("kontiki");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
-    new UserKubeconfig(file).remove("kontiki");
+    new UserKubeconfig(file).remove("kontiki", List.of());
     assertThat(file).doesNotExist();
   }
 
@@ -56,11 +59,11 @@ class UserKubeconfigTest {
   void preservesOtherEntriesAndRestoresFile() throws IOException {
     Files.createDirectories(file.getParent());
     Files.writeString(file, OTHERS);
-    new UserKubeconfig(file).merge(ADDED);
-    new UserKubeconfig(file).merge(ADDED);
+    new UserKubeconfig(file).merge(ADDED, List.of());
+    new UserKubeconfig(file).merge(ADDED, List.of());
     assertThat(KubeConfig.load(file).contexts()).containsExactly("work", "kontiki");
     assertThat(directory.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
-    new UserKubeconfig(file).remove("kontiki");
+    new UserKubeconfig(file).remove("kontiki", List.of());
     assertThat(Files.readString(file)).isEqualTo(OTHERS);
     assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
   }
@@ -70,10 +73,10 @@ class UserKubeconfigTest {
     Files.createDirectories(file.getParent());
     Files.writeString(file, OTHERS);
     UserKubeconfig user = new UserKubeconfig(file);
-    user.merge(ADDED);
+    user.merge(ADDED, List.of());
     KubeConfig more = KubeConfig.of("new", "new", "https://new:6443", "ca", "cert", "key");
     KubeConfig.load(file).merge(more).write(file);
-    user.remove("kontiki");
+    user.remove("kontiki", List.of());
     assertThat(KubeConfig.load(file).contexts()).containsExactly("work", "new");
     assertThat(directory.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
   }
@@ -86,9 +89,28 @@ class UserKubeconfigTest {
     assertThatThrownBy(user::check)
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file + " is not a valid kubeconfig");
-    assertThatThrownBy(() -> user.merge(ADDED)).isInstanceOf(IOException.class);
-    assertThatThrownBy(() -> user.remove("kontiki")).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> user.merge(ADDED, List.of())).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> user.remove("kontiki", List.of())).isInstanceOf(IOException.class);
     assertThat(file).hasContent("not: [yaml");
     assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"kontiki, kontiki-east", "kontiki-east, kontiki"})
+  void restoresFileWithTheLastCluster(String first, String last) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, OTHERS);
+    UserKubeconfig user = new UserKubeconfig(file);
+    user.merge(ADDED, List.of());
+    user.merge(
+        KubeConfig.of(
+            "kontiki-east", "kontiki-east", "https://127.0.0.1:6543", "ca", "cert", "key"),
+        List.of("kontiki"));
+
+    user.remove(first, List.of(last));
+    assertThat(KubeConfig.load(file).contexts()).containsExactly("work", last);
+    assertThat(KubeConfig.load(file).currentContext()).isEqualTo(last);
+    user.remove(last, List.of());
+    assertThat(Files.readString(file)).isEqualTo(OTHERS);
   }
 }

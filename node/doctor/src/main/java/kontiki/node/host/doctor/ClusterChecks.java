@@ -41,8 +41,6 @@ final class ClusterChecks {
   /** A node is NotReady once its Lease has not changed for this long. */
   private static final Duration MAX_LEASE_AGE = Duration.ofSeconds(60);
 
-  private static final String STATUS = ProgramName.NAME + " status";
-
   private final ClusterSpec spec;
   private final DoctorApiClient api;
 
@@ -54,7 +52,7 @@ final class ClusterChecks {
   CheckResult components() throws IOException {
     ClusterDataDirLayout layout = spec.layout();
     if (SupervisorStateFile.runningSupervisor(layout.state()).isEmpty()) {
-      return CheckResult.fail("the supervisor is not running", ProgramName.NAME + " up");
+      return CheckResult.fail("the supervisor is not running", spec.slot().command("up"));
     }
     List<ComponentReport> reports = SupervisorStateFile.read(layout.state());
     List<CheckResult> problems = new ArrayList<>();
@@ -115,7 +113,9 @@ final class ClusterChecks {
       return CheckResult.fail(
           DoctorCheck.reason(failed),
           failed.code() == 0 || failed.isRetriable()
-              ? "run '" + STATUS + "' on a control plane, and check the firewall in front of it"
+              ? "run '"
+                  + spec.slot().command("status")
+                  + "' on a control plane, and check the firewall in front of it"
               : "use an administrator's credentials with --kubeconfig");
     }
   }
@@ -126,7 +126,7 @@ final class ClusterChecks {
 
   static CheckResult nodes(List<JsonObject> nodes) {
     if (nodes.isEmpty()) {
-      return CheckResult.fail("no node has registered", STATUS);
+      return CheckResult.fail("no node has registered", ProgramName.NAME + " status");
     }
     List<CheckResult> problems = new ArrayList<>();
     for (JsonObject node : nodes) {
@@ -139,7 +139,7 @@ final class ClusterChecks {
         problems.add(
             CheckResult.fail(
                 name + " is not Ready" + (reason.isEmpty() ? "" : " (" + reason + ")"),
-                "run '" + STATUS + "' on the host of " + name));
+                "run '" + ProgramName.NAME + " status' on the host of " + name));
       }
       conditions.forEach((type, condition) -> {
         if (type.endsWith("Pressure") && condition.string("status", "").equals("True")) {
@@ -165,7 +165,7 @@ final class ClusterChecks {
             .allMatch(node ->
                 node.bool("answers")
                     && node.objects("ways").stream().allMatch(link -> link.bool("reached")));
-    String fix = "'" + STATUS + " --network' shows which connections fail";
+    String fix = "'" + spec.slot().command("status --network") + "' shows which connections fail";
     return isConnected
         ? CheckResult.ok("no node reports an unreachable node")
         : CheckResult.of(

@@ -108,7 +108,7 @@ public final class Doctor {
 
     if (DoctorContext.isIsolated(spec)) {
       for (String name : List.of("external-dns", "pod-to-outside", "registry")) {
-        add(DoctorCheck.done(name, DoctorContext.ISOLATED));
+        add(DoctorCheck.done(name, DoctorContext.skippedAsIsolated(spec)));
       }
       return;
     }

@@ -8,11 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
-import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.host.supervise.ClusterLocator;
 
@@ -25,21 +23,25 @@ import kontiki.node.host.supervise.ClusterLocator;
  */
 record DoctorContext(ClusterSpec spec, boolean exists, boolean isRunning, boolean isRoot) {
 
-  static final CheckResult ISOLATED =
-      CheckResult.skipped(
-          "the cluster is isolated; '"
-              + ProgramName.NAME
-              + " up --isolated=false' gives it outbound access");
+  static CheckResult skippedAsIsolated(ClusterSpec spec) {
+    return CheckResult.skipped(
+        "the cluster is isolated; '"
+            + spec.slot().command("up --isolated=false")
+            + "' gives it outbound access");
+  }
 
   static DoctorContext find(Path dataDirectory) throws IOException {
-    Optional<ClusterSpec> running = ClusterLocator.running();
     ClusterLocator.checkNoOtherCluster(dataDirectory);
     Optional<ClusterSpec> found = ClusterLocator.find(dataDirectory);
     ClusterSpec planned =
         new ClusterSpec("", "", dataDirectory, 1, 1, ProcessMode.UNSPECIFIED, Optional.empty())
             .withOutbound(true);
     boolean isRoot = PreflightChecks.isRoot();
-    return new DoctorContext(found.orElse(planned), found.isPresent(), running.isPresent(), isRoot);
+    return new DoctorContext(
+        found.orElse(planned),
+        found.isPresent(),
+        found.filter(ClusterLocator::isRunning).isPresent(),
+        isRoot);
   }
 
   static boolean isIsolated(ClusterSpec spec) {
@@ -53,9 +55,7 @@ record DoctorContext(ClusterSpec spec, boolean exists, boolean isRunning, boolea
     List.of(network.podCidr().split(",")).forEach(cidr -> cidrs.put(cidr, "pod"));
     List.of(network.serviceCidr().split(",")).forEach(cidr -> cidrs.put(cidr, "Service"));
     if (!network.isHostNode()) {
-      network
-          .families()
-          .forEach(family -> cidrs.put(ClusterNetworkDefaults.nodeCidr(family), "node"));
+      network.families().forEach(family -> cidrs.put(spec.slot().nodeCidr(family), "node"));
     }
     return cidrs;
   }

@@ -58,7 +58,7 @@ final class DoctorHostChecks {
         asRoot("forwarding", network::forwarding),
         DoctorCheck.start("network-manager", network::networkManager),
         DoctorContext.isIsolated(spec)
-            ? DoctorCheck.done("name-servers", DoctorContext.ISOLATED)
+            ? DoctorCheck.done("name-servers", DoctorContext.skippedAsIsolated(spec))
             : DoctorCheck.start(
                 "name-servers", () -> NameServerCheck.check(RESOLV_CONF, NameServerCheck.PORT)));
   }

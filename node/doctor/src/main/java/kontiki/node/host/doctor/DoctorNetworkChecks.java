@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.ProgramName;
@@ -34,7 +34,7 @@ final class DoctorNetworkChecks {
   private static final int SHORTEST_PREFIX = 8;
 
   private static final Pattern OWN_LINK =
-      Pattern.compile(ClusterNetworkDefaults.HOST_LINK + "|" + PodNetwork.BRIDGE + "|kontiki.*");
+      Pattern.compile(ClusterSlot.HOST_LINK_PREFIX + "[0-9]|" + PodNetwork.BRIDGE + "|kontiki.*");
 
   private static final String SUPERVISOR_LOG =
       "the supervisor repairs this within 5 s; if it does not, read ";
@@ -181,7 +181,7 @@ final class DoctorNetworkChecks {
       }
       if (!spec.network().isHostNode() && spec.outbound()) {
         sysctl("", forwarding, "nodes have no outbound access").ifPresent(problems::add);
-        if (!NodeOutboundNatConfigurer.isOpen(family)) {
+        if (!NodeOutboundNatConfigurer.isOpen(spec.slot(), family)) {
           problems.add(
               CheckResult.fail(
                   "the " + family.word() + " NAT rules for outbound access are missing",
@@ -238,7 +238,7 @@ final class DoctorNetworkChecks {
                 CheckResult.warning(
                     "NetworkManager manages " + parts[0] + " and may remove its addresses",
                     "printf '[keyfile]\\nunmanaged-devices+=interface-name:cni0;"
-                        + "interface-name:khost0;interface-name:kontiki*\\n'"
+                        + "interface-name:khost*;interface-name:kontiki*\\n'"
                         + " >/etc/NetworkManager/conf.d/kontiki.conf && nmcli general reload conf"))
             .toList(),
         "it does not manage the cluster's interfaces");

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.firewall.FirewallAdvice;
@@ -63,7 +62,7 @@ final class DropRuleFinder {
       suspects.add(new CheckResult(Status.FAIL, advice.problem(), advice.commands()));
     }
     List<String> names = new ArrayList<>(DoctorContext.cidrs(spec).keySet());
-    names.add(spec.network().isHostNode() ? PodNetwork.BRIDGE : ClusterNetworkDefaults.HOST_LINK);
+    names.add(spec.network().isHostNode() ? PodNetwork.BRIDGE : spec.slot().hostLink());
     for (String line : CommandRunner.run("nft", "list", "tables").lines().toList()) {
       String table = line.replaceFirst("^table ", "");
       if (table.matches("\\w+ [\\w.-]+") && !SKIPPED_TABLE.matcher(table).matches()) {

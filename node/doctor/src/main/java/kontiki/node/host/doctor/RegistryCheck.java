@@ -27,8 +27,8 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.RegistryAddresses;
@@ -47,11 +47,11 @@ final class RegistryCheck {
   private static final Pattern REALM =
       Pattern.compile("(?i)^Bearer .*\\brealm=\"(https?://[^\"]+)\"");
   private static final Pattern SERVICE = Pattern.compile("\\bservice=\"([^\"]*)\"");
-  private static final String SET = ProgramName.NAME + " registry set ";
 
   private final RegistrySettings settings;
   private final ContainerdHttpProxySelector proxies;
   private final Path hosts;
+  private final String setCommand;
 
   /**
    * Creates a check with these settings.
@@ -59,7 +59,9 @@ final class RegistryCheck {
    * @param environment containerd's proxy variables
    * @param hosts a node's {@code certs.d}
    */
-  RegistryCheck(RegistrySettings settings, Map<String, String> environment, Path hosts) {
+  RegistryCheck(
+      RegistrySettings settings, Map<String, String> environment, Path hosts, ClusterSlot slot) {
+    this.setCommand = slot.command("registry set") + " ";
     this.settings = settings;
     this.proxies = new ContainerdHttpProxySelector(environment);
     this.hosts = hosts;
@@ -70,7 +72,8 @@ final class RegistryCheck {
     return new RegistryCheck(
         settings,
         HttpProxyVariables.forRuntime(settings, spec.network()),
-        spec.layout().registryHosts(spec.localNodes().getFirst().name()));
+        spec.layout().registryHosts(spec.localNodes().getFirst().name()),
+        spec.slot());
   }
 
   private List<URI> endpoints() {
@@ -129,11 +132,11 @@ final class RegistryCheck {
     } catch (SSLHandshakeException failed) {
       return CheckResult.fail(
           "the TLS handshake with " + name + " failed: " + DoctorCheck.reason(failed),
-          SET + "--registry-ca " + host + "=CA_FILE");
+          setCommand + "--registry-ca " + host + "=CA_FILE");
     } catch (IOException | GeneralSecurityException failed) {
       return CheckResult.fail(
           "cannot reach " + name + ": " + describeFailure(failed),
-          "check that server, or correct the mirror or proxy with '" + SET.strip() + "'");
+          "check that server, or correct the mirror or proxy with '" + setCommand.strip() + "'");
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return CheckResult.fail("interrupted while waiting for " + name);
@@ -191,17 +194,19 @@ final class RegistryCheck {
                   + " (HTTP "
                   + status
                   + ")",
-              SET + "--registry-credentials " + host + "=FILE");
+              setCommand + "--registry-credentials " + host + "=FILE");
       case HttpURLConnection.HTTP_PROXY_AUTH ->
           CheckResult.fail(
               "cannot reach " + name + ": the proxy requires valid credentials (HTTP 407)",
-              "HTTPS_PROXY=http://USER:PASSWORD@PROXY:PORT " + SET + "--proxy");
+              "HTTPS_PROXY=http://USER:PASSWORD@PROXY:PORT " + setCommand + "--proxy");
       default ->
           status < HttpURLConnection.HTTP_BAD_REQUEST
               ? CheckResult.ok(name + " responds")
               : CheckResult.fail(
                   name + " responds with HTTP " + status + ", unlike a working registry",
-                  "check that server, or choose another one: " + SET + "--registry-mirror URL");
+                  "check that server, or choose another one: "
+                      + setCommand
+                      + "--registry-mirror URL");
     };
   }
 

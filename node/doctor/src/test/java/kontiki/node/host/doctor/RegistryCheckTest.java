@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettings.Kind;
@@ -71,7 +72,7 @@ class RegistryCheckTest {
   }
 
   private CheckResult check(RegistrySettings settings) {
-    return new RegistryCheck(settings, Map.of(), hosts).run();
+    return new RegistryCheck(settings, Map.of(), hosts, ClusterSlot.DEFAULT).run();
   }
 
   @Test
@@ -141,11 +142,16 @@ class RegistryCheckTest {
         serve(ask ->
             LOGIN.equals(ask.getRequestHeaders().getFirst("Proxy-Authorization")) ? 200 : 407);
     RegistryCheck good =
-        new RegistryCheck(settings, Map.of("HTTP_PROXY", "http://ann:secret@" + proxy), hosts);
+        new RegistryCheck(
+            settings,
+            Map.of("HTTP_PROXY", "http://ann:secret@" + proxy),
+            hosts,
+            ClusterSlot.DEFAULT);
     assertThat(good.run().text("")).startsWith("ok").contains("proxy").doesNotContain("secret");
     assertThat(good.firstHop().getAuthority()).endsWith(proxy);
     assertThat(
-            new RegistryCheck(settings, Map.of("HTTP_PROXY", "http://" + proxy), hosts)
+            new RegistryCheck(
+                    settings, Map.of("HTTP_PROXY", "http://" + proxy), hosts, ClusterSlot.DEFAULT)
                 .run()
                 .message())
         .contains("the proxy requires valid credentials");

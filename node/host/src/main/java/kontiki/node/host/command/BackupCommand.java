@@ -19,6 +19,7 @@ import kontiki.node.host.backup.ClusterBackup;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProgramName;
@@ -113,7 +114,7 @@ public final class BackupCommand extends GroupCommand {
             "Read the passphrase from the first line of this file (default: prompt for it).")
     private @Nullable Path phrase;
 
-    @Mixin private DataDirFlag dataDir = new DataDirFlag();
+    @Mixin private ClusterFlags dataDir = new ClusterFlags();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -160,7 +161,8 @@ public final class BackupCommand extends GroupCommand {
       name = "restore",
       mixinStandardHelpOptions = true,
       description = {
-        "Restore a cluster from a backup and start it. This host must not have a cluster.",
+        "Restore a cluster from a backup and start it. This host must not have a cluster of the"
+            + " same name.",
         "Existing nodes reconnect if the API server keeps its address. Requires root."
       },
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " backup restore /backup/monday"})
@@ -189,6 +191,13 @@ public final class BackupCommand extends GroupCommand {
         description = "The data directory to restore into (default: /var/lib/kontiki).")
     private @Nullable Path dataDirectory;
 
+    @Option(
+        names = "--name",
+        paramLabel = "NAME",
+        converter = ClusterFlags.NameConverter.class,
+        description = "The name of the cluster in the backup, if it has one.")
+    private @Nullable String name;
+
     @Option(names = "--yes", description = "Install missing packages without asking.")
     private boolean yes;
 
@@ -196,12 +205,12 @@ public final class BackupCommand extends GroupCommand {
     public Integer call() throws IOException, InterruptedException {
       StepPrinter printer = new StepPrinter(out());
       ClusterStarter starter = new ClusterStarter(this, printer, yes);
-      Path directory = ClusterLocator.dataDirectory(dataDirectory);
+      Path directory = ClusterLocator.dataDirectory(name, dataDirectory);
       if (reportProblems(PreflightChecks.basicProblems(directory))) {
         return Main.FAILED;
       }
       try (HostLock _ = HostLock.acquire()) {
-        Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
+        Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(name, directory);
         if (existing.isPresent()) {
           throw new IOException(
               "there is a cluster in %s: '%s %s' stops it and deletes its data; nothing was changed"
@@ -248,6 +257,12 @@ public final class BackupCommand extends GroupCommand {
 
     /** Returns the restored cluster's spec for this host, which bootstraps a new etcd cluster. */
     private ClusterSpec relocate(ClusterSpec original, Path directory) throws IOException {
+      ClusterSlot slot = original.slot();
+      if (!slot.name().equals(name == null ? "" : name)) {
+        throw new IOException(
+            "this is a backup of %s, which cannot be renamed: use '%s'"
+                .formatted(slot.description(), slot.command("backup restore " + file)));
+      }
       NetworkSpec network = original.network();
       if (network.isHostNode()) {
         // The backup's secondary address may belong to another host, so it is detected again.

@@ -8,6 +8,7 @@ import kontiki.node.host.bringup.ClusterReconfigurer;
 import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.images.RuntimeRestartWaiter;
@@ -95,7 +96,7 @@ public final class ClusterStarter {
             + existing.dataDirectory()
             + " is already running; "
             + (isRenewed ? "expired certificates were renewed." : "nothing was changed."));
-    out.println("'" + ProgramName.NAME + " status' shows its components.");
+    out.println("'" + existing.slot().command("status") + "' shows its components.");
     return true;
   }
 
@@ -106,8 +107,9 @@ public final class ClusterStarter {
   /** Returns the error for a change that only a stopped cluster allows. */
   static IOException mustStop(ClusterSpec cluster, String setting) {
     return new IOException(
-        "the cluster in %s is running %s: stop it with '%s down --keep-data' first"
-            .formatted(cluster.dataDirectory(), setting, ProgramName.NAME));
+        "the cluster in %s is running %s: stop it with '%s' first"
+            .formatted(
+                cluster.dataDirectory(), setting, cluster.slot().command("down --keep-data")));
   }
 
   /**
@@ -118,6 +120,7 @@ public final class ClusterStarter {
    */
   public boolean runPreflight(ClusterSpec cluster, boolean exists)
       throws IOException, InterruptedException {
+    HostClusters.LOCAL.checkCanStart(cluster);
     if (!runsPreflight) {
       return true;
     }

@@ -8,12 +8,16 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** A picocli mixin for {@code --data-dir} in commands that work on an existing cluster. */
-public final class DataDirFlag {
+public class DataDirFlag {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
       description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
+
+  final @Nullable Path givenDirectory() {
+    return dataDirectory;
+  }
 
   public Path directory() throws IOException {
     return ClusterLocator.dataDirectory(dataDirectory);

@@ -39,7 +39,7 @@ public final class DoctorCommand extends HostCommand {
 
   private static final int MAX_PORT = 65_535;
 
-  @Mixin private DataDirFlag dataDir = new DataDirFlag();
+  @Mixin private ClusterFlags dataDir = new ClusterFlags();
 
   @Option(
       names = "--url",

@@ -12,8 +12,9 @@ import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.UserKubeconfig;
@@ -39,13 +40,14 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  sudo " + ProgramName.IN_HELP + " down",
+      "  sudo " + ProgramName.IN_HELP + " down --name east   remove only the cluster east",
       "  sudo "
           + ProgramName.IN_HELP
           + " down --keep-data   keep objects, volumes and images for the next 'up'"
     })
 public final class DownCommand extends HostCommand {
 
-  @Mixin private DataDirFlag dataDir = new DataDirFlag();
+  @Mixin private ClusterFlags dataDir = new ClusterFlags();
 
   @Option(
       names = "--keep-data",
@@ -62,7 +64,7 @@ public final class DownCommand extends HostCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path directory = dataDir.directory();
+    Path directory = dataDir.possibleDirectory();
     if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
@@ -76,7 +78,10 @@ public final class DownCommand extends HostCommand {
     try (HostLock _ = HostLock.acquire()) {
       Optional<ClusterSpec> existing = ClusterLocator.find(directory);
       if (existing.isPresent()) {
-        return tearDown(existing.get(), printer);
+        // If this cluster is stopped, another one may have taken its namespaces and interfaces.
+        ClusterLocator.checkNoOtherCluster(existing.get().dataDirectory()); return tearDown(existing.get(), printer);
+      } else if (dataDir.hasName()) {
+        printNothingToDo(directory);
       } else {
         tearDownWithoutSpec(directory, printer);
       }
@@ -105,14 +110,16 @@ public final class DownCommand extends HostCommand {
               + ProgramName.NAME
               + " reset' removes it permanently");
     }
-    SystemdServiceControl.stopUnit();
+    ClusterSlot slot = cluster.slot();
+    if (!slot.isNamed()) {
+      SystemdServiceControl.stopUnit();
+    }
     ClusterTeardown teardown = new ClusterTeardown(cluster, printer::step);
     teardown.run(gracePeriod);
     boolean isContextRemoved =
-        cluster.kubeconfig().isEmpty() || removeContext(cluster.kubeconfig().get());
+        cluster.kubeconfig().isEmpty() || removeContext(slot, cluster.kubeconfig().get());
     if (isContextRemoved && cluster.kubeconfig().isPresent()) {
-      printer.step(
-          "context " + KubeconfigGenerator.CONTEXT + " removed from " + cluster.kubeconfig().get());
+      printer.step("context " + slot.context() + " removed from " + cluster.kubeconfig().get());
     }
     teardown.removeFiles(keepData);
     out()
@@ -124,15 +131,16 @@ public final class DownCommand extends HostCommand {
   }
 
   /** Removes the context. A corrupt kubeconfig is reported but does not stop the teardown. */
-  private boolean removeContext(Path kubeconfig) {
+  private boolean removeContext(ClusterSlot slot, Path kubeconfig) {
     try {
-      new UserKubeconfig(kubeconfig).remove(KubeconfigGenerator.CONTEXT);
+      new UserKubeconfig(kubeconfig)
+          .remove(slot.context(), HostClusters.LOCAL.contextsExcept(slot));
       return true;
     } catch (IOException failure) {
       err()
           .println(
               "error: cannot remove the context "
-                  + KubeconfigGenerator.CONTEXT
+                  + slot.context()
                   + ": "
                   + ErrorFormatter.text(failure));
       return false;
@@ -158,11 +166,16 @@ public final class DownCommand extends HostCommand {
       new ClusterTeardown(placeholder, printer::step).run();
     } else if (Files.exists(ClusterDataDirLayout.ACTIVE_SPEC)) {
       // An earlier run was interrupted after it had removed the nodes' network.
-      ClusterTeardown.restoreHost(printer::step);
+      ClusterTeardown.restoreHost(ClusterSlot.DEFAULT, printer::step);
       printer.step("the host's network settings are restored");
     } else {
-      out().println("There is no cluster in " + directory + "; nothing to do.");
+      printNothingToDo(directory);
     }
     Files.deleteIfExists(ClusterDataDirLayout.ACTIVE_SPEC);
+  }
+
+  private void printNothingToDo(Path directory) throws IOException {
+    out().println("There is no cluster in " + directory + "; nothing to do.");
+    ClusterFlags.otherClusters(directory).ifPresent(out()::println);
   }
 }

@@ -43,10 +43,17 @@ public final class ImageCommand extends GroupCommand {
       description = "The data directory (default: the running cluster's).")
   private @Nullable Path dataDirectory;
 
+  @Option(
+      names = "--cluster",
+      scope = ScopeType.INHERIT,
+      paramLabel = "NAME",
+      converter = ClusterFlags.NameConverter.class,
+      description = ClusterFlags.NAME_HELP)
+  private @Nullable String clusterName;
+
   private static HostImageStore open(CommandSpec subcommand) throws IOException {
-    Path directory =
-        ClusterLocator.dataDirectory(
-            ((ImageCommand) subcommand.parent().userObject()).dataDirectory);
+    ImageCommand parent = (ImageCommand) subcommand.parent().userObject();
+    Path directory = ClusterFlags.existingDirectory(parent.clusterName, parent.dataDirectory);
     ClusterSpec cluster =
         ClusterLocator.find(directory)
             .orElseThrow(() ->

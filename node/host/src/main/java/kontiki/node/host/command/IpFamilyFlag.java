@@ -35,7 +35,7 @@ final class IpFamilyFlag {
 
   /** Rejects a value that differs from the one the cluster was created with. */
   void check(ClusterSpec cluster) throws IOException {
-    if (value != null && !networkSpec().equals(cluster.network())) {
+    if (value != null && !networkSpec().inSlot(cluster.slot()).equals(cluster.network())) {
       throw new IOException(
           "the cluster in "
               + cluster.dataDirectory()

@@ -69,6 +69,14 @@ public final class RegistryCommand extends HostCommand {
       description = "The data directory (default: the running cluster's, or /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
 
+  @Option(
+      names = "--name",
+      scope = ScopeType.INHERIT,
+      paramLabel = "NAME",
+      converter = ClusterFlags.NameConverter.class,
+      description = ClusterFlags.NAME_HELP)
+  private @Nullable String clusterName;
+
   @Override
   public Integer call() throws IOException {
     ClusterSpec cluster = cluster();
@@ -92,7 +100,7 @@ public final class RegistryCommand extends HostCommand {
   }
 
   private ClusterSpec cluster() throws IOException {
-    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    Path directory = ClusterFlags.existingDirectory(clusterName, dataDirectory);
     return ClusterLocator.find(directory)
         .orElseThrow(() ->
             new IOException(
@@ -162,8 +170,8 @@ public final class RegistryCommand extends HostCommand {
       warn(
           "this host is running another release: to make sure that the settings take"
               + " effect, run '"
-              + ProgramName.NAME
-              + " upgrade apply'");
+              + cluster.slot().command("upgrade apply")
+              + "'");
     } else if (running.isPresent()) {
       ContainerdSetup.refresh(cluster);
       RuntimeRestartWaiter.await(cluster);

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.RegistryAddresses;
@@ -16,6 +15,7 @@ import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettings.Kind;
 import kontiki.node.host.registry.RegistrySettingsStore;
 import kontiki.node.host.service.SystemdServiceControl;
+import kontiki.orchestrator.api.value.IpFamily;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -166,9 +166,9 @@ public final class RegistryFlags {
         RegistryAddresses.hostOf(url)
             + " is this host's loopback address, which the nodes cannot reach from their network"
             + " namespaces. Make the server listen on "
-            + ClusterNetworkDefaults.HOST_IP
+            + cluster.slot().hostIp(IpFamily.IPV4)
             + " or on all addresses, and use "
-            + ClusterNetworkDefaults.HOST_IP
+            + cluster.slot().hostIp(IpFamily.IPV4)
             + " in its place");
   }
 

@@ -50,7 +50,7 @@ public final class SecretsCommand extends GroupCommand {
       },
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " secrets status"})
   static final class Status extends HostCommand {
-    @Mixin private DataDirFlag dataDir = new DataDirFlag();
+    @Mixin private ClusterFlags dataDir = new ClusterFlags();
 
     @Override
     public Integer call() throws IOException {
@@ -74,7 +74,7 @@ public final class SecretsCommand extends GroupCommand {
                   + secrets));
       boolean hasUnencrypted = count.containsKey(SecretEncryptionScanner.UNENCRYPTED);
       if (hasUnencrypted) {
-        out.println("Run '" + ProgramName.NAME + " secrets rotate' to encrypt them all.");
+        out.println("Run '" + cluster.slot().command("secrets rotate") + "' to encrypt them all.");
       }
       return hasUnencrypted ? Main.FAILED : 0;
     }
@@ -91,7 +91,7 @@ public final class SecretsCommand extends GroupCommand {
       },
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " secrets rotate"})
   static final class Rotate extends HostCommand {
-    @Mixin private DataDirFlag dataDir = new DataDirFlag();
+    @Mixin private ClusterFlags dataDir = new ClusterFlags();
 
     @Override
     public Integer call() throws IOException, InterruptedException {

@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
@@ -47,7 +46,7 @@ import picocli.CommandLine.Option;
     description = {
       "Show each component's state, uptime, restart count and log file.",
       "Prints the last error of any unhealthy component, and then exits with code 1.",
-      "Warns before a disk is full.",
+      "Warns before a disk is full, and lists the named clusters on this host.",
       "On a control plane, also lists the etcd members and how many failures they tolerate.",
       "An unreachable member on another host does not change the exit code.",
       "With --network, shows the connectivity between nodes and the cause of any failure."
@@ -88,7 +87,7 @@ public final class StatusCommand extends HostCommand {
     }
   }
 
-  @Mixin private DataDirFlag dataDir = new DataDirFlag();
+  @Mixin private ClusterFlags dataDir = new ClusterFlags();
 
   @Option(names = "--network", description = "Show the connectivity between nodes.")
   private boolean network;
@@ -105,6 +104,7 @@ public final class StatusCommand extends HostCommand {
       throw usageError("-o takes json only, not '" + output + "'");
     }
     Path directory = dataDir.directory();
+    Optional<String> others = ClusterFlags.otherClusters(directory);
     ClusterSpec cluster =
         ClusterLocator.find(directory)
             .orElseThrow(() ->
@@ -113,7 +113,8 @@ public final class StatusCommand extends HostCommand {
                         + directory
                         + ": start one with '"
                         + ProgramName.NAME
-                        + " up'"));
+                        + " up'"
+                        + others.map(line -> ". " + line).orElse("")));
     if (network) {
       ConnectivityReport outlook = new ConnectivityCollector(cluster).collect();
       printText(output == null ? outlook.text() : json(outlook.toJson()));
@@ -131,14 +132,14 @@ public final class StatusCommand extends HostCommand {
         printEtcdStatus(cluster);
       }
       printDisks(cluster);
+      others.ifPresent(out()::println);
     }
     return rows.stream().allMatch(Row::isHealthy) ? 0 : Main.FAILED;
   }
 
   private static EtcdQuorumStatus etcdStatus(ClusterSpec cluster) throws IOException {
     return EtcdMembership.quorumStatus(
-        ClusterNetworkDefaults.etcdEndpoints(cluster.members()),
-        PkiDirectory.open(cluster.layout().pki()));
+        cluster.slot().etcdEndpoints(cluster.members()), PkiDirectory.open(cluster.layout().pki()));
   }
 
   private static JsonObject etcdStatusJson(ClusterSpec cluster) {
@@ -188,7 +189,9 @@ public final class StatusCommand extends HostCommand {
             supervisor.map(StatusCommand::uptime).orElse("-"),
             0,
             layout.log(ProcessTopology.SUPERVISOR),
-            supervisor.isPresent() ? "" : "not running: '" + ProgramName.NAME + " up' restarts it",
+            supervisor.isPresent()
+                ? ""
+                : "not running: '" + cluster.slot().command("up") + "' restarts it",
             ""));
     for (ComponentReport report : SupervisorStateFile.read(layout.state())) {
       rows.add(row(report, layout.log(report.processName()), supervisor.isPresent()));

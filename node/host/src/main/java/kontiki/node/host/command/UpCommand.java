@@ -11,13 +11,16 @@ import kontiki.node.host.bringup.ControlPlaneWaitException;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ExternalTrafficSettings;
 import kontiki.node.host.cluster.KubeconfigGenerator;
+import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.UserKubeconfig;
 import kontiki.node.host.machine.ClusterCgroups;
+import kontiki.node.host.machine.ClusterSlotAllocator;
 import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.host.service.SystemdServiceControl;
 import kontiki.node.host.supervise.ClusterLocator;
@@ -49,6 +52,7 @@ import picocli.CommandLine.Option;
       "  sudo " + ProgramName.IN_HELP + " up --processes separate   one process per component",
       "  sudo " + ProgramName.IN_HELP + " up --gateway              serve Ingresses at 10.200.0.11",
       "  sudo " + ProgramName.IN_HELP + " up --isolated             no outbound network access",
+      "  sudo " + ProgramName.IN_HELP + " up --name east            another cluster on this host",
       "  sudo " + ProgramName.IN_HELP + " up --kubelet-arg system-reserved=memory=1Gi",
       "  sudo "
           + ProgramName.IN_HELP
@@ -76,6 +80,15 @@ public final class UpCommand extends HostCommand {
       paramLabel = "DIR",
       description = "The data directory (default: /var/lib/kontiki).")
   private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      converter = ClusterFlags.NameConverter.class,
+      description =
+          "Run a separate cluster next to the default one, with its own CIDRs and ports, the"
+              + " context kontiki-NAME, and its data in /var/lib/kontiki-clusters/NAME.")
+  private @Nullable String name;
 
   @Option(
       names = "--processes",
@@ -116,7 +129,7 @@ public final class UpCommand extends HostCommand {
     checkOptions();
     StepPrinter printer = new StepPrinter(out());
     ClusterStarter starter = new ClusterStarter(this, printer, yes);
-    Path directory = ClusterLocator.dataDirectory(dataDirectory);
+    Path directory = ClusterLocator.dataDirectory(name, dataDirectory);
     if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return Main.FAILED;
     }
@@ -151,7 +164,7 @@ public final class UpCommand extends HostCommand {
 
   private int start(Path directory, ClusterStarter starter, StepPrinter printer)
       throws IOException, InterruptedException {
-    Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
+    Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(name, directory);
     if (existing.isPresent()) {
       checkMatchesExisting(existing.get());
       ipFamily.check(existing.get());
@@ -191,6 +204,12 @@ public final class UpCommand extends HostCommand {
             + " (cgroup "
             + ClusterCgroups.version().name().toLowerCase(Locale.ROOT)
             + ")");
+    if (cluster.slot().isNamed()) {
+      NetworkSpec network = cluster.network();
+      printer.step(
+          "API server %s, pods %s, services %s"
+              .formatted(network.server(), network.podCidr(), network.serviceCidr()));
+    }
     try {
       new ClusterUpSequence(cluster, printer).run(this::tolerateInService);
     } catch (ControlPlaneWaitException timeout) {
@@ -235,14 +254,16 @@ public final class UpCommand extends HostCommand {
   }
 
   private ClusterSpec newCluster(Path directory) throws IOException {
+    ClusterSlot slot = name == null ? ClusterSlot.DEFAULT : ClusterSlotAllocator.allocate(name);
+    NetworkSpec network = ipFamily.networkSpec().inSlot(slot);
     ClusterSpec created =
         ClusterSpec.create(
             directory,
             members == null ? 1 : members,
             nodes == null ? 1 : nodes,
             processes == null ? ProcessMode.SHARED : ProcessMode.of(processes),
-            ipFamily.networkSpec(),
-            ExternalTrafficSettings.development(ipFamily.networkSpec().families()));
+            network,
+            ExternalTrafficSettings.development(network));
     return (gateway ? created.withGateway() : created).withOutbound(true);
   }
 
@@ -324,13 +345,16 @@ public final class UpCommand extends HostCommand {
               curl http://%s:NODEPORT/
               ./kontiki dashboard
 
-            kubectl works too. './kontiki doctor' diagnoses host and network problems.
-            './kontiki status' shows the components; './kontiki down' removes the cluster.\
+            kubectl works too. './kontiki %s' diagnoses host and network problems.
+            './kontiki %s' shows the components; './kontiki %s' removes the cluster.\
             """
                 .formatted(
                     cluster.outbound() ? "nginx" : "kontiki/kubia",
                     cluster.outbound() ? 80 : 8080,
-                    IpAddresses.inUrl(cluster.localNodes().getFirst().address()))
+                    IpAddresses.inUrl(cluster.localNodes().getFirst().address()),
+                    cluster.slot().subcommand("doctor"),
+                    cluster.slot().subcommand("status"),
+                    cluster.teardownCommand())
                 .replace("./kontiki", ProgramName.NAME));
   }
 }

@@ -56,8 +56,8 @@ public final class UpgradeCommand extends GroupCommand {
           "the cluster in "
               + directory
               + " is not running: '"
-              + ProgramName.NAME
-              + " up' starts it on the installed release");
+              + cluster.slot().command("up")
+              + "' starts it on the installed release");
     }
     return cluster;
   }
@@ -81,11 +81,12 @@ public final class UpgradeCommand extends GroupCommand {
   static final class Plan extends HostCommand {
     private static final String FORMAT = "%-16s %-32s %s";
 
-    @Mixin private DataDirFlag dataDir = new DataDirFlag();
+    @Mixin private ClusterFlags dataDir = new ClusterFlags();
 
     @Override
     public Integer call() throws IOException {
-      UpgradePlan plan = plan(runningCluster(dataDir.directory()));
+      ClusterSpec cluster = runningCluster(dataDir.directory());
+      UpgradePlan plan = plan(cluster);
       PrintWriter out = out();
       if (plan.outdated().isEmpty()) {
         printUpToDate(plan, out);
@@ -102,7 +103,8 @@ public final class UpgradeCommand extends GroupCommand {
             FORMAT.formatted(part.name(), part.release(), String.join(", ", part.components())));
       }
       out.println();
-      out.println("Pods keep running. To upgrade, run '" + ProgramName.NAME + " upgrade apply'.");
+      out.println(
+          "Pods keep running. To upgrade, run '" + cluster.slot().command("upgrade apply") + "'.");
       return 0;
     }
   }
@@ -125,7 +127,7 @@ public final class UpgradeCommand extends GroupCommand {
         "Running it again changes nothing, or resumes a failed upgrade."
       })
   static final class Apply extends HostCommand {
-    @Mixin private DataDirFlag dataDir = new DataDirFlag();
+    @Mixin private ClusterFlags dataDir = new ClusterFlags();
 
     @Parameters(
         arity = "0..1",
@@ -179,11 +181,12 @@ public final class UpgradeCommand extends GroupCommand {
         if (!selectedPlan.outdated().equals(plan.outdated())) {
           out.println(
               "'"
-                  + ProgramName.NAME
-                  + " upgrade plan' shows what is left to upgrade on this host.");
+                  + cluster.slot().command("upgrade plan")
+                  + "' shows what is left to upgrade on this host.");
           return 0;
         }
         out.println("This host runs " + plan.installed() + ".");
+        ClusterFlags.otherClusters(cluster.dataDirectory()).ifPresent(out::println);
         if (!otherServers.isEmpty()) {
           out.println("Upgrade the remaining control planes next, and then the other nodes.");
         }

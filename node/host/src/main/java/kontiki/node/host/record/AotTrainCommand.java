@@ -21,7 +21,7 @@ import kontiki.node.host.Main;
 import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.machine.ClusterProcessFinder;
@@ -40,6 +40,7 @@ import kontiki.node.host.supervise.SupervisedComponent;
 import kontiki.node.host.supervise.Supervisor;
 import kontiki.node.host.supervise.SupervisorStateFile;
 import kontiki.node.proxy.program.CommandRunner;
+import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.pki.ca.PkiDirectory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -83,7 +84,9 @@ public final class AotTrainCommand implements Callable<Integer> {
     }
     CommandRunner.run("ip", "link", "set", "lo", "up");
     for (String address :
-        List.of(ClusterNetworkDefaults.HOST_IP, ClusterNetworkDefaults.nodeAddress(1))) {
+        List.of(
+            ClusterSlot.DEFAULT.hostIp(IpFamily.IPV4),
+            ClusterSlot.DEFAULT.nodeAddress(IpFamily.IPV4, 1))) {
       CommandRunner.run("ip", "addr", "add", address + "/24", "dev", "lo");
     }
     Path directory = Files.createTempDirectory("kontiki-train");
@@ -108,7 +111,7 @@ public final class AotTrainCommand implements Callable<Integer> {
             ProcessMode.SHARED,
             Optional.empty());
     ClusterDataDirLayout layout = spec.layout();
-    String node = ClusterNetworkDefaults.nodeName(1);
+    String node = ClusterSlot.DEFAULT.nodeName(1);
     Files.createDirectories(layout.temporary());
     Files.createDirectories(layout.cniConfiguration(node));
     spec.write(layout.spec());

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.supervise.ComponentLauncher;
 import kontiki.pki.ca.CertificateSet;
@@ -63,8 +64,8 @@ final class EtcdAotTraining {
 
   private Process start(int number) throws IOException {
     String name = ClusterNetworkDefaults.memberName(number);
-    String peer = ClusterNetworkDefaults.peerUrl(LOOPBACK, number);
-    String all = ClusterNetworkDefaults.initialCluster(LOOPBACK, MEMBERS);
+    String peer = ClusterSlot.DEFAULT.peerUrl(LOOPBACK, number);
+    String all = ClusterSlot.DEFAULT.initialCluster(LOOPBACK, MEMBERS);
     String member =
         ClusterNetworkDefaults.memberName(1); // its certificate is valid for all members
     ProcessBuilder command =
@@ -77,7 +78,7 @@ final class EtcdAotTraining {
             "--listen-client-urls="
                 + plaintextUrl(number)
                 + ","
-                + ClusterNetworkDefaults.clientUrl(LOOPBACK, number),
+                + ClusterSlot.DEFAULT.clientUrl(LOOPBACK, number),
             "--advertise-client-urls=" + plaintextUrl(number),
             "--listen-peer-urls=" + peer,
             "--initial-advertise-peer-urls=" + peer,

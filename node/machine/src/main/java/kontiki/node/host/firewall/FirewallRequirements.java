@@ -29,7 +29,7 @@ final class FirewallRequirements {
 
   /** Returns the interface by which the nodes of {@code up}, or a node's pods, reach the host. */
   static String link(ClusterSpec spec) {
-    return spec.network().isHostNode() ? PodNetwork.BRIDGE : ClusterNetworkDefaults.HOST_LINK;
+    return spec.network().isHostNode() ? PodNetwork.BRIDGE : spec.slot().hostLink();
   }
 
   static String podCidr(ClusterSpec spec, IpFamily family) {

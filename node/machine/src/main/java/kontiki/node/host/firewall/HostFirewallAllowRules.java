@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.proxy.program.CommandRunner;
@@ -34,12 +35,12 @@ public final class HostFirewallAllowRules {
     INPUT,
     FORWARD;
 
-    String kontikiChain() {
-      return PREFIX + name();
+    String kontikiChain(ClusterSlot slot) {
+      return slot.numbered(PREFIX + name());
     }
 
-    String jump() {
-      return "-A " + name() + " -j " + kontikiChain();
+    String jump(ClusterSlot slot) {
+      return "-A " + name() + " -j " + kontikiChain(slot);
     }
   }
 
@@ -87,8 +88,8 @@ public final class HostFirewallAllowRules {
     List<String> rules = rules(spec, family, chain, dropsByDefault(family, Chain.INPUT));
     // iptables prints rules in a normalized form, so compare their count, which differs for each
     // variant.
-    boolean isCurrent = list(family, chain.kontikiChain()).size() == rules.size() + 1;
-    return rules.isEmpty() ? "" : change(chain, lines, rules, isCurrent);
+    boolean isCurrent = list(family, chain.kontikiChain(spec.slot())).size() == rules.size() + 1;
+    return rules.isEmpty() ? "" : change(spec.slot(), chain, lines, rules, isCurrent);
   }
 
   /**
@@ -97,7 +98,8 @@ public final class HostFirewallAllowRules {
    * @param lines the chain as printed by {@code iptables -S}
    * @param isCurrent whether Kontiki's chain already has these rules
    */
-  static String change(Chain chain, List<String> lines, List<String> rules, boolean isCurrent) {
+  static String change(
+      ClusterSlot slot, Chain chain, List<String> lines, List<String> rules, boolean isCurrent) {
     if (!dropsByDefault(chain, lines)) {
       return "";
     }
@@ -106,22 +108,22 @@ public final class HostFirewallAllowRules {
             .filter(line -> line.startsWith("-A "))
             .takeWhile(line -> !DEFAULT_RULE.matcher(line).matches())
             .toList();
-    boolean hasJump = before.contains(chain.jump());
+    boolean hasJump = before.contains(chain.jump(slot));
     if (hasJump && isCurrent) {
       return "";
     }
-    StringBuilder change = new StringBuilder(":" + chain.kontikiChain() + " - [0:0]\n");
-    rules.forEach(rule -> change.append("-A " + chain.kontikiChain() + " " + rule + "\n"));
+    StringBuilder change = new StringBuilder(":" + chain.kontikiChain(slot) + " - [0:0]\n");
+    rules.forEach(rule -> change.append("-A " + chain.kontikiChain(slot) + " " + rule + "\n"));
     return hasJump
         ? change.toString()
         : change
-            + deleteJumps(chain, lines)
-            + "-I %s %d -j %s\n".formatted(chain, before.size() + 1, chain.kontikiChain());
+            + deleteJumps(slot, chain, lines)
+            + "-I %s %d -j %s\n".formatted(chain, before.size() + 1, chain.kontikiChain(slot));
   }
 
-  private static String deleteJumps(Chain chain, List<String> lines) {
-    return ("-D" + chain.jump().substring(2) + "\n")
-        .repeat(Collections.frequency(lines, chain.jump()));
+  private static String deleteJumps(ClusterSlot slot, Chain chain, List<String> lines) {
+    return ("-D" + chain.jump(slot).substring(2) + "\n")
+        .repeat(Collections.frequency(lines, chain.jump(slot)));
   }
 
   /**
@@ -166,13 +168,13 @@ public final class HostFirewallAllowRules {
     return rules;
   }
 
-  /** Removes every rule and chain that {@link #allow} has added. */
-  public static void remove() throws IOException {
+  /** Removes every rule and chain that {@link #allow} has added for a cluster. */
+  public static void remove(ClusterSlot slot) throws IOException {
     for (IpFamily family : IpFamily.values()) {
       for (Chain chain : Chain.values()) {
-        String own = chain.kontikiChain();
+        String own = chain.kontikiChain(slot);
         if (!list(family, own).isEmpty()) {
-          String jumps = deleteJumps(chain, list(family, chain.name()));
+          String jumps = deleteJumps(slot, chain, list(family, chain.name()));
           restore(family, jumps + "-F " + own + "\n-X " + own + "\n");
         }
       }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
 
@@ -15,9 +16,6 @@ import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
  * hierarchy of a hybrid host.
  */
 public final class ClusterCgroups {
-
-  /** The parent cgroup of all pods on all nodes. */
-  public static final String ROOT = "kontiki";
 
   private static final Path MOUNT = Path.of("/sys/fs/cgroup");
 
@@ -48,9 +46,9 @@ public final class ClusterCgroups {
    * Gives all pods together the CPU weight of all cores, as Kubernetes gives its top-level cgroup.
    * With the default weight they would get no more than one other service under contention.
    */
-  public static void setCpuWeight() throws IOException {
+  public static void setCpuWeight(ClusterSlot slot) throws IOException {
     long shares = Math.min(1024L * Runtime.getRuntime().availableProcessors(), 262_144);
-    new CgroupManager(MOUNT).create("/" + ROOT, new PodLimits(shares, null, null));
+    new CgroupManager(MOUNT).create("/" + slot.cgroup(), new PodLimits(shares, null, null));
   }
 
   /** Returns the required controllers that cgroup v2 lacks, including any that are bound to v1. */
@@ -66,15 +64,16 @@ public final class ClusterCgroups {
   }
 
   /** Returns the cluster's root cgroup in each hierarchy where it exists. */
-  static List<Path> roots() throws IOException {
+  static List<Path> roots(ClusterSlot slot) throws IOException {
     List<Path> roots = new ArrayList<>();
-    if (Files.isDirectory(MOUNT.resolve(ROOT))) {
-      roots.add(MOUNT.resolve(ROOT));
+    if (Files.isDirectory(MOUNT.resolve(slot.cgroup()))) {
+      roots.add(MOUNT.resolve(slot.cgroup()));
     }
     if (version() != Version.V2) {
       for (Path hierarchy : DirectoryTrees.list(MOUNT)) {
-        if (Files.isDirectory(hierarchy.resolve(ROOT)) && !Files.isSymbolicLink(hierarchy)) {
-          roots.add(hierarchy.resolve(ROOT));
+        if (Files.isDirectory(hierarchy.resolve(slot.cgroup()))
+            && !Files.isSymbolicLink(hierarchy)) {
+          roots.add(hierarchy.resolve(slot.cgroup()));
         }
       }
     }
@@ -82,9 +81,9 @@ public final class ClusterCgroups {
   }
 
   /** Returns the processes in the cluster's cgroups. */
-  public static List<ProcessIdentity> processes() throws IOException {
+  public static List<ProcessIdentity> processes(ClusterSlot slot) throws IOException {
     List<ProcessIdentity> processes = new ArrayList<>();
-    for (Path group : groups()) {
+    for (Path group : groups(slot)) {
       try {
         for (String line : Files.readAllLines(group.resolve("cgroup.procs"))) {
           ProcessIdentity.of(Long.parseLong(line.strip())).ifPresent(processes::add);
@@ -97,8 +96,8 @@ public final class ClusterCgroups {
   }
 
   /** Removes the cgroups, deepest first. Fails at a cgroup that still has a process. */
-  public static void remove() throws IOException {
-    for (Path group : groups()) {
+  public static void remove(ClusterSlot slot) throws IOException {
+    for (Path group : groups(slot)) {
       try {
         Files.deleteIfExists(group);
       } catch (IOException busy) {
@@ -107,9 +106,9 @@ public final class ClusterCgroups {
     }
   }
 
-  private static List<Path> groups() throws IOException {
+  private static List<Path> groups(ClusterSlot slot) throws IOException {
     List<Path> groups = new ArrayList<>();
-    for (Path root : roots()) {
+    for (Path root : roots(slot)) {
       try (Stream<Path> below = Files.walk(root)) {
         below.filter(Files::isDirectory).forEach(groups::add);
       }

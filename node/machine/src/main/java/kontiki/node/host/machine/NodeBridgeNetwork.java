@@ -1,16 +1,15 @@
 package kontiki.node.host.machine;
 
 import static kontiki.node.host.cluster.ClusterNetworkDefaults.BRIDGE;
-import static kontiki.node.host.cluster.ClusterNetworkDefaults.BRIDGE_NAMESPACE;
-import static kontiki.node.host.cluster.ClusterNetworkDefaults.HOST_LINK;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -38,41 +37,37 @@ public final class NodeBridgeNetwork {
       return !spec.runsNodes() || HostNetworkSetup.isPrepared();
     }
     return namespaceNames(spec).stream().allMatch(name -> Files.exists(namespace(name)))
-        && Files.exists(LINKS.resolve(HOST_LINK));
+        && Files.exists(LINKS.resolve(spec.slot().hostLink()));
   }
 
   /** Returns whether any part of the cluster's network exists. */
   public static boolean isPresent(ClusterSpec spec) {
     return spec.network().isHostNode()
         ? HostNetworkSetup.isPrepared()
-        : !existingParts(spec.nodes()).isEmpty();
+        : !existingParts(spec).isEmpty();
   }
 
-  /** Describes the existing namespaces and links that a cluster of this size would create. */
-  public static List<String> existingParts(int nodes) {
+  /** Describes the existing namespaces and links that this cluster would create. */
+  public static List<String> existingParts(ClusterSpec spec) {
     List<String> present = new ArrayList<>();
-    List<String> names = new ArrayList<>(List.of(BRIDGE_NAMESPACE));
-    for (int node = 1; node <= nodes; node++) {
-      names.add(ClusterNetworkDefaults.nodeName(node));
-    }
-    for (String name : names) {
+    for (String name : namespaceNames(spec)) {
       if (Files.exists(namespace(name))) {
         present.add("network namespace " + name);
       }
     }
-    if (Files.exists(LINKS.resolve(HOST_LINK))) {
-      present.add("link " + HOST_LINK);
+    if (Files.exists(LINKS.resolve(spec.slot().hostLink()))) {
+      present.add("link " + spec.slot().hostLink());
     }
     return present;
   }
 
   private static List<String> namespaceNames(ClusterSpec spec) {
-    List<String> names = new ArrayList<>(List.of(BRIDGE_NAMESPACE));
+    List<String> names = new ArrayList<>(List.of(spec.slot().bridgeNamespace()));
     spec.localNodes().forEach(place -> names.add(place.name()));
     return names;
   }
 
-  /** Returns the marker file that records that this cluster made /run/netns a mount point. */
+  /** Returns the marker file that records that Kontiki made /run/netns a mount point. */
   private static Path netnsMountMarker(ClusterSpec spec) {
     return spec.layout().run().resolve("made-netns");
   }
@@ -83,40 +78,50 @@ public final class NodeBridgeNetwork {
       HostNetworkSetup.build(spec.network());
       return;
     }
-    if (!HostMounts.isMountPoint(NAMESPACES)) {
+    // Clusters pass the marker on, so that the last one to stop removes the mount.
+    if (!HostMounts.isMountPoint(NAMESPACES)
+        || HostClusters.LOCAL.activeExcept(spec.slot()).stream()
+            .anyMatch(other -> Files.exists(netnsMountMarker(other)))) {
       Files.createDirectories(spec.layout().run());
       Files.writeString(netnsMountMarker(spec), "");
     }
+    String bridgeNamespace = spec.slot().bridgeNamespace();
+    String hostLink = spec.slot().hostLink();
     List<String> namespaces = new ArrayList<>();
     namespaceNames(spec).forEach(name -> namespaces.add("netns add " + name));
     runIpBatch(List.of(), namespaces);
     runIpBatch(
-        List.of("-n", BRIDGE_NAMESPACE),
+        List.of("-n", bridgeNamespace),
         List.of(
             "link set lo up", "link add " + BRIDGE + " type bridge", "link set " + BRIDGE + " up"));
     List<String> links = new ArrayList<>();
     for (LocalNode place : spec.localNodes()) {
       String node = place.name();
       links.add(
-          "link add %s-f netns %s type veth peer name eth0 netns %s"
-              .formatted(node, BRIDGE_NAMESPACE, node));
+          "link add %s netns %s type veth peer name eth0 netns %s"
+              .formatted(bridgePort(node), bridgeNamespace, node));
     }
     links.add(
-        "link add %s type veth peer name khost-f netns %s".formatted(HOST_LINK, BRIDGE_NAMESPACE));
+        "link add %s type veth peer name khost-f netns %s".formatted(hostLink, bridgeNamespace));
     for (String address : spec.network().addresses()) {
-      links.add("addr add %s dev %s".formatted(withPrefixLength(address), HOST_LINK));
+      links.add("addr add %s dev %s".formatted(withPrefixLength(address), hostLink));
     }
-    links.add("link set " + HOST_LINK + " up");
+    links.add("link set " + hostLink + " up");
     links.addAll(routes(spec));
     runIpBatch(List.of(), links);
     List<String> ports = new ArrayList<>(List.of("link set khost-f master " + BRIDGE + " up"));
     for (LocalNode place : spec.localNodes()) {
-      ports.add("link set " + place.name() + "-f master " + BRIDGE + " up");
+      ports.add("link set " + bridgePort(place.name()) + " master " + BRIDGE + " up");
     }
-    runIpBatch(List.of("-n", BRIDGE_NAMESPACE), ports);
+    runIpBatch(List.of("-n", bridgeNamespace), ports);
     for (LocalNode place : spec.localNodes()) {
       buildNode(spec, place);
     }
+  }
+
+  /** Omits the cluster's name, because interface names are limited to 15 characters. */
+  private static String bridgePort(String node) {
+    return node.substring(node.lastIndexOf('-') + 1) + "-f";
   }
 
   /** Appends the prefix length. Skips IPv6 duplicate address detection for this unique address. */
@@ -136,7 +141,7 @@ public final class NodeBridgeNetwork {
         routes.add(
             "route add %s via %s dev %s metric 4096"
                 .formatted(
-                    cidr, ClusterNetworkDefaults.inFamily(IpFamily.of(cidr), node), HOST_LINK));
+                    cidr, spec.slot().inFamily(IpFamily.of(cidr), node), spec.slot().hostLink()));
       }
     }
     return routes;
@@ -148,7 +153,7 @@ public final class NodeBridgeNetwork {
     List<String> routes = new ArrayList<>(List.of("link set eth0 up"));
     for (String cidr : spec.network().serviceCidr().split(",")) {
       IpFamily family = IpFamily.of(cidr);
-      String address = ClusterNetworkDefaults.inFamily(family, place.address());
+      String address = spec.slot().inFamily(family, place.address());
       if (family == IpFamily.IPV6) {
         // New namespaces can inherit the host's settings, which may disable IPv6.
         settings.addAll(
@@ -183,9 +188,9 @@ public final class NodeBridgeNetwork {
 
   /** Returns whether {@code kfab} is a bridge namespace that this class created. */
   public static boolean isOwnedByKontiki() throws IOException {
-    return Files.exists(namespace(BRIDGE_NAMESPACE))
-        && CommandRunner.tryRun("", List.of("ip", "-n", BRIDGE_NAMESPACE, "link", "show", BRIDGE))
-            .isSuccess();
+    String name = ClusterSlot.DEFAULT.bridgeNamespace();
+    return Files.exists(namespace(name))
+        && CommandRunner.tryRun("", List.of("ip", "-n", name, "link", "show", BRIDGE)).isSuccess();
   }
 
   /** Removes what exists of the network. Deleting a namespace also deletes its rules and routes. */
@@ -194,9 +199,9 @@ public final class NodeBridgeNetwork {
       HostNetworkSetup.remove(spec);
       return;
     }
-    if (Files.exists(LINKS.resolve(HOST_LINK))) {
+    if (Files.exists(LINKS.resolve(spec.slot().hostLink()))) {
       RestartSynDropRules.remove();
-      CommandRunner.run("ip", "link", "del", HOST_LINK);
+      CommandRunner.run("ip", "link", "del", spec.slot().hostLink());
     }
     for (String name : namespaceNames(spec).reversed()) {
       removeNamespace(name);

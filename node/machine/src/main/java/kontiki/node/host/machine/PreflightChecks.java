@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.SampleNftRules;
 import kontiki.node.proxy.network.PodNetwork;
@@ -132,6 +131,7 @@ public final class PreflightChecks {
       preflight.checkHostNode();
     } else {
       preflight.checkLeftovers();
+      preflight.checkNameLength();
     }
     return preflight.problems;
   }
@@ -304,17 +304,30 @@ public final class PreflightChecks {
   }
 
   private void checkLeftovers() throws IOException {
-    for (String leftover : NodeBridgeNetwork.existingParts(spec.nodes())) {
+    for (String leftover : NodeBridgeNetwork.existingParts(spec)) {
       problems.add(
           leftover
               + " already exists: run '"
-              + ProgramName.NAME
-              + " down' to clean up after an earlier run");
+              + spec.slot().command("down")
+              + "' to clean up after an earlier run");
     }
-    String network = "10.200.0.";
+    String network = spec.slot().nodePrefix(IpFamily.IPV4);
     if (CommandRunner.run("ip", "-4", "-o", "addr").contains(" " + network)
-        && NodeBridgeNetwork.existingParts(spec.nodes()).isEmpty()) {
-      problems.add("an interface has an address in 10.200.0.0/24, which the nodes need: remove it");
+        && NodeBridgeNetwork.existingParts(spec).isEmpty()) {
+      problems.add(
+          "an interface has an address in "
+              + spec.slot().nodeCidr(IpFamily.IPV4)
+              + ", which the nodes need: remove it");
+    }
+  }
+
+  /** A cluster's name is also part of the paths of its nodes. */
+  private void checkNameLength() {
+    int limit = PATH_LIMIT - spec.slot().name().length() - 1;
+    if (spec.slot().isNamed() && spec.dataDirectory().toString().length() > limit) {
+      problems.add(
+          "--data-dir %s is too long for unix sockets with this --name: use at most %d characters"
+              .formatted(spec.dataDirectory(), limit));
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -21,7 +22,7 @@ import kontiki.orchestrator.api.value.IpFamily;
  * @param file the original values, in the format of sysctl.conf(5)
  */
 public record SavedSysctls(Path file) {
-  /** The sysctls saved for the cluster on this host. */
+  /** The sysctls saved for all clusters on this host. */
   public static final SavedSysctls HOST =
       new SavedSysctls(ClusterDataDirLayout.ACTIVE_SPEC.resolveSibling("sysctl.before"));
 
@@ -122,9 +123,10 @@ public record SavedSysctls(Path file) {
    * appeared: Docker and libvirt need them, and do not re-enable a setting that was already on when
    * they started.
    *
+   * @param inUse the IP families whose settings another cluster still needs
    * @return the bridges for which they stay enabled
    */
-  public List<String> restore() throws IOException {
+  public List<String> restore(Set<IpFamily> inUse) throws IOException {
     if (!isPresent()) {
       return List.of();
     }
@@ -135,7 +137,9 @@ public record SavedSysctls(Path file) {
     boolean kept = false;
     for (Map.Entry<String, String> setting : saved().entrySet()) {
       String name = setting.getKey();
-      if (!Files.exists(SETTINGS.resolve(name)) || read(name).equals(setting.getValue())) {
+      if (inUse.contains(name.startsWith("net/ipv6/") ? IpFamily.IPV6 : IpFamily.IPV4)
+          || !Files.exists(SETTINGS.resolve(name))
+          || read(name).equals(setting.getValue())) {
         continue;
       }
       if (!newBridges.isEmpty() && name.matches(".*/(ip_forward|forwarding|accept_ra|bridge-.*)")) {
@@ -144,7 +148,9 @@ public record SavedSysctls(Path file) {
         write(name, setting.getValue());
       }
     }
-    Files.delete(file);
+    if (inUse.isEmpty()) {
+      Files.delete(file);
+    }
     return kept ? newBridges : List.of();
   }
 

@@ -3,30 +3,35 @@ package kontiki.node.host.outbound;
 import java.util.List;
 import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** Generates the nftables rules that give the nodes of {@code up} outbound access. Does no I/O. */
 final class HostMasqueradeNftRules {
-  static final String TABLE = "kontiki-nat";
 
   private HostMasqueradeNftRules() {}
 
+  static String table(ClusterSlot slot) {
+    return slot.numbered("kontiki-nat");
+  }
+
   /** Returns a script that deletes the table, whether or not it exists. */
-  static String deleteTable(IpFamily family) {
+  static String deleteTable(ClusterSlot slot, IpFamily family) {
     return "table %1$s %2$s\ndelete table %1$s %2$s\n"
-        .formatted(NftFamily.of(family).keyword(), TABLE);
+        .formatted(NftFamily.of(family).keyword(), table(slot));
   }
 
   /**
    * Returns the host's rules. Connections from nodes are masqueraded, and inbound connections are
-   * dropped unless a port forwarding rule of the administrator matches them.
+   * dropped unless a port forwarding rule of the administrator matches them. That applies to all
+   * clusters on the host, because IP forwarding would expose the isolated ones too.
    *
    * @param unrouted indexes of the interfaces between which the host did not forward before, and
    *     must not start to
    */
-  static String forHost(IpFamily family, List<Integer> unrouted) {
+  static String forHost(ClusterSlot slot, IpFamily family, List<Integer> unrouted) {
     String separation =
         unrouted.size() < 2
             ? ""
@@ -40,7 +45,7 @@ final class HostMasqueradeNftRules {
                                 .map(String::valueOf)
                                 .collect(Collectors.joining(", "))))
                 .collect(Collectors.joining("\n    "));
-    return deleteTable(family)
+    return deleteTable(slot, family)
         + """
         table %1$s %2$s {
           chain prerouting {
@@ -58,9 +63,9 @@ final class HostMasqueradeNftRules {
             iifname "%3$s" oifname "%3$s" reject
             iifname "%3$s" %1$s saddr != %5$s drop
             iifname "%3$s" tcp flags & (syn | rst) == syn tcp option maxseg size set rt mtu
-            oifname "%3$s" ct state established,related accept
-            oifname "%3$s" ct status dnat accept
-            oifname "%3$s" drop
+            oifname "%9$s*" ct state established,related accept
+            oifname "%9$s*" ct status dnat accept
+            oifname "%9$s*" drop
             %7$s
           }
           chain postrouting {
@@ -71,15 +76,15 @@ final class HostMasqueradeNftRules {
         """
             .formatted(
                 NftFamily.of(family).keyword(),
-                TABLE,
-                ClusterNetworkDefaults.HOST_LINK,
-                ClusterNetworkDefaults.hostIp(family),
-                ClusterNetworkDefaults.nodeCidr(family),
+                table(slot),
+                slot.hostLink(),
+                slot.hostIp(family),
+                slot.nodeCidr(family),
                 ClusterNetworkDefaults.DNS_FORWARDER_PORT,
                 separation,
                 IpAddresses.withPort(
-                    ClusterNetworkDefaults.hostIp(family),
-                    ClusterNetworkDefaults.DNS_FORWARDER_PORT));
+                    slot.hostIp(family), ClusterNetworkDefaults.DNS_FORWARDER_PORT),
+                ClusterSlot.HOST_LINK_PREFIX);
   }
 
   /**
@@ -87,8 +92,8 @@ final class HostMasqueradeNftRules {
    * loopback, such as systemd-resolved's stub, does not exist in the node's namespace. Those
    * queries are forwarded to the host.
    */
-  static String forNode() {
-    return deleteTable(IpFamily.IPV4)
+  static String forNode(ClusterSlot slot) {
+    return deleteTable(slot, IpFamily.IPV4)
         + """
         table ip %1$s {
           chain output {
@@ -102,6 +107,6 @@ final class HostMasqueradeNftRules {
           }
         }
         """
-            .formatted(TABLE, ClusterNetworkDefaults.HOST_IP);
+            .formatted(table(slot), slot.hostIp(IpFamily.IPV4));
   }
 }

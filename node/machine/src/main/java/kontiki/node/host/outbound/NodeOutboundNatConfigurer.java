@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
+import java.util.Set;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.SavedSysctls;
@@ -25,31 +28,35 @@ public final class NodeOutboundNatConfigurer {
   public static void apply(ClusterSpec spec) throws IOException {
     for (IpFamily family : spec.network().families()) {
       if (spec.outbound()) {
-        openHost(family);
+        openHost(spec.slot(), family);
       }
       for (LocalNode place : spec.localNodes()) {
-        configureNode(place.name(), family, spec.outbound());
+        configureNode(spec.slot(), place.name(), family, spec.outbound());
       }
     }
     if (!spec.outbound()) {
-      closeHost();
+      closeHost(spec.slot());
     }
   }
 
   /** Returns whether the host's NAT rules are installed. {@code nft flush ruleset} removes them. */
-  public static boolean isOpen(IpFamily family) throws IOException {
+  public static boolean isOpen(ClusterSlot slot, IpFamily family) throws IOException {
     List<String> list =
         List.of(
-            "nft", "list", "table", NftFamily.of(family).keyword(), HostMasqueradeNftRules.TABLE);
+            "nft",
+            "list",
+            "table",
+            NftFamily.of(family).keyword(),
+            HostMasqueradeNftRules.table(slot));
     return CommandRunner.tryRun("", list).isSuccess();
   }
 
   /** Installs the rules before enabling forwarding, so the host never forwards without them. */
-  static void openHost(IpFamily family) throws IOException {
+  static void openHost(ClusterSlot slot, IpFamily family) throws IOException {
     String forwarding = SavedSysctls.forwarding(family);
     boolean wasRouter = SavedSysctls.HOST.original(forwarding).equals("1");
     CommandRunner.runWithInput(
-        HostMasqueradeNftRules.forHost(family, wasRouter ? List.of() : uplinks()),
+        HostMasqueradeNftRules.forHost(slot, family, wasRouter ? List.of() : uplinks()),
         "nft",
         "-f",
         "-");
@@ -63,7 +70,7 @@ public final class NodeOutboundNatConfigurer {
     for (NetworkInterface link : Collections.list(NetworkInterface.getNetworkInterfaces())) {
       if (!link.isLoopback()
           && link.inetAddresses().anyMatch(address -> !address.isLinkLocalAddress())
-          && !link.getName().equals(ClusterNetworkDefaults.HOST_LINK)
+          && !link.getName().startsWith(ClusterSlot.HOST_LINK_PREFIX)
           && !newLinks.contains(link.getName())) {
         indexes.add(link.getIndex());
       }
@@ -71,11 +78,11 @@ public final class NodeOutboundNatConfigurer {
     return indexes;
   }
 
-  private static void configureNode(String node, IpFamily family, boolean outbound)
-      throws IOException {
+  private static void configureNode(
+      ClusterSlot slot, String node, IpFamily family, boolean outbound) throws IOException {
     String version = family == IpFamily.IPV4 ? "-4" : "-6";
     if (outbound) {
-      String host = ClusterNetworkDefaults.hostIp(family);
+      String host = slot.hostIp(family);
       CommandRunner.run("ip", "-n", node, version, "route", "replace", "default", "via", host);
     } else if (CommandRunner.run("ip", "-n", node, version, "route", "show", "default").isBlank()) {
       return;
@@ -84,25 +91,39 @@ public final class NodeOutboundNatConfigurer {
     }
     if (family == IpFamily.IPV4) {
       String rules =
-          outbound ? HostMasqueradeNftRules.forNode() : HostMasqueradeNftRules.deleteTable(family);
+          outbound
+              ? HostMasqueradeNftRules.forNode(slot)
+              : HostMasqueradeNftRules.deleteTable(slot, family);
       CommandRunner.runWithInput(
           rules, "nsenter", "--net=" + NodeBridgeNetwork.namespace(node), "--", "nft", "-f", "-");
     }
   }
 
   /**
-   * Restores the host's kernel settings, then removes its NAT rules.
+   * Restores the host's kernel settings that no other cluster needs, then removes this cluster's
+   * NAT rules.
    *
    * @return bridges of other software for which IP forwarding stays on
    */
-  public static List<String> closeHost() throws IOException {
-    if (!SavedSysctls.HOST.isPresent() && !isOpen(IpFamily.IPV4) && !isOpen(IpFamily.IPV6)) {
+  public static List<String> closeHost(ClusterSlot slot) throws IOException {
+    if (!SavedSysctls.HOST.isPresent()
+        && !isOpen(slot, IpFamily.IPV4)
+        && !isOpen(slot, IpFamily.IPV6)) {
       return List.of();
     }
-    List<String> bridges = SavedSysctls.HOST.restore();
+    Set<IpFamily> inUse = EnumSet.noneOf(IpFamily.class);
+    for (ClusterSpec other : HostClusters.LOCAL.activeExcept(slot)) {
+      if (other.network().isHostNode()) {
+        inUse.addAll(EnumSet.allOf(IpFamily.class));
+      } else if (other.outbound()) {
+        inUse.addAll(other.network().families());
+      }
+    }
+    List<String> bridges = SavedSysctls.HOST.restore(inUse);
     for (IpFamily family : IpFamily.values()) {
-      if (isOpen(family)) {
-        CommandRunner.runWithInput(HostMasqueradeNftRules.deleteTable(family), "nft", "-f", "-");
+      if (isOpen(slot, family)) {
+        CommandRunner.runWithInput(
+            HostMasqueradeNftRules.deleteTable(slot, family), "nft", "-f", "-");
       }
     }
     return bridges;

@@ -87,11 +87,11 @@ public final class SupervisorNetworkReconciler {
   private static void syncNat(ClusterSpec spec) throws IOException {
     for (IpFamily family : spec.network().families()) {
       if (spec.outbound()
-          && (!NodeOutboundNatConfigurer.isOpen(family)
+          && (!NodeOutboundNatConfigurer.isOpen(spec.slot(), family)
               || !SavedSysctls.read(SavedSysctls.forwarding(family)).equals("1"))
           // Re-read the spec: the rules may be gone because outbound access was just disabled.
           && ClusterSpec.read(spec.layout().spec()).filter(ClusterSpec::outbound).isPresent()) {
-        NodeOutboundNatConfigurer.openHost(family);
+        NodeOutboundNatConfigurer.openHost(spec.slot(), family);
         LOG.warn("restored NAT rules or IP forwarding that had been removed: family={}", family);
       }
     }

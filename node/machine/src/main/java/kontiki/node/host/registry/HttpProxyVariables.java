@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.registry.RegistrySettings.Kind;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -79,7 +79,10 @@ public final class HttpProxyVariables {
     direct.addAll(List.of(network.podCidr().split(",")));
     direct.addAll(List.of(network.serviceCidr().split(",")));
     for (String address : network.addresses()) {
-      direct.add(network.isHostNode() ? subnet(address) : bridgeCidr(IpFamily.of(address)));
+      direct.add(
+          network.isHostNode()
+              ? subnet(address)
+              : bridgeCidr(network.slot(), IpFamily.of(address)));
     }
     if (network.isHostNode()) {
       direct.add(network.server().replaceAll(":[0-9]+$|[\\[\\]]", ""));
@@ -88,8 +91,8 @@ public final class HttpProxyVariables {
     return direct.stream().distinct().collect(Collectors.toList());
   }
 
-  private static String bridgeCidr(IpFamily family) {
-    return cidr(ClusterNetworkDefaults.hostIp(family), family == IpFamily.IPV4 ? 24 : 64);
+  private static String bridgeCidr(ClusterSlot slot, IpFamily family) {
+    return cidr(slot.hostIp(family), family == IpFamily.IPV4 ? 24 : 64);
   }
 
   /**

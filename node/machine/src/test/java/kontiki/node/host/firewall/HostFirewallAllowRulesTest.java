@@ -3,6 +3,7 @@ package kontiki.node.host.firewall;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.firewall.HostFirewallAllowRules.Chain;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Test;
 /** Tests the position of the jump rule. The end-to-end test sends packets through these rules. */
 class HostFirewallAllowRulesTest {
   private static String change(Chain chain, String... lines) {
-    return HostFirewallAllowRules.change(chain, List.of(lines), List.of("-i cni0 -j ACCEPT"), true);
+    return HostFirewallAllowRules.change(
+        ClusterSlot.DEFAULT, chain, List.of(lines), List.of("-i cni0 -j ACCEPT"), true);
   }
 
   @Test
@@ -59,13 +61,14 @@ class HostFirewallAllowRulesTest {
                 "-P INPUT ACCEPT",
                 "-A INPUT -i lo -j ACCEPT",
                 "-A INPUT -j REJECT --reject-with icmp-host-prohibited",
-                Chain.INPUT.jump()))
+                Chain.INPUT.jump(ClusterSlot.DEFAULT)))
         .endsWith("-D INPUT -j KONTIKI_HOST_INPUT\n-I INPUT 2 -j KONTIKI_HOST_INPUT\n");
   }
 
   @Test
   void keepsCorrectlyPlacedJump() {
-    assertThat(change(Chain.INPUT, "-P INPUT DROP", Chain.INPUT.jump())).isEmpty();
+    assertThat(change(Chain.INPUT, "-P INPUT DROP", Chain.INPUT.jump(ClusterSlot.DEFAULT)))
+        .isEmpty();
   }
 
   @Test
@@ -82,7 +85,11 @@ class HostFirewallAllowRulesTest {
         .hasSize(guarded.size() + 1);
     assertThat(
             HostFirewallAllowRules.change(
-                Chain.FORWARD, List.of("-P FORWARD DROP", Chain.FORWARD.jump()), guarded, false))
+                ClusterSlot.DEFAULT,
+                Chain.FORWARD,
+                List.of("-P FORWARD DROP", Chain.FORWARD.jump(ClusterSlot.DEFAULT)),
+                guarded,
+                false))
         .startsWith(":KONTIKI_HOST_FORWARD")
         .doesNotContain("-I FORWARD");
   }

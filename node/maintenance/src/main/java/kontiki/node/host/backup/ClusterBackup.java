@@ -287,7 +287,7 @@ public final class ClusterBackup {
   private static String peerUrl(ClusterSpec target, int number) {
     return target.network().isHostNode()
         ? EtcdMembership.peerUrl(target.network().address())
-        : "https://127.0.0.1:" + ClusterNetworkDefaults.peerPort(number);
+        : target.slot().peerUrl("127.0.0.1", number);
   }
 
   private static byte[] readSmallEntry(ZipInputStream zip) throws IOException {

@@ -17,7 +17,6 @@ import java.util.function.Consumer;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
-import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -58,8 +57,8 @@ public final class CaPropagationWaiter implements Followers {
             "the cluster in "
                 + spec.dataDirectory()
                 + " is not running, so it cannot pick up the change: start it with '"
-                + ProgramName.NAME
-                + " up', then run this command again to resume");
+                + spec.slot().command("up")
+                + "', then run this command again to resume");
       }
       try (ApiClient api =
           ApiClient.connect(

@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
-import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Release;
 import kontiki.node.host.cluster.SavedApiServerAddresses;
@@ -136,7 +135,7 @@ public final class ComponentRollingRestart {
 
   /** Waits until enough etcd members are healthy to keep quorum while one restarts. */
   private void awaitQuorumMargin() throws IOException, InterruptedException {
-    List<String> urls = ClusterNetworkDefaults.etcdEndpoints(spec.members());
+    List<String> urls = spec.slot().etcdEndpoints(spec.members());
     EtcdQuorumWaiter.await(() -> EtcdMembership.quorumStatus(urls, pki), QUORUM_TIMEOUT);
   }
 

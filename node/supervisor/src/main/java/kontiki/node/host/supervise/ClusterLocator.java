@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.DirectoryTrees;
@@ -28,14 +29,29 @@ public final class ClusterLocator {
     return running().map(ClusterSpec::dataDirectory).orElse(ClusterDataDirLayout.DEFAULT_ROOT);
   }
 
-  /** Returns the cluster that currently has processes or a network on this host. */
+  /** Like {@link #dataDirectory(Path)}, but for the named cluster if there is a name. */
+  public static Path dataDirectory(@Nullable String name, @Nullable Path given) throws IOException {
+    return name == null ? dataDirectory(given) : HostClusters.LOCAL.dataDirectory(name, given);
+  }
+
+  /** Returns the default cluster if it has processes or a network on this host. */
   public static Optional<ClusterSpec> running() throws IOException {
     return ClusterSpec.read(ClusterDataDirLayout.ACTIVE_SPEC).filter(ClusterLocator::isPresent);
   }
 
-  /** Throws if a cluster with a different data directory is running on this host. */
+  /** Returns whether a cluster has processes or a network on this host. */
+  public static boolean isRunning(ClusterSpec spec) {
+    return Files.exists(HostClusters.LOCAL.activeSpec(spec.slot())) && isPresent(spec);
+  }
+
+  /** Throws if a cluster with a different data directory is running in this one's slot. */
   public static void checkNoOtherCluster(Path directory) throws IOException {
-    checkNoOtherCluster(directory, running());
+    Optional<ClusterSpec> named = find(directory).filter(spec -> spec.slot().isNamed());
+    if (named.isPresent()) {
+      HostClusters.LOCAL.checkSlotIsFree(named.get());
+    } else {
+      checkNoOtherCluster(directory, running());
+    }
   }
 
   static void checkNoOtherCluster(Path directory, Optional<ClusterSpec> running)
@@ -67,13 +83,28 @@ public final class ClusterLocator {
     if (saved.isPresent()) {
       return saved;
     }
-    return running().filter(spec -> spec.dataDirectory().equals(directory));
+    return HostClusters.LOCAL.active().stream()
+        .filter(spec -> spec.dataDirectory().equals(directory))
+        .filter(spec -> spec.slot().isNamed() || isPresent(spec))
+        .findFirst();
   }
 
   /** Like {@link #find}, but first throws if the directory is unusable or another cluster runs. */
   public static Optional<ClusterSpec> checkAndFind(Path directory) throws IOException {
     checkDataDirectory(directory);
     checkNoOtherCluster(directory);
+    return find(directory);
+  }
+
+  /**
+   * Like {@link #checkAndFind(Path)}, but a cluster with a name may run next to the default one.
+   */
+  public static Optional<ClusterSpec> checkAndFind(@Nullable String name, Path directory)
+      throws IOException {
+    if (name == null) {
+      return checkAndFind(directory);
+    }
+    checkDataDirectory(directory);
     return find(directory);
   }
 

@@ -20,8 +20,8 @@ final class MetricsTargetFlags {
         .add("--metrics-client-key", pki.key(CertificateSet.NODE, PkiDirectory.HEALTH))
         .add("--metrics-certificate-authority", pki.authority(CertificateSet.NODE))
         .add("--metrics-proxy-port", ClusterNetworkDefaults.PROXY_PORT);
-    target(arguments, "kube-controller-manager", LOOPBACK, ClusterNetworkDefaults.CONTROLLERS_PORT);
-    target(arguments, "kube-scheduler", LOOPBACK, ClusterNetworkDefaults.SCHEDULER_PORT);
+    target(arguments, "kube-controller-manager", LOOPBACK, spec.slot().controllersPort());
+    target(arguments, "kube-scheduler", LOOPBACK, spec.slot().schedulerPort());
     if (listensOnAllAddresses(spec, "controllers")) {
       arguments.add("--metrics-service", "kube-controller-manager");
     }
@@ -29,8 +29,7 @@ final class MetricsTargetFlags {
       arguments.add("--metrics-service", "kube-scheduler");
     }
     spec.memberNumbers()
-        .forEach(member ->
-            target(arguments, "etcd", LOOPBACK, ClusterNetworkDefaults.clientPort(member)));
+        .forEach(member -> target(arguments, "etcd", LOOPBACK, spec.slot().clientPort(member)));
     if (spec.ingress().gateway() && !spec.localNodes().isEmpty()) {
       String address = spec.localNodes().getFirst().address();
       target(arguments, "kontiki-gateway", address, ClusterNetworkDefaults.GATEWAY_PORT);

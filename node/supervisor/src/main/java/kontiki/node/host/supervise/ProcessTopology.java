@@ -16,7 +16,6 @@ import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
-import kontiki.node.host.machine.ClusterCgroups;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -113,13 +112,13 @@ public final class ProcessTopology {
     // Other hosts reach a member at its host's address. Local clients use loopback, so they do not
     // depend on that address.
     String host = network.isHostNode() ? network.address() : LOOPBACK;
-    String local = ClusterNetworkDefaults.clientUrl(LOOPBACK, number);
-    String client = ClusterNetworkDefaults.clientUrl(host, number);
-    String peer = ClusterNetworkDefaults.peerUrl(host, number);
+    String local = spec.slot().clientUrl(LOOPBACK, number);
+    String client = spec.slot().clientUrl(host, number);
+    String peer = spec.slot().peerUrl(host, number);
     String initialCluster =
         spec.joined()
             .map(EtcdJoinState::initialCluster)
-            .orElseGet(() -> ClusterNetworkDefaults.initialCluster(host, spec.members()));
+            .orElseGet(() -> spec.slot().initialCluster(host, spec.members()));
     ComponentArgsBuilder arguments =
         new ComponentArgsBuilder("etcd")
             .add("--name", spec.joined().isPresent() ? network.node() : member)
@@ -206,8 +205,7 @@ public final class ProcessTopology {
             .csrSigner("kubelet-serving", CertificateSet.API_SERVER_NODE, pki)
             .csrSigner("node-to-node", CertificateSet.NODE, pki)
             .leaderElection(spec)
-            .healthEndpoint(
-                LOOPBACK, ClusterNetworkDefaults.CONTROLLERS_PORT, PkiDirectory.HEALTH, pki);
+            .healthEndpoint(LOOPBACK, spec.slot().controllersPort(), PkiDirectory.HEALTH, pki);
     if (!network.isHostNode()) {
       // A change in load takes two periods to show fully, which is too slow for interactive use
       // with the default.
@@ -217,7 +215,7 @@ public final class ProcessTopology {
       arguments.add("--load-balancer-pool", spec.ingress().loadBalancerPool());
     }
     MetricsTargetFlags.addDelegation(arguments, spec, "controllers");
-    HealthProbe probe = healthProbe(LOOPBACK, ClusterNetworkDefaults.CONTROLLERS_PORT);
+    HealthProbe probe = healthProbe(LOOPBACK, spec.slot().controllersPort());
     return new ComponentConfig("controllers", JvmOptions.CONTROLLERS, arguments, probe);
   }
 
@@ -226,10 +224,9 @@ public final class ProcessTopology {
         new ComponentArgsBuilder("scheduler")
             .add("--kubeconfig", layout.kubeconfig("scheduler"))
             .leaderElection(spec)
-            .healthEndpoint(
-                LOOPBACK, ClusterNetworkDefaults.SCHEDULER_PORT, PkiDirectory.HEALTH, pki);
+            .healthEndpoint(LOOPBACK, spec.slot().schedulerPort(), PkiDirectory.HEALTH, pki);
     MetricsTargetFlags.addDelegation(arguments, spec, "scheduler");
-    HealthProbe probe = healthProbe(LOOPBACK, ClusterNetworkDefaults.SCHEDULER_PORT);
+    HealthProbe probe = healthProbe(LOOPBACK, spec.slot().schedulerPort());
     return new ComponentConfig("scheduler", JvmOptions.SCHEDULER, arguments, probe);
   }
 
@@ -283,7 +280,7 @@ public final class ProcessTopology {
             .add("--cluster-dns", network.dnsAddress())
             .add("--cluster-domain", network.domain())
             .add("--pod-infra-container-image", ImageArchive.PAUSE)
-            .add("--cgroup-root", "/" + ClusterCgroups.ROOT + "/" + node);
+            .add("--cgroup-root", "/" + spec.slot().cgroup() + "/" + node);
     new KubeletConfigDirectory(spec, node).flags().forEach(arguments::flag);
     String server = url(place.address(), ClusterNetworkDefaults.KUBELET_PORT);
     String probeKubeconfig =

@@ -43,7 +43,7 @@ public final class SupervisorProcess implements AutoCloseable {
 
   /** Starts the supervisor in a new session, with its own log. */
   public static SupervisorProcess start(ClusterSpec spec) throws IOException {
-    if (SystemdServiceControl.isManagedByUnit(spec.layout())) {
+    if (!spec.slot().isNamed() && SystemdServiceControl.isManagedByUnit(spec.layout())) {
       SystemdServiceControl.Handover handover = SystemdServiceControl.handOver();
       return new SupervisorProcess(handover::restart, handover::close);
     }

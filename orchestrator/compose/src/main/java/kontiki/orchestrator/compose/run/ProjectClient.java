@@ -111,12 +111,21 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
         .map(event -> event.string("message", "").strip());
   }
 
+  /** Returns the name of a cluster started by {@code up --name}, whose first node is NAME-kn1. */
+  public Optional<String> localClusterName() {
+    return CtlFetchedObject.list(connection, ResourceDiscovery.NODES, "", null).stream()
+        .map(CtlFetchedObject::name)
+        .filter(node -> node.endsWith("-kn1"))
+        .map(node -> node.substring(0, node.lastIndexOf('-')))
+        .findFirst();
+  }
+
   /** Returns whether all nodes use this host's files; false if the user may not list nodes. */
   public boolean nodesAreLocal() throws IOException {
     String bootId = Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
     String hostname = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
     // Nodes in containers have the same boot ID too. Those of 'kontiki up' are named kn1 and so on.
-    Pattern localName = Pattern.compile("(?i)kn[0-9]+|" + Pattern.quote(hostname));
+    Pattern localName = Pattern.compile("(?i)([-a-z0-9]+-)?kn[0-9]+|" + Pattern.quote(hostname));
     try {
       List<CtlFetchedObject> nodes =
           CtlFetchedObject.list(connection, ResourceDiscovery.NODES, "", null);
