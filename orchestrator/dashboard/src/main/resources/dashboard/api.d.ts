@@ -1,8 +1,11 @@
 // The API between the page and `kontiki dashboard`. Both are released together, so it can change at any time.
 // Times are RFC 3339 strings. An empty namespace means all namespaces, or a cluster-scoped object.
+// Each route takes the parameter `context`, which selects the cluster. An empty one means the first.
 
 /** The GET routes below /api/. The page polls them. */
 export interface Queries {
+  /** The contexts that the page may select. It needs no cluster. */
+  contexts: { params: Record<string, never>; response: { contexts: string[] } };
   cluster: { params: { namespace: string }; response: Cluster };
   overview: { params: { namespace: string }; response: Overview };
   problems: { params: { namespace: string }; response: Problems };

@@ -1,6 +1,7 @@
 import { useEffect, useErrorBoundary, useRef, useState } from "preact/hooks";
 import { Actions } from "./components/action-dialog.js";
 import { PageHeader } from "./components/basics.js";
+import { ClusterSwitcher } from "./components/cluster-switcher.js";
 import { Navigation } from "./components/navigation.js";
 import { Failed, loaded, Notice, Placeholder } from "./components/states.js";
 import { TopBar } from "./components/top-bar.js";
@@ -31,6 +32,7 @@ export function App() {
   if (cluster && start !== undefined) return html`<${Layout} cluster=${cluster} namespace=${namespace} path=${path} />`;
   return html`<main class="alone">
     <${PageHeader} title="Kontiki" />
+    <${ClusterSwitcher} />
     ${
       polled.failure?.reason === "NoSession"
         ? html`<${Placeholder} icon="lock" title=${t("Open a new link")}

@@ -2,6 +2,7 @@ import { html } from "../core/html.js";
 import { language, switchLanguage, switchTheme, theme } from "../core/preferences.js";
 import { href, route, setQuery } from "../core/router.js";
 import { t } from "../core/translate.js";
+import { ClusterSwitcher } from "./cluster-switcher.js";
 import { Icon } from "./icon.js";
 
 /** @import { Cluster } from "../api.js" */
@@ -22,7 +23,7 @@ export function TopBar({ cluster, namespace, menuOpen, onMenu }) {
       <${Icon} name="menu" />
     </button>
     <a class="brand" href=${href([""])} aria-label="Kontiki"><img src="/logo.svg" alt="" /><span>Kontiki</span></a>
-    <span class="context" title=${cluster.server}>${cluster.context}</span>
+    <${ClusterSwitcher} cluster=${cluster} />
     <${NamespaceField} namespaces=${cluster.namespaces} selected=${namespace} />
     ${cluster.readOnly && html`<span class="badge"><${Icon} name="lock" />${t("Read-only")}</span>`}
     <button class="plain push" lang=${english ? "zh-CN" : "en"} onClick=${switchLanguage}>

@@ -1,4 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
+import { context } from "./router.js";
 import { Store } from "./store.js";
 
 /** @import { ActionRequest, ActionResult, Failure, Queries, Streams } from "../api.js" */
@@ -59,7 +60,9 @@ async function request(path, options) {
 
 /** @param {object} params */
 function encode(params) {
-  return new URLSearchParams(Object.entries(params).map(([name, value]) => [name, String(value)])).toString();
+  return new URLSearchParams(
+    Object.entries({ ...params, context }).map(([name, value]) => [name, String(value)]),
+  ).toString();
 }
 
 /**
@@ -77,7 +80,7 @@ export async function redeemCode(code) {
 
 /** @param {ActionRequest} action */
 export async function sendAction(action) {
-  const result = await request("action", { method: "POST", body: JSON.stringify(action) });
+  const result = await request(`action?${encode({})}`, { method: "POST", body: JSON.stringify(action) });
   if (!action.dryRun) actions.set(actions.value + 1);
   return /** @type {ActionResult} */ (result);
 }

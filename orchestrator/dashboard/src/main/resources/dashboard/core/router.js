@@ -3,6 +3,9 @@ import { Store } from "./store.js";
 /** @typedef {{path: string[], query: URLSearchParams}} Route */
 /** @typedef {Record<string, string | number | boolean | undefined>} Query */
 
+/** The kubeconfig context, or empty for the first. Another one loads the page again, so no data outlives its cluster. */
+export const context = new URLSearchParams(location.search).get("context") ?? "";
+
 /** The view, which the URL's fragment holds: #/list/pods?namespace=shop */
 export const route = new Store(parse());
 addEventListener("hashchange", () => route.set(parse()));

@@ -6,6 +6,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +17,13 @@ import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.JsonPathSorter;
+import kontiki.orchestrator.cli.output.MultiClusterTablePrinter;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiTransport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -36,12 +39,14 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl get deploy,rs,pods -l app=web --show-labels",
       "  kontiki ctl get pod web-0 -o yaml",
       "  kontiki ctl get pods -w",
+      "  kontiki ctl get pods --contexts staging,production",
       "  kontiki ctl get service web -o 'jsonpath={.spec.ports[0].nodePort}'",
       "  kontiki ctl get pods -o custom-columns=POD:.metadata.name,IP:.status.podIP",
       "  kontiki ctl get events --sort-by .lastTimestamp",
       "  kontiki ctl get --raw /readyz"
     })
 final class GetCommand extends AbstractCtlCommand {
+  private static final String CONTEXT_ANNOTATION = "kontiki.io/context";
 
   @Parameters(
       arity = "0..*",
@@ -89,16 +94,24 @@ final class GetCommand extends AbstractCtlCommand {
       description = "After listing, watch for changes until interrupted.")
   private boolean watch;
 
+  @Mixin private MultiClusterQuery contexts = new MultiClusterQuery();
+
   /** Keeps the column widths from the first rows to those of the watch. */
   private TableFormatter columnWidths = new TableFormatter();
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     if (arguments.isEmpty() == (raw == null)) {
       throw new ParameterException(
           spec.commandLine(), "specify either a resource type, such as pods, or --raw PATH");
     }
     boolean tables = output.equals("table") || output.equals("wide");
+    contexts.checkOptions();
+    if (contexts.isGiven()) {
+      contexts.reject("--watch");
+      contexts.reject("--raw");
+      return (tables ? printClusterTables() : printClusterObjects()) ? 0 : 1;
+    }
     ObjectPrinter printer = tables ? null : new ObjectPrinter(output, !noHeaders);
     try (CtlApiConnection session = cluster.open()) {
       if (raw != null) {
@@ -139,33 +152,116 @@ final class GetCommand extends AbstractCtlCommand {
     PrintWriter out = out();
     boolean found = false;
     String version = "";
-    boolean multipleKinds = targets.stream().map(ResourceArgument::resource).distinct().count() > 1;
-    Map<ResourceDiscovery.Resource, List<ResourceArgument>> byKind = new LinkedHashMap<>();
-    targets.forEach(one -> byKind.computeIfAbsent(one.resource(), _ -> new ArrayList<>()).add(one));
-    for (List<ResourceArgument> ofKind : byKind.values()) {
-      JsonObject table = new JsonObject();
-      List<JsonObject> rows = new ArrayList<>();
-      for (ResourceArgument target : ofKind) {
-        table =
-            session.get(
-                path(session, target, sortBy == null ? "" : "includeObject=Object&"),
-                CtlApiConnection.TABLE);
-        rows.addAll(table.objects("rows"));
-      }
+    Collection<List<ResourceArgument>> kinds = groupByKind(targets);
+    for (List<ResourceArgument> ofKind : kinds) {
+      JsonObject table = readTable(session, ofKind);
       version = version(table);
-      if (rows.isEmpty()) {
+      if (table.objects("rows").isEmpty()) {
         continue;
       }
       if (found && !noHeaders) {
         out.println();
       }
-      table.put("rows", sorted(rows, row -> row.ensureObject("object")));
       columnWidths = new TableFormatter();
-      out.print(columnWidths.formatNext(table, style(ofKind.getFirst(), multipleKinds)));
+      out.print(columnWidths.formatNext(table, style(ofKind.getFirst(), kinds.size() > 1)));
       found = true;
     }
     out.flush();
     return new InitialResult(found, version);
+  }
+
+  private static Collection<List<ResourceArgument>> groupByKind(List<ResourceArgument> targets) {
+    Map<ResourceDiscovery.Resource, List<ResourceArgument>> byKind = new LinkedHashMap<>();
+    targets.forEach(one -> byKind.computeIfAbsent(one.resource(), _ -> new ArrayList<>()).add(one));
+    return byKind.values();
+  }
+
+  private JsonObject readTable(CtlApiConnection session, List<ResourceArgument> ofKind) {
+    JsonObject table = new JsonObject();
+    List<JsonObject> rows = new ArrayList<>();
+    for (ResourceArgument target : ofKind) {
+      table =
+          session.get(
+              path(session, target, sortBy == null ? "" : "includeObject=Object&"),
+              CtlApiConnection.TABLE);
+      rows.addAll(table.objects("rows"));
+    }
+    return rows.isEmpty()
+        ? table
+        : table.put("rows", sorted(rows, row -> row.ensureObject("object")));
+  }
+
+  private boolean printClusterTables() throws IOException, InterruptedException {
+    MultiClusterTablePrinter printer = new MultiClusterTablePrinter(out(), !noHeaders);
+    boolean allSucceeded =
+        contexts.run(
+            cluster,
+            this::readClusterRows,
+            true,
+            batch -> printer.print(batch.values().stream().flatMap(List::stream).toList()));
+    if (allSucceeded && !printer.hasPrinted()) {
+      err().println("No resources found");
+    }
+    return allSucceeded;
+  }
+
+  private List<MultiClusterTablePrinter.Row> readClusterRows(
+      String context, CtlApiConnection session) {
+    List<MultiClusterTablePrinter.Row> rows = new ArrayList<>();
+    var kinds = groupByKind(ResourceArgument.parse(session.discovery(), arguments));
+    for (List<ResourceArgument> ofKind : kinds) {
+      JsonObject table = readTable(session, ofKind);
+      List<JsonObject> columns = table.objects("columnDefinitions");
+      TableFormatter.Style style = style(ofKind.getFirst(), kinds.size() > 1);
+      var header =
+          new MultiClusterTablePrinter.Header(
+              style.prefix(), TableFormatter.headers(columns, style));
+      for (JsonObject row : table.objects("rows")) {
+        rows.add(
+            new MultiClusterTablePrinter.Row(
+                context, header, TableFormatter.cells(columns, row, style)));
+      }
+    }
+    return rows;
+  }
+
+  private boolean printClusterObjects() throws IOException, InterruptedException {
+    if (output.equals("name")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "-o name cannot show the cluster: with --contexts, use -o"
+              + " custom-columns=NAME:.metadata.name");
+    }
+    String prefix = "custom-columns=";
+    boolean isTable = output.startsWith(prefix);
+    String column = "CLUSTER:.metadata.annotations." + CONTEXT_ANNOTATION.replace(".", "\\.");
+    ObjectPrinter printer =
+        new ObjectPrinter(
+            isTable ? prefix + column + "," + output.substring(prefix.length()) : output,
+            !noHeaders);
+    PrintWriter out = printer.destination(out());
+    return contexts.run(
+        cluster,
+        this::readClusterObjects,
+        isTable,
+        batch -> out.print(printer.format(batch.values().stream().flatMap(List::stream).toList())));
+  }
+
+  private List<JsonObject> readClusterObjects(String context, CtlApiConnection session) {
+    List<JsonObject> items = new ArrayList<>();
+    for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
+      items.addAll(objects(target, session.get(path(session, target, ""))));
+    }
+    for (JsonObject item : items) {
+      item.ensureObject("metadata").ensureObject("annotations").put(CONTEXT_ANNOTATION, context);
+    }
+    return sorted(items, item -> item);
+  }
+
+  private static List<JsonObject> objects(ResourceArgument target, JsonObject response) {
+    return target.name().isPresent()
+        ? List.of(response)
+        : response.objects("items").stream().map(target.resource()::withTypeMeta).toList();
   }
 
   private List<JsonObject> sorted(List<JsonObject> items, UnaryOperator<JsonObject> object) {
@@ -193,13 +289,7 @@ final class GetCommand extends AbstractCtlCommand {
     for (ResourceArgument target : targets) {
       JsonObject response = session.get(path(session, target, ""));
       version = version(response);
-      if (target.name().isPresent()) {
-        items.add(response);
-        continue;
-      }
-      for (JsonObject item : response.objects("items")) {
-        items.add(target.resource().withTypeMeta(item));
-      }
+      items.addAll(objects(target, response));
     }
     boolean single = items.size() == 1 && targets.getFirst().name().isPresent();
     PrintWriter out = out();

@@ -3,82 +3,65 @@ package kontiki.orchestrator.dashboard;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.util.HashMap;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.dashboard.change.ActionRunner;
-import kontiki.orchestrator.dashboard.change.ObjectHistory;
-import kontiki.orchestrator.dashboard.change.Timeline;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
-import kontiki.orchestrator.dashboard.list.ListRoute;
-import kontiki.orchestrator.dashboard.object.EventsRoute;
-import kontiki.orchestrator.dashboard.object.ObjectGraphReader;
-import kontiki.orchestrator.dashboard.object.ObjectRoute;
-import kontiki.orchestrator.dashboard.object.TreeRoute;
-import kontiki.orchestrator.dashboard.object.WhyRoute;
-import kontiki.orchestrator.dashboard.overview.ClusterRoute;
-import kontiki.orchestrator.dashboard.overview.ControlPlaneRoute;
-import kontiki.orchestrator.dashboard.overview.OverviewRoute;
-import kontiki.orchestrator.dashboard.overview.UsageRoute;
-import kontiki.orchestrator.dashboard.problems.ProblemsRoute;
 import kontiki.orchestrator.dashboard.server.RequestHandler;
 import kontiki.orchestrator.dashboard.server.Route;
 import kontiki.orchestrator.dashboard.server.Sessions;
-import kontiki.orchestrator.dashboard.stream.LogsRoute;
-import kontiki.orchestrator.dashboard.stream.TerminalRoute;
 import kontiki.pki.transport.TlsServer;
 
-/** A running dashboard: its listener on loopback, and its routes. Thread-safe. */
+/**
+ * A running dashboard: its listener on loopback, and its clusters. It connects to a cluster only
+ * when a page selects it. Thread-safe.
+ */
 public final class Dashboard implements AutoCloseable {
+  private final Map<String, ClusterRoutes> clusters = new ConcurrentHashMap<>();
+  private final List<String> contexts;
+  private final Function<String, ClusterAccess> connector;
   private final Sessions sessions;
-  private final ListRoute lists;
-  private final OverviewRoute overview;
   private final TlsServer server;
 
   /**
    * Starts listening.
    *
+   * @param contexts those that a page may select; it starts with the first
+   * @param connector creates the connection for a context, which the dashboard closes
    * @param port 0 for any free port
    */
-  public Dashboard(ClusterAccess cluster, int port) throws IOException {
-    this.sessions = new Sessions(cluster.clock());
-    this.lists = new ListRoute(cluster);
-    this.overview = new OverviewRoute(cluster);
+  public Dashboard(
+      List<String> contexts,
+      Function<String, ClusterAccess> connector,
+      boolean readOnly,
+      InstantSource clock,
+      int port)
+      throws IOException {
+    this.contexts = List.copyOf(contexts);
+    this.connector = connector;
+    this.sessions = new Sessions(clock);
     this.server =
         TlsServer.builder()
             .listenPlain(new InetSocketAddress("127.0.0.1", port))
-            .http(new RequestHandler(sessions, routes(cluster), cluster.readOnly()))
+            .http(new RequestHandler(sessions, this::route, readOnly))
             .start();
   }
 
-  /** The routes below /api/, which api.d.ts describes. */
-  private Map<String, Route> routes(ClusterAccess cluster) {
-    Map<String, Route> routes = new HashMap<>();
-    ObjectHistory history = new ObjectHistory(cluster);
-    // Lists and summaries
-    routes.put("cluster", new Route.Query(new ClusterRoute(cluster)::get));
-    routes.put("list", new Route.Query(lists::get));
-    routes.put("overview", new Route.Query(overview::get));
-    routes.put("usage", new Route.Query(new UsageRoute(cluster)::get));
-    routes.put("control-plane", new Route.Query(new ControlPlaneRoute(cluster)::get));
-
-    // One object
-    ObjectGraphReader graphs = new ObjectGraphReader(cluster);
-    routes.put("problems", new Route.Query(new ProblemsRoute(cluster, history)::read));
-    routes.put("object", new Route.Query(new ObjectRoute(cluster, history)::read));
-    routes.put("events", new Route.Query(new EventsRoute(cluster, graphs)::read));
-    routes.put("tree", new Route.Query(new TreeRoute(cluster, graphs)::read));
-    routes.put("why", new Route.Query(new WhyRoute(cluster)::read));
-
-    // Changes
-    routes.put("history", new Route.Query(history::read));
-    routes.put("timeline", new Route.Query(new Timeline(cluster)::read));
-    routes.put("action", new Route.Action(new ActionRunner(cluster)::run));
-
-    // Streams
-    routes.put("logs", new Route.Socket(false, new LogsRoute(cluster)));
-    routes.put("terminal", new Route.Socket(true, new TerminalRoute(cluster)));
-
-    return routes;
+  private Optional<Route> route(String context, String name) {
+    if (name.equals("contexts")) {
+      return Optional.of(new Route.Query(_ -> Map.of("contexts", contexts)));
+    }
+    String selected = context.isEmpty() ? contexts.getFirst() : context;
+    if (!contexts.contains(selected)) {
+      throw new ApiException(404, "NotFound", "the dashboard was started without this context");
+    }
+    return clusters
+        .computeIfAbsent(selected, key -> new ClusterRoutes(connector.apply(key)))
+        .find(name);
   }
 
   public URI address() {
@@ -93,7 +76,6 @@ public final class Dashboard implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    lists.close();
-    overview.close();
+    clusters.values().forEach(ClusterRoutes::close);
   }
 }

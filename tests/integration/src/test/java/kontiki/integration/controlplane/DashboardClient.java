@@ -7,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
@@ -18,7 +19,7 @@ import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 final class DashboardClient implements AutoCloseable {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final ClusterAccess cluster;
+
   private final Dashboard dashboard;
   private final String secret;
 
@@ -27,8 +28,20 @@ final class DashboardClient implements AutoCloseable {
   }
 
   DashboardClient(KubeConfig config, boolean readOnly, InstantSource clock) throws IOException {
-    cluster = new ClusterAccess(config, config.namespace(), readOnly, clock);
-    dashboard = new Dashboard(cluster, 0);
+    this(config, List.of(config.currentContext()), readOnly, clock);
+  }
+
+  DashboardClient(KubeConfig config, List<String> contexts, boolean readOnly, InstantSource clock)
+      throws IOException {
+    dashboard =
+        new Dashboard(
+            contexts,
+            context ->
+                new ClusterAccess(
+                    config.withCurrentContext(context), config.namespace(), readOnly, clock),
+            readOnly,
+            clock,
+            0);
     secret = send(withBody(request("session"), JsonObject.of("code", newCode()))).string("secret");
   }
 
@@ -86,6 +99,5 @@ final class DashboardClient implements AutoCloseable {
   public void close() {
     http.shutdownNow();
     dashboard.close();
-    cluster.close();
   }
 }

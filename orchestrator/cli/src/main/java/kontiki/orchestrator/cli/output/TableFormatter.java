@@ -53,7 +53,7 @@ public final class TableFormatter {
     return align(lines);
   }
 
-  private static List<String> headers(List<JsonObject> columns, Style style) {
+  public static List<String> headers(List<JsonObject> columns, Style style) {
     List<String> out = new ArrayList<>();
     if (style.namespaces()) {
       out.add("NAMESPACE");
@@ -69,7 +69,7 @@ public final class TableFormatter {
     return out;
   }
 
-  private static List<String> cells(List<JsonObject> columns, JsonObject row, Style style) {
+  public static List<String> cells(List<JsonObject> columns, JsonObject row, Style style) {
     List<String> out = new ArrayList<>();
     JsonObject metadata = row.objectAt("object", "metadata");
     if (style.namespaces()) {

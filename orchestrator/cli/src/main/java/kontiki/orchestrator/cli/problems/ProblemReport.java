@@ -8,6 +8,7 @@ import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
+import kontiki.orchestrator.cli.output.MultiClusterTablePrinter;
 import kontiki.orchestrator.cli.problems.checks.ObjectName;
 import kontiki.orchestrator.cli.problems.checks.Problem;
 import kontiki.pki.ca.TerminalWriter;
@@ -23,6 +24,9 @@ record ProblemReport(
   private static final int MAX_MESSAGE_CHARS = 600;
   private static final int LINE_WIDTH = 100;
   private static final String INDENT = " ".repeat(14);
+  private static final MultiClusterTablePrinter.Header HEADER =
+      new MultiClusterTablePrinter.Header(
+          "", List.of("NAMESPACE", "OWNER", "PROBLEM", "SEVERITY", "AGE", "CAUSE"));
 
   String text() {
     StringBuilder out = new StringBuilder();
@@ -38,7 +42,13 @@ record ProblemReport(
       }
       append(out, group);
     }
-    out.append(groups.isEmpty() ? "" : "\n").append(summary()).append('\n');
+    out.append(groups.isEmpty() ? "" : "\n");
+    return out + conclusion();
+  }
+
+  /** Returns the number of problems, and what was not checked. */
+  String conclusion() {
+    StringBuilder out = new StringBuilder(summary()).append('\n');
     List<String> forbidden =
         skipped.stream()
             .filter(SnapshotReader.Skipped::forbidden)
@@ -54,6 +64,25 @@ record ProblemReport(
         .forEach(
             one -> out.append(wrap("Not checked: " + one.subject() + ": " + one.reason(), "  ")));
     return out.toString();
+  }
+
+  /** Returns a table row for each group. */
+  List<MultiClusterTablePrinter.Row> rows(String context) {
+    return groups.stream()
+        .map(group -> new MultiClusterTablePrinter.Row(context, HEADER, cells(group.first())))
+        .toList();
+  }
+
+  private List<String> cells(Problem problem) {
+    Instant since = problem.since();
+    ObjectName owner = problem.owner();
+    return List.of(
+        owner.namespace().isEmpty() ? "<none>" : owner.namespace(),
+        shorten(owner.typeAndName(), LINE_WIDTH),
+        problem.name(),
+        severity(problem),
+        since == null ? "<unknown>" : age(since),
+        shorten(problem.cause(), MAX_LOG_LINE_CHARS));
   }
 
   private String summary() {

@@ -2,12 +2,21 @@ package kontiki.orchestrator.cli.problems;
 
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
+import kontiki.orchestrator.cli.MultiClusterQuery;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.output.MultiClusterTablePrinter;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
+import kontiki.orchestrator.cli.output.TableFormatter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -26,6 +35,7 @@ import picocli.CommandLine.ParameterException;
       "Examples:",
       "  kontiki ctl problems -A",
       "  kontiki ctl problems -n shop --tail 20",
+      "  kontiki ctl problems -A --contexts '*'",
       "  kontiki ctl problems -A -o json"
     })
 public final class ProblemsCommand extends AbstractCtlCommand {
@@ -49,6 +59,8 @@ public final class ProblemsCommand extends AbstractCtlCommand {
       description = "The log lines to show for a problem (default: 5). With 0, no logs are read.")
   private int tail = 5;
 
+  @Mixin private MultiClusterQuery contexts = new MultiClusterQuery();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (output != null && !List.of("json", "yaml").contains(output)) {
@@ -58,8 +70,12 @@ public final class ProblemsCommand extends AbstractCtlCommand {
       throw new ParameterException(
           spec.commandLine(), "--tail must be from 0 to " + MAX_TAIL + ": " + tail);
     }
+    contexts.checkOptions();
+    if (contexts.isGiven()) {
+      return checkClusters();
+    }
     try (CtlApiConnection session = cluster.open()) {
-      ProblemReport report = check(session);
+      ProblemReport report = check(session, tail);
       // Documents are escaped too, because they contain the logs of tenants.
       out()
           .print(
@@ -67,14 +83,80 @@ public final class ProblemsCommand extends AbstractCtlCommand {
                   ? report.text()
                   : new ObjectPrinter(output, true).format(report.json()));
       out().flush();
-      if (!report.groups().isEmpty()) {
-        return PROBLEMS_FOUND;
-      }
-      return report.skipped().stream().allMatch(SnapshotReader.Skipped::forbidden) ? 0 : 1;
+      return exitCode(report);
     }
   }
 
-  private ProblemReport check(CtlApiConnection session) throws InterruptedException {
+  private static int exitCode(ProblemReport report) {
+    if (!report.groups().isEmpty()) {
+      return PROBLEMS_FOUND;
+    }
+    return report.skipped().stream().allMatch(SnapshotReader.Skipped::forbidden) ? 0 : 1;
+  }
+
+  private int checkClusters() throws IOException, InterruptedException {
+    boolean isTable = output == null;
+    if (isTable && spec.commandLine().getParseResult().matchedOptionValue("--tail", 0) > 0) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "the table of --contexts has no logs: use --tail with -o json or -o yaml");
+    }
+    Map<String, ProblemReport> reports = new LinkedHashMap<>();
+    boolean allSucceeded =
+        contexts.run(
+            cluster,
+            (_, session) -> check(session, isTable ? 0 : tail),
+            isTable,
+            batch -> {
+              reports.putAll(batch);
+              if (isTable) {
+                printTable(batch);
+              }
+            });
+    if (output != null) {
+      out().print(new ObjectPrinter(output, true).format(document(reports)));
+      out().flush();
+    }
+    return reports.values().stream()
+        .mapToInt(ProblemsCommand::exitCode)
+        .reduce(allSucceeded ? 0 : 1, Math::max);
+  }
+
+  private void printTable(Map<String, ProblemReport> reports) {
+    List<MultiClusterTablePrinter.Row> rows = new ArrayList<>();
+    reports.forEach((context, report) -> rows.addAll(report.rows(context)));
+    new MultiClusterTablePrinter(out(), true).print(rows);
+    out().print(rows.isEmpty() ? "" : "\n");
+    reports.forEach((context, report) ->
+        out().print(TableFormatter.printable(context) + ": " + report.conclusion()));
+  }
+
+  /** Merges the clusters' documents. A cluster without a report is listed as not checked. */
+  private JsonObject document(Map<String, ProblemReport> reports) {
+    JsonArray problems = new JsonArray();
+    JsonArray notChecked = new JsonArray();
+    reports.forEach((context, report) -> {
+      JsonObject json = report.json();
+      json.objects("problems").forEach(one -> problems.add(one.put("cluster", context)));
+      json.objects("notChecked").forEach(one -> notChecked.add(one.put("cluster", context)));
+    });
+    contexts
+        .failures()
+        .forEach((context, reason) ->
+            notChecked.add(
+                JsonObject.of(
+                    "subject",
+                    "cluster",
+                    "forbidden",
+                    false,
+                    "reason",
+                    reason,
+                    "cluster",
+                    context)));
+    return JsonObject.of("problems", problems, "notChecked", notChecked);
+  }
+
+  private ProblemReport check(CtlApiConnection session, int logLines) throws InterruptedException {
     String namespace = allNamespaces ? "" : session.namespace();
     boolean withCluster = allNamespaces || !cluster.hasExplicitNamespace();
     ProblemScan scan = ProblemScan.run(session, namespace, withCluster, InstantSource.system());
@@ -86,7 +168,7 @@ public final class ProblemsCommand extends AbstractCtlCommand {
             ? "in the cluster"
             : "in namespace " + namespace + (withNodes ? ", the nodes and the control plane" : "");
     return new ProblemReport(
-        tail == 0 ? groups : ProblemGroup.withLogs(groups, session, tail),
+        logLines == 0 ? groups : ProblemGroup.withLogs(groups, session, logLines),
         scan.skipped(),
         scope,
         scan.snapshot().now());

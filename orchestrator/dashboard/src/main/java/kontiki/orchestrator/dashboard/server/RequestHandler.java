@@ -3,6 +3,7 @@ package kontiki.orchestrator.dashboard.server;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,16 +35,21 @@ public final class RequestHandler implements HttpHandler {
   private static final int MAX_CODE_BYTES = 1 << 10;
   private static final int MAX_SOCKETS = 32;
 
+  /** Finds a cluster's route. An empty context means the one in which the page starts. */
+  public interface RouteFinder {
+    Optional<Route> find(String context, String name);
+  }
+
   private final StaticFiles files = new StaticFiles();
   private final Semaphore sockets = new Semaphore(MAX_SOCKETS);
   private final Sessions sessions;
-  private final Map<String, Route> routes;
+  private final RouteFinder routes;
   private final boolean readOnly;
 
-  public RequestHandler(Sessions sessions, Map<String, Route> routes, boolean readOnly)
+  public RequestHandler(Sessions sessions, RouteFinder routes, boolean readOnly)
       throws IOException {
     this.sessions = sessions;
-    this.routes = Map.copyOf(routes);
+    this.routes = routes;
     this.readOnly = readOnly;
   }
 
@@ -63,7 +69,7 @@ public final class RequestHandler implements HttpHandler {
         startSession(exchange);
       } else {
         checkSecret(exchange);
-        dispatch(exchange, route(exchange.path().substring(API.length())));
+        dispatch(exchange, route(exchange));
       }
     } catch (RuntimeException e) {
       respond(exchange, Failure.status(e), Failure.of(e));
@@ -101,11 +107,13 @@ public final class RequestHandler implements HttpHandler {
     }
   }
 
-  private Route route(String name) {
-    Route route = routes.get(name);
-    if (route == null) {
-      throw new ApiException(404, "NotFound", "the dashboard has no such route");
-    }
+  private Route route(HttpExchange exchange) {
+    String context = new Parameters(exchange.query()).text("context");
+    Route route =
+        routes
+            .find(context, exchange.path().substring(API.length()))
+            .orElseThrow(
+                () -> new ApiException(404, "NotFound", "the dashboard has no such route"));
     if (readOnly && route.writes()) {
       throw new ApiException(403, "ReadOnly", "the dashboard was started with --read-only");
     }
