@@ -19,7 +19,7 @@ check() {
 keep_logs() { # keep_logs NAME: copies the logs of a failed check, before they are deleted with the cluster
   local kept log
   kept="$root/target/e2e/$(date +%F.%H%M%S) ${1//\//-}"
-  for log in data/log upstream-log laptop/disk/log alpha/kontiki/log beta/kontiki/log gamma/kontiki/log delta/kontiki/log epsilon/kontiki/log; do
+  for log in data/log upstream-log laptop/disk/log laptop/kontiki/log laptop/kontiki-clusters/east/log alpha/kontiki/log beta/kontiki/log gamma/kontiki/log delta/kontiki/log epsilon/kontiki/log; do
     [ -d "$work/$log" ] || continue
     mkdir -p "$kept"
     (cd "$work" && cp -r --parents "$log" "$kept")
