@@ -117,6 +117,6 @@ named_cluster_teardown() {
   check 'the restored pod serves' within 120 reaches_own_server kontiki-east
   check 'down --data-dir' laptop_kontiki down --data-dir /var/lib/kontiki-clusters/east --grace-period 0
   check 'every host setting is restored' within 10 host_restored
-  check 'the kubeconfig is restored' diff "$work/kubeconfig.before" "$work/laptop/home/.kube/config"
+  check 'the kubeconfig is restored' cmp "$work/kubeconfig.before" "$work/laptop/home/.kube/config"
   check 'no files are left' on_laptop test ! -e /var/lib/kontiki-clusters -a ! -e /run/kontiki
 }

@@ -79,7 +79,8 @@ public final class DownCommand extends HostCommand {
       Optional<ClusterSpec> existing = ClusterLocator.find(directory);
       if (existing.isPresent()) {
         // If this cluster is stopped, another one may have taken its namespaces and interfaces.
-        ClusterLocator.checkNoOtherCluster(existing.get().dataDirectory()); return tearDown(existing.get(), printer);
+        ClusterLocator.checkNoOtherCluster(existing.get().dataDirectory());
+        return tearDown(existing.get(), printer);
       } else if (dataDir.hasName()) {
         printNothingToDo(directory);
       } else {
