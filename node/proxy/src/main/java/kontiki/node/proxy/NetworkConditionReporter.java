@@ -23,7 +23,12 @@ import org.slf4j.LoggerFactory;
  * another component, such as a CNI plugin, is left unchanged. Not thread-safe.
  */
 public final class NetworkConditionReporter {
-  private static final String TYPE = "NetworkUnavailable";
+  /**
+   * A cloud's route controller resets the first condition, so the kubelet also reads the second.
+   */
+  private static final List<String> TYPES =
+      List.of("NetworkUnavailable", "NetworkPolicyUnavailable");
+
   private static final String FAILED = "NetworkPoliciesFailed";
   private static final Logger LOG = LoggerFactory.getLogger(NetworkConditionReporter.class);
 
@@ -46,43 +51,55 @@ public final class NetworkConditionReporter {
 
   /** Reports that policies are not enforced. The next policy failure retries a failed update. */
   void reportFailure(Node node, String cause) {
-    if (unavailable(node).isEmpty()) {
-      try {
-        isWritten = true;
-        write(node, "True", FAILED, "network policies are not enforced on this node: " + cause);
-      } catch (IOException | ApiException e) {
-        LOG.warn("cannot set the NetworkUnavailable condition: {}", e.getMessage());
-      }
+    List<String> types = TYPES.stream().filter(type -> active(node, type).isEmpty()).toList();
+    try {
+      isWritten |= !types.isEmpty();
+      write(
+          node, types, "True", FAILED, "network policies are not enforced on this node: " + cause);
+    } catch (IOException | ApiException e) {
+      LOG.warn("cannot set the NetworkUnavailable condition: {}", e.getMessage());
     }
   }
 
   /** Reports that policies are enforced. */
   void reportRecovery(Node node) throws IOException {
-    if (unavailable(node).map(one -> FAILED.equals(one.getReason())).orElse(isWritten)) {
-      write(node, "False", "NetworkPoliciesApplied", "network policies are enforced on this node");
-    }
+    List<String> types =
+        TYPES.stream()
+            .filter(type ->
+                active(node, type).map(one -> FAILED.equals(one.getReason())).orElse(isWritten))
+            .toList();
+    write(
+        node,
+        types,
+        "False",
+        "NetworkPoliciesApplied",
+        "network policies are enforced on this node");
     isWritten = false;
   }
 
-  private static Optional<NodeCondition> unavailable(Node node) {
+  private static Optional<NodeCondition> active(Node node, String type) {
     return Optional.ofNullable(node.getStatus()).stream()
         .flatMap(status -> status.getConditions().stream())
-        .filter(one -> TYPE.equals(one.getType()) && "True".equals(one.getStatus()))
+        .filter(one -> type.equals(one.getType()) && "True".equals(one.getStatus()))
         .findFirst();
   }
 
-  private void write(Node node, String status, String reason, String message) throws IOException {
+  private void write(Node node, List<String> types, String status, String reason, String message)
+      throws IOException {
+    if (types.isEmpty()) {
+      return;
+    }
     String now = Timestamps.seconds(clock.instant());
-    NodeCondition condition =
+    NodeConditionBuilder condition =
         new NodeConditionBuilder()
-            .withType(TYPE)
             .withStatus(status)
             .withReason(reason)
             .withMessage(message)
             .withLastHeartbeatTime(now)
-            .withLastTransitionTime(now)
-            .build();
-    byte[] patch = Json.write(Map.of("status", Map.of("conditions", List.of(condition))));
+            .withLastTransitionTime(now);
+    List<NodeCondition> conditions =
+        types.stream().map(type -> condition.withType(type).build()).toList();
+    byte[] patch = Json.write(Map.of("status", Map.of("conditions", conditions)));
     nodeClient.withClient(nodes -> {
       nodes.patch(node.getMetadata().getName(), PatchType.STRATEGIC, patch, "status");
     });

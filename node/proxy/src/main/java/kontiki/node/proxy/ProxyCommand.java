@@ -99,7 +99,7 @@ public final class ProxyCommand implements Callable<Integer> {
       names = "--pod-network",
       paramLabel = "MODE",
       description = {
-        "Pod network between nodes: routes, vxlan, encrypted (default: the cluster's",
+        "Pod network between nodes: routes, vxlan, encrypted, cloud (default: the cluster's",
         "setting, or routes if it has none)."
       })
   private @Nullable String podNetwork;

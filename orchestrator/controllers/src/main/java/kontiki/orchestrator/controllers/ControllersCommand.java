@@ -35,7 +35,10 @@ import kontiki.pki.transport.HttpHandler;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** Runs the controllers; the equivalent of kube-controller-manager. */
 @Command(
@@ -117,6 +120,26 @@ public final class ControllersCommand implements Callable<Integer> {
       })
   private @Nullable String loadBalancerPool;
 
+  private boolean externalCloudProvider;
+
+  @Option(
+      names = "--cloud-provider",
+      defaultValue = "",
+      paramLabel = "NAME",
+      description =
+          "Set to 'external' to leave LoadBalancer Services without a class to a cloud controller"
+              + " manager.")
+  void setCloudProvider(String name) {
+    externalCloudProvider = name.equals("external");
+    if (!externalCloudProvider && !name.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--cloud-provider must be 'external': there are no in-tree cloud providers");
+    }
+  }
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
   @Option(
       names = "--concurrent-syncs",
       defaultValue = "5",
@@ -165,7 +188,9 @@ public final class ControllersCommand implements Callable<Integer> {
             podCidrs.cidrSets(),
             Optional.ofNullable(clusterDns),
             Optional.ofNullable(diskClass).filter(name -> !name.isEmpty()),
-            Optional.ofNullable(loadBalancerPool).map(LoadBalancerAddressPool::of),
+            Optional.ofNullable(loadBalancerPool)
+                .map(LoadBalancerAddressPool::of)
+                .map(pool -> pool.withDefault(!externalCloudProvider)),
             nodeGracePeriod,
             evictions,
             autoscaling,

@@ -12,8 +12,8 @@ public final class PodNetworkFlag {
       paramLabel = "MODE",
       description =
           "How pod traffic crosses nodes: routes (all nodes on one network segment), vxlan (any"
-              + " network) or encrypted (WireGuard) (default: routes). Also applies to a running"
-              + " cluster.")
+              + " network), encrypted (WireGuard) or cloud (routes of a cloud controller manager)"
+              + " (default: routes). Also applies to a running cluster.")
   private @Nullable String value;
 
   /**

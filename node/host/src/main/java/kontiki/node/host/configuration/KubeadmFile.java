@@ -157,6 +157,7 @@ public record KubeadmFile(
             "enable-admission-plugins",
             "disable-admission-plugins",
             "runtime-config",
+            "cloud-provider",
             "controllers");
     private static final Set<String> ARGUMENTS = Set.of("extraArgs", "kubeletExtraArgs");
 

@@ -95,7 +95,8 @@ public final class PodNetwork {
         Optional.of(new DesiredState(plan, other, writeCniConfig, credentials));
     if (!applied.equals(desired) || System.nanoTime() - nextResyncNanos >= 0) {
       applied = Optional.empty();
-      sync(other.isPresent() ? plan.withoutPeers() : plan, other, writeCniConfig);
+      boolean routedExternally = other.isPresent() || plan.mode() == PodNetworkMode.CLOUD;
+      sync(routedExternally ? plan.withoutPeers() : plan, other, writeCniConfig);
       applied = desired;
       nextResyncNanos = System.nanoTime() + RESYNC_INTERVAL.toNanos();
     }

@@ -11,7 +11,9 @@ public enum PodNetworkMode {
   /** VXLAN encapsulation (RFC 7348), which works across routers. */
   VXLAN,
   /** WireGuard encryption, with keys signed by the nodes' certificates. */
-  ENCRYPTED;
+  ENCRYPTED,
+  /** No routes on the nodes. A cloud controller manager adds them to the cloud's network. */
+  CLOUD;
 
   /** Parses a mode name. */
   public static PodNetworkMode of(String name) {

@@ -124,6 +124,12 @@ class PodNetworkTest {
       assertThat(Files.readString(directory.resolve("cni/10-kontiki.conflist")))
           .contains("\"subnet\": \"10.244.1.0/24\"")
           .contains("\"dataDir\": \"" + directory.resolve("ipam") + "\"");
+
+      network.apply(
+          plan(PodNetworkMode.CLOUD, List.of(node("kn3", "10.244.3.0/24", "10.200.0.23"))),
+          Optional.empty(),
+          true);
+      assertThat(run(ip, "route")).contains("10.9.0.0/16").doesNotContain("10.244.");
     } finally {
       CommandRunner.run("ip", "netns", "del", name);
     }

@@ -118,8 +118,10 @@ class NodeProxyTest {
           path.contains("/pods") ? MemoryApi.Fault.FORBIDDEN : MemoryApi.Fault.NONE);
       addPolicy();
       running.await(() -> conditions().contains("NetworkUnavailable=True NetworkPoliciesFailed"));
+      assertThat(conditions()).contains("NetworkPolicyUnavailable=True NetworkPoliciesFailed");
       server.faults(MemoryApi.Faults.NONE);
       running.await(() -> conditions().contains("NetworkUnavailable=False NetworkPoliciesApplied"));
+      assertThat(conditions()).contains("NetworkPolicyUnavailable=False NetworkPoliciesApplied");
       assertThat(NetworkLab.run("ip netns exec " + lab.node + " nft list tables"))
           .contains(NetworkPolicyEnforcer.TABLE);
     }

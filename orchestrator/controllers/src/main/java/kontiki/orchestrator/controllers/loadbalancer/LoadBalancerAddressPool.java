@@ -8,8 +8,12 @@ import java.util.Set;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** The ordered IP ranges from which LoadBalancer Services get their addresses. Pure. */
-public record LoadBalancerAddressPool(List<Range> ranges) {
+/**
+ * The ordered IP ranges from which LoadBalancer Services get their addresses. Pure.
+ *
+ * @param isDefault whether Services without a {@code loadBalancerClass} use this pool
+ */
+public record LoadBalancerAddressPool(List<Range> ranges, boolean isDefault) {
   /** An inclusive range of addresses of one IP family, as numbers. */
   record Range(IpFamily family, BigInteger first, BigInteger last) {
     boolean has(String address) {
@@ -35,7 +39,11 @@ public record LoadBalancerAddressPool(List<Range> ranges) {
     for (String part : text.split(",", -1)) {
       ranges.add(range(part.strip()));
     }
-    return new LoadBalancerAddressPool(ranges);
+    return new LoadBalancerAddressPool(ranges, true);
+  }
+
+  public LoadBalancerAddressPool withDefault(boolean value) {
+    return new LoadBalancerAddressPool(ranges, value);
   }
 
   private static Range range(String text) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which pool addresses each LoadBalancer Service gets. Pure. */
 final class LoadBalancerPlan {
-  /** Services with this {@code loadBalancerClass}, or none, get addresses from the pool. */
+  /** Services with this {@code loadBalancerClass} always get addresses from the pool. */
   static final String CLASS = "kontiki.io/load-balancer";
 
   /** Older Services take precedence for an address. */
@@ -59,7 +59,7 @@ final class LoadBalancerPlan {
     for (Service service : services.stream().sorted(OLDEST_FIRST).toList()) {
       List<String> current =
           assigned.getOrDefault(service.getMetadata().getUid(), addresses(service));
-      if (!isManaged(service)) {
+      if (!isManaged(service, pool)) {
         // The API server clears the addresses when the type changes, but not the condition.
         if (current.stream().anyMatch(pool::has) || hasPoolCondition(service)) {
           steps.add(new Step.Release(service));
@@ -177,11 +177,11 @@ final class LoadBalancerPlan {
   }
 
   /** Returns whether this controller assigns the Service's addresses. */
-  static boolean isManaged(Service service) {
+  private static boolean isManaged(Service service, LoadBalancerAddressPool pool) {
     String className = service.getSpec() == null ? null : service.getSpec().getLoadBalancerClass();
     return service.getSpec() != null
         && "LoadBalancer".equals(service.getSpec().getType())
-        && (className == null || className.equals(CLASS));
+        && (className == null ? pool.isDefault() : className.equals(CLASS));
   }
 
   private static boolean hasPoolCondition(Service service) {

@@ -134,4 +134,14 @@ class LoadBalancerPlanTest {
             .build();
     assertThat(steps(changed)).containsExactly("new loses its address");
   }
+
+  @Test
+  void leavesServicesWithoutClassToTheCloud() {
+    Service plain = service("a", "TCP", "");
+    Service ofPool =
+        plain.edit().editSpec().withLoadBalancerClass(LoadBalancerPlan.CLASS).endSpec().build();
+    List<Service> services = List.of(withAddress("cloud", "192.0.2.1", plain), ofPool);
+    assertThat(LoadBalancerPlan.decide(services, POOL.withDefault(false), Map.of()))
+        .containsExactly(new Step.Assign(ofPool, List.of("10.0.0.1")));
+  }
 }
