@@ -50,7 +50,7 @@
     <!-- The lint warnings of javac. Modules with generated sources turn them off. -->
     <lint>all,-processing,-requires-automatic,-classfile,-path,-serial,-this-escape,-overloads,-restricted</lint>
     <errorprone.checks>-XepExcludedPaths:.*/target/.* -XepDisableAllWarnings -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:InterruptedExceptionSwallowed:OFF -Xep:MissingOverride:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedNestedClass:ERROR -Xep:Finally:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:ThreadLocalUsage:ERROR</errorprone.checks>
-    <nullaway.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=kontiki -XepOpt:NullAway:UnannotatedSubPackages=kontiki\.kvstore\.api\.pb.*,kontiki\.node\.cri\.pb.*,kontiki\.node\.csi\.pb.*</nullaway.checks>
+    <nullaway.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=kontiki -XepOpt:NullAway:UnannotatedSubPackages=kontiki\.kvstore\.api\.pb.*,kontiki\.node\.cri\.pb.*,kontiki\.node\.csi\.pb.*,kontiki\.node\.deviceplugin\.pb.*</nullaway.checks>
   </properties>
 
   <dependencyManagement>
@@ -78,6 +78,7 @@
       <dependency><groupId>kontiki</groupId><artifactId>orchestrator-dashboard</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-csi</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-deviceplugin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-gateway</artifactId><version>${project.version}</version></dependency>

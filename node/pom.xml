@@ -8,6 +8,7 @@
   <modules>
     <module>cri</module>
     <module>csi</module>
+    <module>deviceplugin</module>
     <module>kubelet</module>
     <module>proxy</module>
     <module>gateway</module>

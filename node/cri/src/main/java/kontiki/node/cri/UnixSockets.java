@@ -2,18 +2,25 @@ package kontiki.node.cri;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
+import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.nio.file.Path;
 
-/** Creates gRPC channels to Unix sockets. All channels share one event loop thread. Thread-safe. */
+/**
+ * Creates gRPC channels and servers on Unix sockets. They share one event loop thread. Thread-safe.
+ */
 public final class UnixSockets implements AutoCloseable {
   /** Far above the largest response, the container list of a full node. */
   static final int MAX_MESSAGE_BYTES = 16 << 20;
@@ -43,6 +50,21 @@ public final class UnixSockets implements AutoCloseable {
         .withOption(ChannelOption.SO_KEEPALIVE, null)
         .maxInboundMessageSize(MAX_MESSAGE_BYTES)
         .build();
+  }
+
+  /** Serves on a socket file, with a virtual thread for each call. The caller stops the server. */
+  public Server serve(Path socket, BindableService... services) throws IOException {
+    NettyServerBuilder builder =
+        NettyServerBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
+            .channelType(EpollServerDomainSocketChannel.class)
+            .bossEventLoopGroup(loop)
+            .workerEventLoopGroup(loop)
+            .withChildOption(ChannelOption.SO_KEEPALIVE, null)
+            .executor(Thread::startVirtualThread);
+    for (BindableService service : services) {
+      builder.addService(service);
+    }
+    return builder.build().start();
   }
 
   @Override

@@ -14,6 +14,8 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.credential.CredentialProviderPlugins;
 import kontiki.node.kubelet.csi.CsiManager;
+import kontiki.node.kubelet.device.DeviceManager;
+import kontiki.node.kubelet.device.DevicePluginRegistry;
 import kontiki.node.kubelet.logexport.LogExporter;
 import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.logs.ContainerLogStore;
@@ -83,6 +85,7 @@ public final class Kubelet implements AutoCloseable {
   private final ApiPodWatcher podWatcher;
   private final Informer<Service> serviceInformer;
   private final CsiManager drivers;
+  private final DevicePluginRegistry devicePlugins;
   private final ContainerLogManager logs;
   private final LogExporter logExporter;
   private final NamespaceUidResolver namespaceUids;
@@ -149,11 +152,18 @@ public final class Kubelet implements AutoCloseable {
     KubeletApiObjectCache objects =
         new KubeletApiObjectCache(client, serviceInformer, checkpoints, clock);
     NodeDiskDriver disks = NodeDiskDriver.open(paths.disks(), deps.mounts());
+    devicePlugins = new DevicePluginRegistry(config.rootDir(), this::nodeWarning);
     drivers =
         new CsiManager(
             config,
             new CsiManager.Dependencies(
-                client, objects, deps.mounts(), disks, this::registeredNode, clock));
+                devicePlugins::register,
+                client,
+                objects,
+                deps.mounts(),
+                disks,
+                this::registeredNode,
+                clock));
     nodeAdmitter = new NodePredicateAdmitHandler(config.nodeName(), client, this::admissionFailure);
     PidLogImageLimits limits = config.settings().limits();
     ContainerLogStore logStore = ContainerLogStore.open(paths, limits.logArchive(), clock);
@@ -170,6 +180,7 @@ public final class Kubelet implements AutoCloseable {
                 deps.cgroups(),
                 deps.mounts(),
                 drivers.volumes(),
+                new DeviceManager(devicePlugins, paths, nodeAdmitter::cachedNode),
                 KubeletResolvConfReader.of(config.settings().resolvConf()),
                 podEvents,
                 mirrors,
@@ -265,10 +276,11 @@ public final class Kubelet implements AutoCloseable {
     // The first node status needs the pressure conditions.
     evictor.updateConditions();
     repeat("evictor", evictor::synchronize);
-    repeat("node-status", node::sync);
+    repeat("node-status", () -> node.sync(devicePlugins.counts()));
     nodeAdmitter.start(node::nodeUpdated);
     repeat("node-lease", lease::sync);
     serviceInformer.start();
+    devicePlugins.start();
     drivers.start();
     pods.start();
     if (staticPods.isPresent()) {
@@ -318,6 +330,10 @@ public final class Kubelet implements AutoCloseable {
     return node.node();
   }
 
+  private void nodeWarning(String reason, String message) {
+    registeredNode().ifPresent(self -> events.warning(self, reason, message));
+  }
+
   /** Returns the addresses that the kubelet server listens on. */
   public List<InetSocketAddress> addresses() {
     return server.addresses();
@@ -347,6 +363,7 @@ public final class Kubelet implements AutoCloseable {
     pods.close();
     checkpoints.close();
     drivers.close();
+    devicePlugins.close();
     statuses.close();
     events.close();
   }

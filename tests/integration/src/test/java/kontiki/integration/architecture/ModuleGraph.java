@@ -77,7 +77,10 @@ final class ModuleGraph {
                   + " orchestrator/scheduler"),
           module("node/cri", ""),
           module("node/csi", "node/cri"),
-          module("node/kubelet", PKI + CLIENT + "orchestrator/logs node/cri node/csi"),
+          module("node/deviceplugin", "node/cri"),
+          module(
+              "node/kubelet",
+              PKI + CLIENT + "orchestrator/logs node/cri node/csi node/deviceplugin"),
           module("node/proxy", PKI + CLIENT),
           module("node/gateway", PKI + CLIENT),
           hostModule(

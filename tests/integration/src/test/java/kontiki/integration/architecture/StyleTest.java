@@ -33,6 +33,8 @@ class StyleTest {
           "kontiki.orchestrator.cli.stream.PortForwardLocalListener",
           // The Unix socket of the fake container runtime used while recording AOT caches.
           "kontiki.node.host.record.FakeCriServer",
+          // Unix sockets only, such as the one at which device plugins register.
+          "kontiki.node.cri.UnixSockets",
           // A byte-level proxy between members, on loopback, that cuts and delays their traffic.
           "kontiki.chaos.fault",
           // The endpoints of that proxy, on loopback and in the containers' network.

@@ -68,12 +68,10 @@ record CompatibilityChecker(MigrationReport report) {
             JsonFields.objectOrEmpty(JsonFields.objectOrEmpty(container, "resources"), "limits")
                 .keys()
                 .stream())
-        .filter(resource -> resource.contains("/") || resource.startsWith("hugepages-"))
+        .filter(resource -> resource.startsWith("hugepages-"))
         .distinct()
         .forEach(resource ->
-            report.warn(
-                subject,
-                "needs " + resource + ", but Kontiki nodes have no device plugins or huge pages"));
+            report.warn(subject, "needs " + resource + ", but Kontiki nodes have no huge pages"));
   }
 
   /**

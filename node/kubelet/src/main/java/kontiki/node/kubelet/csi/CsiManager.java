@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import kontiki.node.csi.CsiNodeService;
+import kontiki.node.deviceplugin.RegistrationServer;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.PeriodicTask;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
@@ -46,10 +47,12 @@ public final class CsiManager implements AutoCloseable {
   /**
    * The dependencies.
    *
+   * @param devicePlugins handles the device plugins in the registration directory
    * @param disk the built-in node disk driver
    * @param node supplies the Node, or empty until it is registered
    */
   public record Dependencies(
+      RegistrationServer.Handler devicePlugins,
       ApiClient client,
       KubeletApiObjectLookup objects,
       Mounter mounts,
@@ -74,7 +77,8 @@ public final class CsiManager implements AutoCloseable {
     CsiApiClient objects = new CsiApiClient(deps.client(), deps.objects());
     this.node = deps.node();
     this.nodeInfo = new CsiNodeInfoManager(deps.client());
-    this.pluginWatcher = new CsiPluginWatcher(rootDir, drivers, nodeInfo, objects);
+    this.pluginWatcher =
+        new CsiPluginWatcher(rootDir, drivers, nodeInfo, objects, deps.devicePlugins());
     this.attachments = new VolumesInUseTracker(config.nodeName(), objects, layout, poller);
     this.volumes =
         new CsiVolumeManager(

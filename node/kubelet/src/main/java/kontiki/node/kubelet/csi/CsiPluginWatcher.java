@@ -13,6 +13,7 @@ import kontiki.node.cri.UnixSockets;
 import kontiki.node.csi.CsiDriverClient;
 import kontiki.node.csi.PluginRegistrationClient;
 import kontiki.node.csi.pb.PluginInfo;
+import kontiki.node.deviceplugin.RegistrationServer;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Registers CSI drivers whose sockets appear in the registration directory, and unregisters them
- * when the sockets disappear. A recreated socket counts as a new driver. Not thread-safe.
+ * when the sockets disappear. A recreated socket counts as a new driver. Device plugins that
+ * register here are passed to their own handler. Not thread-safe.
  */
 final class CsiPluginWatcher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CsiPluginWatcher.class);
@@ -31,6 +33,7 @@ final class CsiPluginWatcher implements AutoCloseable {
   private final CsiPluginStore drivers;
   private final CsiNodeInfoManager nodeInfo;
   private final CsiApiClient objects;
+  private final RegistrationServer.Handler devicePlugins;
   private final Map<Path, KnownSocket> known = new HashMap<>();
   private final Map<Path, String> lastErrors = new HashMap<>();
   private @Nullable UnixSockets sockets;
@@ -50,11 +53,13 @@ final class CsiPluginWatcher implements AutoCloseable {
       KubeletRootDir rootDir,
       CsiPluginStore drivers,
       CsiNodeInfoManager nodeInfo,
-      CsiApiClient objects) {
+      CsiApiClient objects,
+      RegistrationServer.Handler devicePlugins) {
     this.rootDir = rootDir;
     this.drivers = drivers;
     this.nodeInfo = nodeInfo;
     this.objects = objects;
+    this.devicePlugins = devicePlugins;
   }
 
   /** Reconciles the registered drivers with the sockets in the directory. */
@@ -108,6 +113,10 @@ final class CsiPluginWatcher implements AutoCloseable {
     try (PluginRegistrationClient registration =
         PluginRegistrationClient.open(unixSockets, socket)) {
       PluginInfo info = registration.info();
+      if (info.getType().equals("DevicePlugin")) {
+        registration.notifyRegistrationStatus(registerDevicePlugin(info, socket));
+        return List.of();
+      }
       if (!info.getType().equals(PLUGIN_TYPE)) {
         registration.notifyRegistrationStatus(
             "no handler registered for plugin type: " + info.getType());
@@ -129,6 +138,18 @@ final class CsiPluginWatcher implements AutoCloseable {
       registration.notifyRegistrationStatus("");
       LOG.info("driver={} event=registered socket={}", info.getName(), endpoint);
       return List.of(new Registration(driver, connection));
+    }
+  }
+
+  /** Returns why the plugin was rejected, or an empty string. */
+  private String registerDevicePlugin(PluginInfo info, Path socket) {
+    Path endpoint =
+        info.getEndpoint().isEmpty() ? socket : rootDir.toHostPath(Path.of(info.getEndpoint()));
+    try {
+      devicePlugins.register(info.getName(), endpoint, info.getSupportedVersionsList());
+      return "";
+    } catch (IOException rejected) {
+      return String.valueOf(rejected.getMessage());
     }
   }
 

@@ -2,9 +2,11 @@ package kontiki.node.kubelet.node;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import kontiki.node.kubelet.device.DeviceResources;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
@@ -28,6 +30,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodePredicateAdmitHandler implements PodAdmitHandler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodePredicateAdmitHandler.class);
+  private static final List<String> NETWORK_CONDITIONS =
+      List.of("NetworkUnavailable", "NetworkPolicyUnavailable");
 
   private final String name;
   private final Resource<Node> nodes;
@@ -72,20 +76,28 @@ public final class NodePredicateAdmitHandler implements PodAdmitHandler, AutoClo
   @Override
   public Amounts extendedResources(Pod pod) {
     return latestNode(pod)
-        .map(Node::getStatus)
-        .map(status ->
-            PodResourceRequests.amounts(status.getAllocatable())
-                .orElse(PodResourceRequests.amounts(status.getCapacity()))
-                .only(PodResourceRequests::isExtended))
+        .filter(node -> node.getStatus() != null)
+        .map(node ->
+            PodResourceRequests.amounts(node.getStatus().getAllocatable())
+                .orElse(PodResourceRequests.amounts(node.getStatus().getCapacity()))
+                .only(PodResourceRequests::isExtended)
+                // Rejection is final, so a pod waits for a device plugin that is restarting.
+                .only(resource -> !DeviceResources.awaitsPlugin(node, resource)))
         .orElse(Amounts.NONE);
   }
 
-  /** The proxy sets NetworkUnavailable while network policies are not enforced on the node. */
+  /** Returns the Node as last seen by the watch. */
+  public Optional<Node> cachedNode() {
+    return informer.store().get(name);
+  }
+
+  /** The proxy sets both conditions while network policies are not enforced on the node. */
   @Override
   public Optional<String> networkError() {
     return informer.store().get(name).map(Node::getStatus).stream()
         .flatMap(status -> status.getConditions().stream())
-        .filter(one -> "NetworkUnavailable".equals(one.getType()) && "True".equals(one.getStatus()))
+        .filter(one -> NETWORK_CONDITIONS.stream().anyMatch(type -> type.equals(one.getType())))
+        .filter(one -> "True".equals(one.getStatus()))
         .map(one -> Objects.requireNonNullElse(one.getMessage(), "NetworkUnavailable"))
         .findFirst();
   }

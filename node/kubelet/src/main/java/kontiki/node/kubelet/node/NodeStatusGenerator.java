@@ -12,20 +12,17 @@ import io.fabric8.kubernetes.api.model.NodeStatus;
 import io.fabric8.kubernetes.api.model.NodeStatusBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
-import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.RuntimeCondition;
 import kontiki.node.cri.pb.StatusResponse;
 import kontiki.node.kubelet.KubeletConfig;
-import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.pressure.PressureCondition;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
@@ -145,24 +142,6 @@ public final class NodeStatusGenerator {
                     previous, now, "Ready", true, "KubeletReady", "kubelet is posting ready status")
                 : condition(previous, now, "Ready", false, "KubeletNotReady", health.problem()))
         .build();
-  }
-
-  /**
-   * Copies extended resources from the capacity, where operators add them, to allocatable, which
-   * the scheduler reads.
-   *
-   * @return the changes to allocatable; a null value removes the resource
-   */
-  static Map<String, @Nullable Quantity> extendedResourceChanges(NodeStatus status) {
-    Map<String, @Nullable Quantity> changes = new LinkedHashMap<>();
-    status.getAllocatable().keySet().forEach(name -> changes.put(name, null));
-    changes.putAll(status.getCapacity());
-    changes
-        .entrySet()
-        .removeIf(one ->
-            !PodResourceRequests.isExtended(one.getKey())
-                || Objects.equals(one.getValue(), status.getAllocatable().get(one.getKey())));
-    return changes;
   }
 
   private static List<ContainerImage> images(List<Image> images) {

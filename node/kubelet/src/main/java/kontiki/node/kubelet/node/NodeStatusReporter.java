@@ -19,6 +19,7 @@ import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.device.DeviceResources;
 import kontiki.node.kubelet.node.NodeStatusGenerator.RuntimeHealth;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -48,6 +49,7 @@ public final class NodeStatusReporter {
   private static final Logger LOG = LoggerFactory.getLogger(NodeStatusReporter.class);
 
   private final KubeletConfig config;
+  private final CloudNodeFields cloud;
   private final MachineInfo machineInfo;
   private final CriRuntime runtime;
   private final Resource<Node> nodes;
@@ -62,8 +64,9 @@ public final class NodeStatusReporter {
   private Instant reportedAt = Instant.MIN;
   private Instant runtimeRespondedAt;
   private String lastLoggedError = "";
+  private String lastCloudConflict = "";
   private volatile @Nullable Node node;
-  private volatile NodeStatus observedStatus = new NodeStatus();
+  private volatile @Nullable Node observedNode;
 
   /** The conditions that replaced the reported ones when the node was marked unreachable. */
   private final AtomicReference<List<NodeCondition>> overwritten = new AtomicReference<>(List.of());
@@ -78,6 +81,7 @@ public final class NodeStatusReporter {
       Supplier<NodePressureState> pressureState,
       InstantSource clock) {
     this.config = config;
+    this.cloud = new CloudNodeFields(config.settings().cloud(), config.nodeIps());
     this.machineInfo = machineInfo;
     this.runtime = runtime;
     this.nodes = client.resource(Node.class);
@@ -89,8 +93,9 @@ public final class NodeStatusReporter {
 
   /** Handles an update from the API server. If Ready is Unknown, the next sync reports again. */
   public void nodeUpdated(Node observed) {
-    observedStatus = Objects.requireNonNullElseGet(observed.getStatus(), NodeStatus::new);
-    List<NodeCondition> observedConditions = observedStatus.getConditions();
+    observedNode = observed;
+    List<NodeCondition> observedConditions =
+        Objects.requireNonNullElseGet(observed.getStatus(), NodeStatus::new).getConditions();
     if (observedConditions.stream()
         .anyMatch(one -> "Ready".equals(one.getType()) && "Unknown".equals(one.getStatus()))) {
       overwritten.set(observedConditions);
@@ -102,8 +107,8 @@ public final class NodeStatusReporter {
     return Optional.ofNullable(node);
   }
 
-  /** Syncs the status once and returns the delay before the next sync. */
-  public Duration sync() {
+  /** Syncs the status, with these device counts, and returns the delay before the next sync. */
+  public Duration sync(Map<String, DeviceResources.Count> devices) {
     List<NodeCondition> serverConditions = overwritten.getAndSet(List.of());
     if (!serverConditions.isEmpty()) {
       conditions = serverConditions;
@@ -123,12 +128,20 @@ public final class NodeStatusReporter {
           || reportedAt.plus(KubeletConfig.STATUS_HEARTBEAT).isBefore(clock.instant())) {
         write(health, images);
       }
-      syncExtendedResources();
+      Node observed = observedNode;
+      if (observed != null) {
+        syncExtendedResources(observed, devices);
+        reportCloudConflict(observed);
+      }
       lastLoggedError = "";
       return health.isHealthy() ? POLL_READY : POLL_NOT_READY;
     } catch (ApiException | CriException failure) {
       if (Thread.currentThread().isInterrupted()) {
         return RETRY_DELAY;
+      }
+      if (failure instanceof ApiException response && response.isNotFound()) {
+        // The Node was deleted, so register it again.
+        node = null;
       }
       String error = String.valueOf(failure.getMessage());
       if (!error.equals(lastLoggedError)) {
@@ -139,10 +152,28 @@ public final class NodeStatusReporter {
     }
   }
 
-  private void syncExtendedResources() {
-    var changes = NodeStatusGenerator.extendedResourceChanges(observedStatus);
-    if (!changes.isEmpty()) {
-      nodes.mergePatchStatus(config.nodeName(), Map.of("status", Map.of("allocatable", changes)));
+  private void reportCloudConflict(Node observed) {
+    String conflict = cloud.conflict(observed);
+    if (!conflict.isEmpty() && !conflict.equals(lastCloudConflict)) {
+      LOG.warn("node={} event=cloud-provider-conflict error={}", config.nodeName(), conflict);
+      events.warning(observed, "CloudProviderConflict", conflict);
+    }
+    lastCloudConflict = conflict;
+  }
+
+  private void syncExtendedResources(Node observed, Map<String, DeviceResources.Count> devices) {
+    Node latest = observed;
+    Set<String> names = DeviceResources.names(observed);
+    if (names.addAll(devices.keySet())) {
+      // Written before the capacity, which would otherwise look like a resource without devices.
+      var annotations = Map.of(DeviceResources.ANNOTATION, String.join(",", names));
+      latest =
+          nodes.mergePatch(
+              config.nodeName(), Map.of("metadata", Map.of("annotations", annotations)));
+    }
+    Map<String, Object> patch = ExtendedResourcePatch.of(latest, devices);
+    if (!patch.isEmpty()) {
+      nodes.mergePatchStatus(config.nodeName(), patch);
     }
   }
 
@@ -179,11 +210,12 @@ public final class NodeStatusReporter {
         existing =
             nodes.mergePatch(config.nodeName(), Map.of("metadata", Map.of("labels", labels)));
       }
-      node = existing;
+      Map<String, Object> cloudFields = cloud.patch(existing);
+      node = cloudFields.isEmpty() ? existing : nodes.mergePatch(config.nodeName(), cloudFields);
       write(health, images);
     } else {
       NodeStatus status = status(health, images);
-      node = nodes.create(NodeStatusGenerator.node(config, machineInfo, status));
+      node = nodes.create(cloud.addTo(NodeStatusGenerator.node(config, machineInfo, status)));
       recordReported(health, images, status);
     }
     LOG.info("node={} event=registered ready={}", config.nodeName(), health.isHealthy());
@@ -196,20 +228,12 @@ public final class NodeStatusReporter {
   private void write(RuntimeHealth health, List<Image> images) {
     NodeStatus status = status(health, images);
     RuntimeHealth before = reportedRuntimeHealth;
-    try {
-      node =
-          nodes.patch(
-              config.nodeName(),
-              PatchType.STRATEGIC,
-              Json.write(Map.of("status", patch(status))),
-              "status");
-    } catch (ApiException failure) {
-      if (failure.isNotFound()) {
-        // The Node was deleted, so register it again.
-        node = null;
-      }
-      throw failure;
-    }
+    node =
+        nodes.patch(
+            config.nodeName(),
+            PatchType.STRATEGIC,
+            Json.write(Map.of("status", patch(status))),
+            "status");
     recordReported(health, images, status);
     Node current = node;
     if (current != null && (before == null || before.isHealthy() != health.isHealthy())) {
@@ -228,8 +252,12 @@ public final class NodeStatusReporter {
    * are replaced instead, because merging them by type would drop one of two addresses of the same
    * type.
    */
-  private static Map<String, Object> patch(NodeStatus status) {
+  private Map<String, Object> patch(NodeStatus status) {
     Map<String, Object> patch = new LinkedHashMap<>(Json.map(status));
+    if (node().filter(cloud::ownsAddresses).isPresent()) {
+      patch.remove("addresses");
+      return patch;
+    }
     List<Object> addresses = new ArrayList<>(List.of(Map.of("$patch", "replace")));
     addresses.addAll(status.getAddresses());
     patch.put("addresses", addresses);

@@ -59,7 +59,7 @@ public record PodResourceRequests(Amounts amounts, List<HostPort> ports) {
   /**
    * Returns the allocatable amounts to check this pod against. A native resource that the node does
    * not advertise, such as huge pages, counts as zero. An unadvertised extended resource is not
-   * checked, because it may be cluster-level (docs: "Cluster-level extended resources").
+   * checked, because its device plugin may still register; the container waits for that.
    */
   public Amounts effectiveAllocatable(Amounts allocatable) {
     Amounts effective = allocatable;

@@ -14,6 +14,8 @@ import java.util.function.Consumer;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Image;
+import kontiki.node.kubelet.device.ContainerDevices;
+import kontiki.node.kubelet.device.DeviceManager;
 import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
@@ -45,6 +47,7 @@ record PodRuntimeManager(
     RuntimeFeatureDetector features,
     SandboxConfigBuilder sandboxes,
     ContainerConfigBuilder containers,
+    DeviceManager devices,
     CgroupManager cgroups,
     PodPaths paths,
     ContainerLogManager logs,
@@ -138,6 +141,7 @@ record PodRuntimeManager(
     }
     String id;
     try {
+      ContainerDevices allocated = prepareDevices(pod, container);
       logs.store().prepare(pod.getMetadata(), name, request.start().attempt());
       id =
           containers.build(
@@ -153,7 +157,7 @@ record PodRuntimeManager(
               config ->
                   runtime.createContainer(
                       request.sandbox().id(),
-                      config,
+                      allocated.addTo(config),
                       sandboxes.of(pod, request.sandbox().attempt())));
     } catch (ContainerConfigException | IOException unusable) {
       throw startFailure(pod, name, "CreateContainerConfigError", unusable.getMessage());
@@ -170,6 +174,19 @@ record PodRuntimeManager(
     events.normal(pod, name, "Started", "Started container " + name);
     LOG.info("pod={} container={} event=started id={}", name(pod), name, id);
     return id;
+  }
+
+  private ContainerDevices prepareDevices(Pod pod, Container container) throws IOException {
+    ContainerDevices allocated = devices.prepare(pod, container);
+    // A runtime without CDI would start the container without its devices.
+    if (allocated.needsCdi()
+        && !RuntimeFeatureDetector.supportsCdi(runtime.version(), runtime.status(true))) {
+      throw new ContainerConfigException(
+          "the device plugin uses CDI, which this node's container runtime does not support:"
+              + " use containerd 1.7.2 or later with enable_cdi, or turn off CDI in the plugin"
+              + " and recreate the pod");
+    }
+    return allocated;
   }
 
   /** Throws CriException if the calling thread was interrupted because the pod is terminating. */

@@ -64,6 +64,7 @@ final class PodTerminator {
       return now.plus(KubeletConfig.RESYNC_PERIOD);
     }
     probes.close();
+    services.executor().devices().release(uid);
     services.admissions().release(uid);
     // Free the space before reporting termination, or a node under pressure would evict another
     // pod.

@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.kubelet.csi.CsiVolumeManager;
+import kontiki.node.kubelet.device.DeviceManager;
 import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
@@ -20,6 +21,7 @@ public record PodWorkerDependencies(
     CgroupManager cgroups,
     Mounter mounts,
     CsiVolumeManager drivers,
+    DeviceManager devices,
     SandboxConfigBuilder.NodeDnsConfigSource resolver,
     PodEventSink events,
     PodStatusSink statuses,

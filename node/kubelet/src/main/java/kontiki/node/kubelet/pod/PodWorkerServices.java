@@ -62,6 +62,7 @@ record PodWorkerServices(
                     config.rootDir().resolve("seccomp"),
                     deps.nodeMemoryBytes(),
                     deps.cgroups().unified())),
+            deps.devices(),
             deps.cgroups(),
             paths,
             deps.logs(),

@@ -4,10 +4,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.RuntimeHandler;
 import kontiki.node.cri.pb.StatusResponse;
+import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
 import kontiki.node.kubelet.runtime.SeLinuxRelabelPolicy;
 import kontiki.orchestrator.client.Json;
@@ -19,6 +24,8 @@ import kontiki.orchestrator.client.Json;
  * @param root the root of the host's file system
  */
 record RuntimeFeatureDetector(CriRuntime runtime, Path root) {
+  private static final Pattern VERSION = Pattern.compile("v?(\\d{1,9})\\.(\\d{1,9})\\.(\\d{1,9})");
+
   RuntimeFeatureDetector(CriRuntime runtime) {
     this(runtime, Path.of("/"));
   }
@@ -32,8 +39,7 @@ record RuntimeFeatureDetector(CriRuntime runtime, Path root) {
    * reports its configuration; other runtimes are assumed to use what the kernel has.
    */
   PodAdmissionChecks.NodeFeatures detect(StatusResponse status) {
-    String json = status.getInfoOrDefault("config", "{}");
-    Map<?, ?> config = Json.read(json.getBytes(StandardCharsets.UTF_8), Map.class);
+    Map<?, ?> config = config(status);
     // containerd also turns AppArmor off if it cannot load profiles.
     boolean usesAppArmor =
         !(config.get("disableApparmor") instanceof Boolean disabled)
@@ -42,6 +48,30 @@ record RuntimeFeatureDetector(CriRuntime runtime, Path root) {
         usesAppArmor && kernelHasAppArmor(),
         !Boolean.FALSE.equals(config.get("enableSelinux")) && SeLinuxRelabelPolicy.isEnabled(root),
         status.getFeatures().getSupplementalGroupsPolicy());
+  }
+
+  private static Map<?, ?> config(StatusResponse status) {
+    String json = status.getInfoOrDefault("config", "{}");
+    return Json.read(json.getBytes(StandardCharsets.UTF_8), Map.class);
+  }
+
+  /** Returns whether the runtime is known to inject CDI devices. The CRI has no flag for this. */
+  static boolean supportsCdi(VersionResponse version, StatusResponse status) {
+    return switch (version.getRuntimeName()) {
+      case "containerd" ->
+          isAtLeast(version, 1, 7, 2) && !Boolean.FALSE.equals(config(status).get("enableCDI"));
+      case "cri-o" -> isAtLeast(version, 1, 28, 0);
+      default -> false;
+    };
+  }
+
+  private static boolean isAtLeast(VersionResponse version, int... minimum) {
+    Matcher matcher = VERSION.matcher(version.getRuntimeVersion());
+    if (!matcher.lookingAt()) {
+      return false;
+    }
+    int[] parts = IntStream.of(1, 2, 3).map(i -> Integer.parseInt(matcher.group(i))).toArray();
+    return Arrays.compare(parts, minimum) >= 0;
   }
 
   /** Returns whether the runtime handler supports recursive read-only mounts. */

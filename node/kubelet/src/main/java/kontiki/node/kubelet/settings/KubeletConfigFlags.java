@@ -3,6 +3,7 @@ package kontiki.node.kubelet.settings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import kontiki.node.kubelet.credential.CredentialProviderPlugins;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -178,6 +179,18 @@ public final class KubeletConfigFlags {
       description = "Directory of the credential provider plugin binaries.")
   private @Nullable Path credentialProviderDirectory;
 
+  @Option(
+      names = "--cloud-provider",
+      paramLabel = "NAME",
+      description = "Set to 'external' to let a cloud controller manager initialize the node.")
+  private String cloudProvider = "";
+
+  @Option(
+      names = "--provider-id",
+      paramLabel = "ID",
+      description = "The machine's ID in the cloud, for the Node's spec.providerID (providerID).")
+  private @Nullable String providerId;
+
   /** Returns the files' merged fields, or throws an IOException that describes the problem. */
   public JsonObject loadFiles() throws IOException {
     return KubeletConfigLoader.load(Optional.ofNullable(file), Optional.ofNullable(directory));
@@ -193,7 +206,9 @@ public final class KubeletConfigFlags {
       JsonObject flags = flags();
       // A flag replaces the whole field, not individual entries.
       flags.forEach(fields::put);
-      KubeletSettings settings = KubeletSettings.of(fields);
+      CloudSettings cloud =
+          CloudSettings.of(cloudProvider, Objects.toString(fields.remove("providerID"), ""));
+      KubeletSettings settings = KubeletSettings.of(fields).withCloud(cloud);
       List<String> unused = fields.keys();
       if (!unused.isEmpty()) {
         LOG.warn("event=configuration-without-effect fields={}", unused);
@@ -222,6 +237,7 @@ public final class KubeletConfigFlags {
     JsonObject fields = new JsonObject();
     put(fields, "staticPodPath", staticPodPath);
     put(fields, "resolvConf", resolvConf);
+    put(fields, "providerID", providerId);
     put(fields, "evictionHard", parsePairs("--eviction-hard", evictionHard, "<"));
     put(fields, "evictionSoft", parsePairs("--eviction-soft", evictionSoft, "<"));
     put(

@@ -17,6 +17,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * @param credentialProviders the location of the image credential provider plugins
  * @param limits the limits for PIDs, logs and images
  * @param resolvConf the file whose DNS settings pods inherit, if set; the empty string for none
+ * @param cloud the cloud provider settings
  */
 public record KubeletSettings(
     Optional<Path> staticPods,
@@ -25,7 +26,8 @@ public record KubeletSettings(
     ShutdownSettings shutdown,
     Optional<CredentialProviderPlugins.PluginPaths> credentialProviders,
     PidLogImageLimits limits,
-    Optional<String> resolvConf) {
+    Optional<String> resolvConf,
+    CloudSettings cloud) {
   public static final KubeletSettings DEFAULT = of(new JsonObject());
 
   /** Parses and removes the supported fields. An IllegalArgumentException names an invalid one. */
@@ -37,13 +39,27 @@ public record KubeletSettings(
         ShutdownSettings.of(fields),
         Optional.empty(),
         PidLogImageLimits.of(fields),
-        Optional.ofNullable(fields.remove("resolvConf")).map(Object::toString));
+        Optional.ofNullable(fields.remove("resolvConf")).map(Object::toString),
+        CloudSettings.NONE);
   }
 
   /** Returns a copy with image credential providers, which can be set only by flags. */
   public KubeletSettings withCredentialProviders(CredentialProviderPlugins.PluginPaths providers) {
     return new KubeletSettings(
-        staticPods, pressure, reserved, shutdown, Optional.of(providers), limits, resolvConf);
+        staticPods,
+        pressure,
+        reserved,
+        shutdown,
+        Optional.of(providers),
+        limits,
+        resolvConf,
+        cloud);
+  }
+
+  /** Returns a copy with cloud settings. {@link #of} omits them, as nodes cannot share an ID. */
+  public KubeletSettings withCloud(CloudSettings other) {
+    return new KubeletSettings(
+        staticPods, pressure, reserved, shutdown, credentialProviders, limits, resolvConf, other);
   }
 
   private static Optional<Path> path(JsonObject fields, String name) {

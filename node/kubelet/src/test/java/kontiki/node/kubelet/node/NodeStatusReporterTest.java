@@ -3,18 +3,25 @@ package kontiki.node.kubelet.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Taint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.device.DeviceResources;
 import kontiki.node.kubelet.pressure.PressureCondition;
+import kontiki.node.kubelet.settings.CloudSettings;
 import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.orchestrator.api.patch.StrategicMergePatch;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
@@ -39,6 +46,7 @@ class NodeStatusReporterTest {
   private final FakeRuntime runtime = new FakeRuntime(clock);
   private final ApiClient client = new ApiClient(new MemoryApi(clock, new Random(1)));
 
+  private CloudSettings cloud = CloudSettings.NONE;
   private NodePressureState pressureState = NodePressureState.HEALTHY;
 
   private NodeStatusReporter reporter(ApiClient api, EventRecorder events, String... addresses)
@@ -54,7 +62,7 @@ class NodeStatusReporterTest {
             "cluster.local",
             "pause",
             "/",
-            KubeletSettings.DEFAULT);
+            KubeletSettings.DEFAULT.withCloud(cloud));
     return new NodeStatusReporter(
         config,
         MachineInfo.read(config, runtime.version()),
@@ -105,9 +113,9 @@ class NodeStatusReporterTest {
     ApiClient watched = new ApiClient(listening);
     try (EventRecorder events = new EventRecorder(watched, "kubelet", NODE, clock)) {
       NodeStatusReporter reporter = reporter(watched, events, "10.0.0.1", "fd00::1");
-      reporter.sync();
+      reporter.sync(Map.of());
       runtime.addImage("a");
-      reporter.sync();
+      reporter.sync(Map.of());
     }
     JsonObject node = new JsonObject();
     for (byte[] patch : patches) {
@@ -125,18 +133,18 @@ class NodeStatusReporterTest {
     try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
       NodeStatusReporter reporter = reporter(client, events, "10.0.0.1");
       clock.advance(Duration.ofHours(1));
-      reporter.sync();
+      reporter.sync(Map.of());
       runtime.setReachable(false);
       clock.advance(NodeStatusReporter.RUNTIME_GRACE_PERIOD.minusSeconds(1));
-      reporter.sync();
+      reporter.sync(Map.of());
       assertThat(condition("Ready")).startsWith("True");
 
       clock.advance(Duration.ofSeconds(1));
-      reporter.sync();
+      reporter.sync(Map.of());
       assertThat(condition("Ready")).startsWith("False KubeletNotReady container runtime is down");
 
       runtime.setReachable(true);
-      reporter.sync();
+      reporter.sync(Map.of());
       assertThat(condition("Ready")).startsWith("True");
     }
   }
@@ -147,10 +155,10 @@ class NodeStatusReporterTest {
     List.of("a", "b", "c").forEach(runtime::addImage);
     try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
       NodeStatusReporter reporter = reporter(client, events, "10.0.0.1");
-      reporter.sync();
+      reporter.sync(Map.of());
       String registered = version();
       for (int i = 0; i < 10; i++) {
-        clock.advance(reporter.sync());
+        clock.advance(reporter.sync(Map.of()));
       }
       assertThat(version()).isEqualTo(registered);
       runtime.addImage(
@@ -158,23 +166,84 @@ class NodeStatusReporterTest {
               .setId("d")
               .addAllRepoTags(List.of("1", "2", "3", "4", "5", "6"))
               .build());
-      reporter.sync();
+      reporter.sync(Map.of());
       assertThat(client.resource(Node.class).get(NODE).getStatus().getImages().getLast().getNames())
           .hasSize(NodeStatusGenerator.MAX_NAMES_PER_IMAGE);
       String another = version();
       assertThat(another).isNotEqualTo(registered);
       clock.advance(KubeletConfig.STATUS_HEARTBEAT.plus(Duration.ofSeconds(1)));
-      reporter.sync();
+      reporter.sync(Map.of());
       assertThat(version()).isNotEqualTo(another);
 
       assertThat(condition("MemoryPressure")).startsWith("False KubeletHasSufficientMemory");
       pressureState =
           new NodePressureState(Set.of(PressureCondition.MEMORY), "node is shutting down");
-      reporter.sync();
+      reporter.sync(Map.of());
       assertThat(condition("MemoryPressure"))
           .isEqualTo("True KubeletHasInsufficientMemory kubelet has insufficient memory available");
       assertThat(condition("DiskPressure")).startsWith("False KubeletHasNoDiskPressure");
       assertThat(condition("Ready")).isEqualTo("False KubeletNotReady node is shutting down");
     }
+  }
+
+  @Test
+  void leavesInitializedNodeToCloudControllerManager() throws IOException {
+    cloud = CloudSettings.of("external", "");
+    var nodes = client.resource(Node.class);
+    try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
+      NodeStatusReporter reporter = reporter(client, events, "10.0.0.1", "fd00::1");
+      reporter.sync(Map.of());
+      Node node = nodes.get(NODE);
+      assertThat(node.getSpec().getProviderID()).isNull();
+      assertThat(node.getSpec().getTaints())
+          .containsExactly(
+              new Taint(
+                  "NoSchedule", "node.cloudprovider.kubernetes.io/uninitialized", null, "true"));
+      assertThat(node.getMetadata().getAnnotations())
+          .containsEntry("alpha.kubernetes.io/provided-node-ip", "10.0.0.1,fd00::1");
+      assertThat(node.getStatus().getAddresses()).hasSize(3);
+
+      var addresses =
+          List.of(
+              new NodeAddress("10.0.0.1", "InternalIP"),
+              new NodeAddress("192.0.2.1", "ExternalIP"));
+      nodes.mergePatch(NODE, Map.of("spec", Map.of("taints", List.of())));
+      nodes.mergePatchStatus(NODE, Map.of("status", Map.of("addresses", addresses)));
+      runtime.addImage("a");
+      reporter.sync(Map.of());
+      for (String id : List.of("fake://first", "fake://second")) {
+        cloud = CloudSettings.of("external", id);
+        reporter(client, events, "10.0.0.1").sync(Map.of());
+      }
+      node = nodes.get(NODE);
+      assertThat(node.getSpec().getTaints()).isEmpty();
+      assertThat(node.getStatus().getAddresses()).isEqualTo(addresses);
+      assertThat(new CloudNodeFields(cloud, List.of("10.0.0.1")).conflict(node))
+          .startsWith("spec.providerID is fake://first and cannot change");
+      cloud = CloudSettings.of("external", "fake://first");
+      assertThat(new CloudNodeFields(cloud, List.of("10.0.0.1")).conflict(node)).isEmpty();
+      assertThat(new CloudNodeFields(cloud, List.of("192.0.2.1")).conflict(node))
+          .contains("set --node-ip");
+    }
+  }
+
+  /** The API server stores 1000 as 1k, which must not look like a change. */
+  @Test
+  void doesNotRewriteEqualDeviceCounts() {
+    Map<String, Quantity> amounts = Map.of("a.com/b", new Quantity("1k"));
+    Node node =
+        new NodeBuilder()
+            .withNewMetadata()
+            .addToAnnotations(DeviceResources.ANNOTATION, "a.com/b")
+            .endMetadata()
+            .withNewStatus()
+            .withCapacity(amounts)
+            .withAllocatable(amounts)
+            .endStatus()
+            .build();
+    assertThat(
+            ExtendedResourcePatch.of(
+                node, Map.of("a.com/b", new DeviceResources.Count(1000, 1000))))
+        .isEmpty();
   }
 }

@@ -21,6 +21,8 @@ import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests containers that cannot start. */
 class ContainerStartFailureTest {
@@ -76,9 +78,9 @@ class ContainerStartFailureTest {
     }
   }
 
-  private static void setNetworkUnavailable(KubeletUnderTest kubelet, String status) {
+  private static void setCondition(KubeletUnderTest kubelet, String type, String status) {
     Map<String, String> condition =
-        Map.of("type", "NetworkUnavailable", "status", status, "message", "policies fail");
+        Map.of("type", type, "status", status, "message", "policies fail");
     kubelet
         .client()
         .resource(Node.class)
@@ -86,12 +88,13 @@ class ContainerStartFailureTest {
             KubeletUnderTest.NODE, Map.of("status", Map.of("conditions", List.of(condition))));
   }
 
-  @Test
-  void createsNoSandboxWhileNetworkIsUnavailable() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"NetworkUnavailable", "NetworkPolicyUnavailable"})
+  void createsNoSandboxWhileNetworkIsUnavailable(String type) throws Exception {
     try (FakeNode node = FakeNode.start(directory)) {
       KubeletUnderTest kubelet = node.kubelet();
       node.ready("before", FakeNode.container().build());
-      setNetworkUnavailable(kubelet, "True");
+      setCondition(kubelet, type, "True");
       PodSpecBuilder spec = new PodSpecBuilder().addToContainers(FakeNode.container().build());
       kubelet.create("host", new PodSpecBuilder(spec.build()).withHostNetwork(true).build());
       kubelet.await("host", "ready", KubeletUnderTest::ready);
@@ -102,7 +105,7 @@ class ContainerStartFailureTest {
               kubelet.client().resource(Event.class).listAll(ListOptions.ALL).items().stream()
                   .anyMatch(one -> "network is not ready: policies fail".equals(one.getMessage())));
       assertThat(KubeletUnderTest.ready(kubelet.pods().get("own"))).isFalse();
-      setNetworkUnavailable(kubelet, "False");
+      setCondition(kubelet, type, "False");
       kubelet.await("own", "ready", KubeletUnderTest::ready);
     }
   }

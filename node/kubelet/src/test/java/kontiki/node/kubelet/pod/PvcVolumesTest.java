@@ -109,7 +109,7 @@ class PvcVolumesTest {
         new CsiManager(
             config,
             new CsiManager.Dependencies(
-                client, objects, mounts, disks(), Optional::empty, clock))) {
+                (_, _, _) -> {}, client, objects, mounts, disks(), Optional::empty, clock))) {
       PodPaths paths = new PodPaths(directory, directory);
       VolumeManager volumes =
           new VolumeManager(

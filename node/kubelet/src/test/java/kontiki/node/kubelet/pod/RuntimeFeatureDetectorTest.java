@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.cri.pb.StatusResponse;
+import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.plan.PodAdmissionChecks.NodeFeatures;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,5 +47,23 @@ class RuntimeFeatureDetectorTest {
         new RuntimeFeatureDetector(new FakeRuntime(InstantSource.system()), root);
     assertThat(features.detect(StatusResponse.newBuilder().putInfo("config", config).build()))
         .isEqualTo(new NodeFeatures(appArmor, seLinux, false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "containerd, 1.6.20~ds1, null, false",
+    "containerd, 1.7.1, true, false",
+    "containerd, 1.7.24~ds1, false, false",
+    "containerd, 1.7.24~ds1, true, true",
+    "containerd, v2.0.0, null, true",
+    "containerd, dev, true, false",
+    "cri-o, 1.33.0, null, true",
+    "other, 9.0.0, true, false"
+  })
+  void detectsCdi(String name, String version, String enabled, boolean expected) {
+    var runtime = VersionResponse.newBuilder().setRuntimeName(name).setRuntimeVersion(version);
+    var status = StatusResponse.newBuilder().putInfo("config", "{\"enableCDI\":" + enabled + "}");
+    assertThat(RuntimeFeatureDetector.supportsCdi(runtime.build(), status.build()))
+        .isEqualTo(expected);
   }
 }

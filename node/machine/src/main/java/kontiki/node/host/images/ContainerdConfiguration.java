@@ -73,6 +73,7 @@ public final class ContainerdConfiguration {
         .put("stream_server_address", "127.0.0.1")
         .put("stream_server_port", "0")
         .put("enable_tls_streaming", true)
+        .put("enable_cdi", true)
         .put("disable_apparmor", !host.appArmor())
         .put("enable_selinux", host.seLinux())
         .put("restrict_oom_score_adj", !host.canLowerOomScore())

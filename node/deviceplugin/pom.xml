@@ -1,0 +1,19 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>0.1.0</version></parent>
+  <artifactId>node-deviceplugin</artifactId>
+  <name>Node: device plugin API</name>
+  <properties>
+    <!-- No lint warnings, because this module compiles generated sources. -->
+    <lint>none</lint>
+  </properties>
+  <dependencies>
+    <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin><groupId>org.xolstice.maven.plugins</groupId><artifactId>protobuf-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
+</project>

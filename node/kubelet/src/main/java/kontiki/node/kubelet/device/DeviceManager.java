@@ -1,0 +1,196 @@
+package kontiki.node.kubelet.device;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import kontiki.node.deviceplugin.pb.Allocation;
+import kontiki.node.deviceplugin.pb.ContainerAllocateResponse;
+import kontiki.node.kubelet.csi.KubeletRootDir;
+import kontiki.node.kubelet.device.DevicePluginRegistry.Plugin;
+import kontiki.node.kubelet.plan.PodResourceRequests;
+import kontiki.node.kubelet.runtime.PodPaths;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Allocates devices to containers just before they are created. A container keeps its devices
+ * across restarts while they are healthy. Called by pod worker threads.
+ */
+public final class DeviceManager {
+  private static final Logger LOG = LoggerFactory.getLogger(DeviceManager.class);
+
+  private final DevicePluginRegistry plugins;
+  private final DeviceCheckpointStore checkpoints;
+  private final KubeletRootDir rootDir;
+  private final Supplier<Optional<Node>> node;
+
+  /**
+   * Serializes the allocations of each resource, including the calls to its plugin, as plugins
+   * expect. A thread holds at most one, so a slow plugin delays only its own resource.
+   */
+  private final Map<String, Lock> locks = new ConcurrentHashMap<>();
+
+  private record Request(Pod pod, String container, String resource, int count) {
+    String uid() {
+      return pod.getMetadata().getUid();
+    }
+
+    Allocation.Builder allocation() {
+      return Allocation.newBuilder().setContainer(container).setResource(resource);
+    }
+  }
+
+  /** Creates a manager that gets the latest known Node from the supplier. */
+  public DeviceManager(
+      DevicePluginRegistry plugins, PodPaths paths, Supplier<Optional<Node>> node) {
+    this.plugins = plugins;
+    this.checkpoints = new DeviceCheckpointStore(paths);
+    this.rootDir = new KubeletRootDir(paths.rootDir());
+    this.node = node;
+  }
+
+  /**
+   * Allocates and prepares all devices in a container's limits.
+   *
+   * @throws IOException if the container must not start yet; the message is for the pod's owner
+   */
+  public ContainerDevices prepare(Pod pod, Container container) throws IOException {
+    ContainerAllocateResponse.Builder merged = ContainerAllocateResponse.newBuilder();
+    Map<String, Quantity> limits =
+        Optional.ofNullable(container.getResources())
+            .map(ResourceRequirements::getLimits)
+            .orElse(Map.of());
+    for (Map.Entry<String, Quantity> limit : limits.entrySet()) {
+      String resource = limit.getKey();
+      // The cast saturates, so a huge limit cannot turn into a small one.
+      int count =
+          PodResourceRequests.isExtended(resource)
+              ? (int) limit.getValue().getNumericalAmount().doubleValue()
+              : 0;
+      try {
+        if (count > 0) {
+          merged.mergeFrom(prepare(new Request(pod, container.getName(), resource, count)));
+        }
+      } catch (IOException failure) {
+        throw new IOException("cannot allocate " + resource + ": " + failure.getMessage(), failure);
+      }
+    }
+    return new ContainerDevices(merged.build(), rootDir);
+  }
+
+  private ContainerAllocateResponse prepare(Request request) throws IOException {
+    List<Allocation> ofPod =
+        checkpoints.read(request.uid()).stream()
+            .filter(one -> one.getResource().equals(request.resource()))
+            .toList();
+    Allocation allocation =
+        ofPod.stream()
+            .filter(one -> one.getContainer().equals(request.container()))
+            .findFirst()
+            .orElse(null);
+    Plugin plugin = plugins.find(request.resource()).orElse(null);
+    if (plugin == null) {
+      requireManualResource(request, allocation);
+      return ContainerAllocateResponse.getDefaultInstance();
+    }
+    if (allocation == null
+        || allocation.getIdsCount() != request.count()
+        || !plugin.healthy().containsAll(allocation.getIdsList())) {
+      Lock lock = lock(request.resource());
+      try {
+        allocation = allocate(request, ofPod);
+      } finally {
+        lock.unlock();
+      }
+    }
+    plugin.client().preStart(allocation.getIdsList());
+    return allocation.getResponse();
+  }
+
+  /** Records the result, so that the container can restart while the API server is unreachable. */
+  private void requireManualResource(Request request, @Nullable Allocation previous)
+      throws IOException {
+    if (previous == null
+        && node.get()
+            .filter(one -> DeviceResources.isManual(one, request.resource()))
+            .isPresent()) {
+      checkpoints.put(request.uid(), request.allocation().build());
+    } else if (previous == null || previous.getIdsCount() > 0) {
+      throw noPlugin();
+    }
+  }
+
+  private static IOException noPlugin() {
+    return new IOException(
+        "no device plugin is registered for it on this node; check that the plugin is running");
+  }
+
+  private Lock lock(String resource) throws IOException {
+    Lock lock = locks.computeIfAbsent(resource, _ -> new ReentrantLock(true));
+    try {
+      lock.lockInterruptibly();
+      return lock;
+    } catch (InterruptedException terminating) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", terminating);
+    }
+  }
+
+  private Allocation allocate(Request request, List<Allocation> ofPod) throws IOException {
+    // The device list may have changed during the wait for the lock.
+    Plugin plugin = plugins.find(request.resource()).orElseThrow(DeviceManager::noPlugin);
+    Set<String> unused = new HashSet<>(plugin.healthy());
+    unused.removeAll(checkpoints.idsOfOtherPods(request.uid(), request.resource()));
+    DeviceCandidates candidates =
+        DeviceCandidates.of(request.pod().getSpec(), request.container(), ofPod, unused);
+    int count = request.count();
+    if (candidates.available().size() < count) {
+      throw new IOException(
+          "not enough devices (requested: %d, free: %d, healthy: %d, capacity: %d)"
+              .formatted(
+                  count,
+                  candidates.available().size(),
+                  plugin.healthy().size(),
+                  plugin.capacity()));
+    }
+    List<String> preferred =
+        candidates.reusable().size() < count
+            ? plugin.client().preferredIds(candidates.available(), candidates.reusable(), count)
+            : List.of();
+    List<String> ids = candidates.select(count, preferred);
+    Allocation allocation =
+        request.allocation().addAllIds(ids).setResponse(plugin.client().allocate(ids)).build();
+    checkpoints.put(request.uid(), allocation);
+    LOG.info(
+        "pod={}/{} container={} event=devices-allocated resource={} ids={}",
+        request.pod().getMetadata().getNamespace(),
+        request.pod().getMetadata().getName(),
+        request.container(),
+        request.resource(),
+        ids);
+    return allocation;
+  }
+
+  /** Frees the devices of a pod whose containers have stopped for good. Idempotent. */
+  public void release(String uid) {
+    try {
+      checkpoints.delete(uid);
+    } catch (IOException failure) {
+      throw new UncheckedIOException("cannot release the pod's devices: " + failure, failure);
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package kontiki.node.kubelet.device;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import kontiki.node.cri.UnixSockets;
+import kontiki.node.deviceplugin.DevicePluginClient;
+import kontiki.node.deviceplugin.RegistrationServer;
+import kontiki.node.deviceplugin.pb.Device;
+import kontiki.node.kubelet.files.DirectoryListing;
+import kontiki.node.kubelet.plan.PodResourceRequests;
+import kontiki.orchestrator.api.value.Names;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks the connected device plugins and their devices, with one virtual thread for each plugin. A
+ * new registration for a resource replaces the previous one. Thread-safe.
+ */
+public final class DevicePluginRegistry implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DevicePluginRegistry.class);
+  private static final String API_VERSION = "v1beta1";
+  private static final int MAX_RESOURCES = 256;
+
+  private final Path rootDir;
+  private final BiConsumer<String, String> warnings;
+  private final UnixSockets sockets = new UnixSockets("device-plugins");
+  private final Map<String, Plugin> plugins = new ConcurrentHashMap<>();
+  private volatile @Nullable RegistrationServer server;
+
+  /**
+   * A plugin with its latest device list: the number of devices and the IDs of the healthy ones.
+   */
+  record Plugin(DevicePluginClient client, int capacity, SortedSet<String> healthy) {
+    /** An ID that is listed twice counts once, and is healthy only if both entries say so. */
+    static Plugin of(DevicePluginClient client, List<Device> devices) {
+      SortedSet<String> ids = new TreeSet<>();
+      devices.forEach(device -> ids.add(device.getId()));
+      ids.remove("");
+      int capacity = ids.size();
+      devices.stream()
+          .filter(device -> !device.getHealth().equals("Healthy"))
+          .forEach(device -> ids.remove(device.getId()));
+      return new Plugin(client, capacity, Collections.unmodifiableSortedSet(ids));
+    }
+  }
+
+  /** Creates a registry that reports the reason and message of each plugin failure as a warning. */
+  public DevicePluginRegistry(Path rootDir, BiConsumer<String, String> warnings) {
+    this.rootDir = rootDir;
+    this.warnings = warnings;
+  }
+
+  /**
+   * Starts to accept registrations. A failure is logged, since only pods with devices need them.
+   */
+  public void start() {
+    Path directory = rootDir.resolve("device-plugins");
+    try {
+      Files.createDirectories(directory);
+      // A plugin can mount any host path into a container, so other users must not register one.
+      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
+      // Running plugins register again when their sockets disappear.
+      for (Path file : DirectoryListing.of(directory)) {
+        if (!Files.isRegularFile(file) && !Files.isDirectory(file)) {
+          Files.deleteIfExists(file);
+        }
+      }
+      server = new RegistrationServer(sockets, directory, this::register);
+    } catch (IOException failure) {
+      LOG.error("directory={} event=device-plugins-unavailable", directory, failure);
+    }
+  }
+
+  /** Connects to a plugin and starts watching its devices, or throws the reason to reject it. */
+  public void register(String resource, Path socket, List<String> versions) throws IOException {
+    DevicePluginClient client;
+    try {
+      validate(resource, socket, versions);
+      client = DevicePluginClient.connect(sockets, socket);
+    } catch (IOException rejected) {
+      warn("DevicePluginRejected", resource, rejected.getMessage());
+      throw rejected;
+    }
+    Plugin replaced = plugins.put(resource, Plugin.of(client, List.of()));
+    if (replaced != null) {
+      replaced.client().close();
+    }
+    LOG.info("resource={} event=device-plugin-registered socket={}", resource, socket);
+    Thread.ofVirtual().name("devices-" + resource).start(() -> watch(resource, client));
+  }
+
+  private void validate(String resource, Path socket, List<String> versions) throws IOException {
+    if (!versions.contains(API_VERSION)) {
+      throw new IOException("unsupported API version " + versions + ": use " + API_VERSION);
+    }
+    if (!PodResourceRequests.isExtended(resource)
+        || resource.startsWith("requests.")
+        || !Names.qualifiedName(resource).isEmpty()) {
+      throw new IOException(
+          "invalid resource name: use DOMAIN/NAME with a domain outside kubernetes.io");
+    }
+    if (!socket.normalize().startsWith(rootDir)) {
+      throw new IOException("the plugin's socket must be in the kubelet's directory");
+    }
+    if (plugins.size() >= MAX_RESOURCES && !plugins.containsKey(resource)) {
+      throw new IOException("a node can have at most " + MAX_RESOURCES + " device plugins");
+    }
+  }
+
+  private void watch(String resource, DevicePluginClient client) {
+    String reason = "the device plugin closed its ListAndWatch stream";
+    try (client) {
+      client.watch(devices -> {
+        Plugin updated = Plugin.of(client, devices);
+        plugins.computeIfPresent(
+            resource, (_, current) -> current.client() == client ? updated : current);
+      });
+    } catch (IOException failure) {
+      reason = failure.getMessage();
+    }
+    Plugin last = plugins.get(resource);
+    if (last != null && last.client() == client && plugins.remove(resource, last)) {
+      warn("DevicePluginDisconnected", resource, reason);
+    }
+  }
+
+  private void warn(String reason, String resource, @Nullable String error) {
+    LOG.warn("resource={} event=device-plugin-failed reason={} error={}", resource, reason, error);
+    warnings.accept(reason, resource + ": " + error);
+  }
+
+  Optional<Plugin> find(String resource) {
+    return Optional.ofNullable(plugins.get(resource));
+  }
+
+  /** Returns the device counts of the connected plugins, by resource name. */
+  public Map<String, DeviceResources.Count> counts() {
+    Map<String, DeviceResources.Count> counts = new TreeMap<>();
+    plugins.forEach((resource, plugin) ->
+        counts.put(
+            resource, new DeviceResources.Count(plugin.capacity(), plugin.healthy().size())));
+    return counts;
+  }
+
+  @Override
+  public void close() {
+    if (server != null) {
+      server.close();
+    }
+    List<Plugin> connected = List.copyOf(plugins.values());
+    plugins.clear();
+    connected.forEach(plugin -> plugin.client().close());
+    sockets.close();
+  }
+}
