@@ -13,7 +13,7 @@ import kontiki.orchestrator.client.Resource;
 /**
  * Stores the control-plane component flags from {@code init} in the ConfigMap {@code
  * kubeadm-config}. Control planes that join start with these flags, so that all API servers use the
- * same audit and authentication settings.
+ * same audit and authentication settings. All nodes that join inherit the kubelet's cloud provider.
  */
 public final class ControlPlaneFlagStore {
   private static final String KEY = "componentArguments";
@@ -23,7 +23,7 @@ public final class ControlPlaneFlagStore {
   private ControlPlaneFlagStore() {}
 
   public static void write(ApiClient api, ComponentArguments arguments) {
-    ComponentArguments shared = ComponentArguments.NONE;
+    ComponentArguments shared = cloudProviderOf(arguments);
     for (String component : COMPONENTS) {
       shared = shared.with(component, arguments.of(component));
     }
@@ -31,13 +31,19 @@ public final class ControlPlaneFlagStore {
     configMaps(api).mergePatch(KubeadmConfigMap.NAME, Map.of("data", Map.of(KEY, text)));
   }
 
-  /** Returns the flags that a joining node inherits. A worker inherits none. */
+  /** Returns the flags that a joining node inherits. A worker inherits only the cloud provider. */
   public static ComponentArguments read(ApiClient api, boolean isControlPlane) {
-    if (!isControlPlane) {
-      return ComponentArguments.NONE;
-    }
     String text = configMaps(api).get(KubeadmConfigMap.NAME).getData().getOrDefault(KEY, "{}");
-    return ComponentArguments.of(Json.parseObject(text.getBytes(StandardCharsets.UTF_8)));
+    ComponentArguments shared =
+        ComponentArguments.of(Json.parseObject(text.getBytes(StandardCharsets.UTF_8)));
+    return isControlPlane ? shared : cloudProviderOf(shared);
+  }
+
+  private static ComponentArguments cloudProviderOf(ComponentArguments arguments) {
+    return arguments.hasExternalCloudProvider()
+        ? ComponentArguments.NONE.with(
+            "kubelet", List.of(ComponentArguments.EXTERNAL_CLOUD_PROVIDER))
+        : ComponentArguments.NONE;
   }
 
   private static Resource<ConfigMap> configMaps(ApiClient api) {

@@ -18,6 +18,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  */
 public record ComponentArguments(Map<String, List<String>> byComponent) {
   public static final ComponentArguments NONE = new ComponentArguments(Map.of());
+  public static final String EXTERNAL_CLOUD_PROVIDER = "cloud-provider=external";
 
   public ComponentArguments {
     SortedMap<String, List<String>> copy = new TreeMap<>();
@@ -31,6 +32,11 @@ public record ComponentArguments(Map<String, List<String>> byComponent) {
 
   public List<String> of(String component) {
     return byComponent.getOrDefault(component, List.of());
+  }
+
+  /** Returns whether a cloud controller manager initializes this host's nodes. */
+  public boolean hasExternalCloudProvider() {
+    return of("kubelet").contains(EXTERNAL_CLOUD_PROVIDER);
   }
 
   /** Accepts {@code name=value}, {@code --name=value}, {@code name} and {@code name-}. */

@@ -18,6 +18,7 @@ import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.SavedApiServerAddresses;
+import kontiki.node.host.command.CloudProviderFlags;
 import kontiki.node.host.command.ClusterStarter;
 import kontiki.node.host.command.ComponentFlags;
 import kontiki.node.host.command.PodNetworkFlag;
@@ -121,6 +122,8 @@ public final class InitCommand extends HostCommand {
   @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
   @Mixin private PodNetworkFlag podNetwork = new PodNetworkFlag();
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
+  @Mixin private CloudProviderFlags cloud = new CloudProviderFlags();
+
   @Mixin private ComponentFlags components = new ComponentFlags();
   @Mixin private RegistryFlags registries = new RegistryFlags();
 
@@ -242,6 +245,7 @@ public final class InitCommand extends HostCommand {
     }
     var _ = podNetwork.mode();
     proxyMode.check();
+    cloud.check();
     UploadCertsCommand.check(spec, certificateKey);
     if (endpoint != null
         && !endpoint.matches(SavedApiServerAddresses.HOST_PATTERN + "(:[0-9]{1,5})?")) {
@@ -260,10 +264,8 @@ public final class InitCommand extends HostCommand {
     if (reportProblems(network.problems())) {
       return Main.FAILED;
     }
-    ClusterSpec cluster =
-        components.applyTo(
-            proxyMode.applyTo(
-                existing.isPresent() ? existing.get() : newCluster(directory, network)));
+    ClusterSpec base = existing.isPresent() ? existing.get() : newCluster(directory, network);
+    ClusterSpec cluster = cloud.applyTo(components.applyTo(proxyMode.applyTo(base)));
     checkIngressConfig(cluster);
     boolean hasNewRegistries = registries.save(cluster);
     InitFinalizer finalizer =

@@ -87,6 +87,11 @@ final class InitFinalizer {
       BootstrapToken token = createToken(api);
       printNextSteps(
           admin, phases.contains(InitPhase.SHOW_JOIN_COMMAND) ? joinTarget(cluster) : null, token);
+      if (cluster.arguments().hasExternalCloudProvider()) {
+        out.println(
+            "Install your cloud's controller manager next. Nodes stay tainted, and ordinary pods"
+                + " stay Pending, until it initializes them.\n");
+      }
       if (!key.isEmpty()) {
         out.println(
             """

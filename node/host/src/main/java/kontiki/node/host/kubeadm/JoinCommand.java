@@ -23,6 +23,7 @@ import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.SavedApiServerAddresses;
+import kontiki.node.host.command.CloudProviderFlags;
 import kontiki.node.host.command.ClusterStarter;
 import kontiki.node.host.command.ComponentFlags;
 import kontiki.node.host.command.ProxyModeFlag;
@@ -139,6 +140,8 @@ public final class JoinCommand extends HostCommand {
 
   @Mixin private NodeIpFlag nodeIp = new NodeIpFlag();
   @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
+  @Mixin private CloudProviderFlags cloud = new CloudProviderFlags();
+
   @Mixin private ComponentFlags components = new ComponentFlags();
   @Mixin private RegistryFlags registries = new RegistryFlags();
   @Mixin private PhaseFlags phases = new PhaseFlags();
@@ -152,6 +155,7 @@ public final class JoinCommand extends HostCommand {
       return ConfigFileRunner.run(spec, config);
     }
     proxyMode.check();
+    cloud.check();
     registries.check();
     if (controlPlane && isSelected(CommandPhase.CERTS) && !isSelected(CommandPhase.START)) {
       throw usageError(
@@ -175,7 +179,7 @@ public final class JoinCommand extends HostCommand {
         checkMatchesExisting(existing.get());
       }
       return existing.isPresent() && ClusterLocator.hasJoined(existing.get())
-          ? resume(components.applyTo(proxyMode.applyTo(existing.get())), starter)
+          ? resume(cloud.applyTo(components.applyTo(proxyMode.applyTo(existing.get()))), starter)
           : join(directory, starter, printer);
     }
   }
@@ -257,7 +261,9 @@ public final class JoinCommand extends HostCommand {
               .applyTo(worker(directory, network))
               .withArguments(ControlPlaneFlagStore.read(api, controlPlane));
       ClusterSpec planned =
-          components.applyTo(controlPlane ? ControlPlaneJoin.planned(machine, settings) : machine);
+          cloud.applyTo(
+              components.applyTo(
+                  controlPlane ? ControlPlaneJoin.planned(machine, settings) : machine));
       ClusterSpec cluster = machine.withArguments(planned.arguments());
       if (!isSelected(CommandPhase.CERTS)) {
         return starter.runPreflight(planned, false) ? 0 : Main.FAILED;

@@ -6,16 +6,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.configuration.ComponentFlagValidator;
 import kontiki.node.host.configuration.ConfigurableComponent;
+import kontiki.node.host.join.ControlPlaneFlagStore;
 import kontiki.node.host.supervise.ProcessSpec;
 import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.proxy.network.PodNetworkMode;
+import kontiki.node.proxy.network.PodNetworkModeWatcher;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +40,7 @@ class ComponentFlagsTest {
   @Command
   private static final class Up {
     @Mixin ComponentFlags flags = new ComponentFlags();
+    @Mixin CloudProviderFlags cloud = new CloudProviderFlags();
   }
 
   private ClusterSpec cluster() {
@@ -55,6 +64,9 @@ class ComponentFlagsTest {
   @CsvSource({
     "--apiserver-arg=service-account-max-token-expiration=1h, is not supported",
     "--apiserver-arg=enable-admission-plugins=PodNodeSelector, is not implemented",
+    "--kubelet-arg=cloud-provider=aws, use --cloud-provider=external",
+    "--kubelet-arg=provider-id=a b, must not contain spaces",
+    "--controllers-arg=cloud-provider=aws, no in-tree cloud providers",
     "--controllers-arg=controllers=-jobs, not in the list of known controllers"
   })
   void refusesKubernetesFlagBeforeAnythingStarts(String argument, String message) {
@@ -187,5 +199,25 @@ class ComponentFlagsTest {
             "horizontal-pod-autoscaler-sync-period",
             "cluster-dns",
             "upstream-dns");
+  }
+
+  @Test
+  void joiningNodesInheritCloudProviderButNotProviderId() {
+    ClusterSpec cluster =
+        CommandLine.populateCommand(new Up(), "--cloud-provider=external", "--provider-id=fake://1")
+            .cloud
+            .applyTo(cluster());
+    assertThat(command(cluster, "controllers")).contains("--cloud-provider=external");
+    assertThat(command(cluster, "kn1/kubelet"))
+        .contains("--cloud-provider=external", "--provider-id=fake://1");
+    try (ApiClient api = new ApiClient(new MemoryApi(InstantSource.system(), new Random(1)))) {
+      PodNetworkModeWatcher.write(api, PodNetworkMode.CLOUD);
+      ControlPlaneFlagStore.write(api, cluster.arguments());
+      List<String> flag = List.of("cloud-provider=external");
+      assertThat(ControlPlaneFlagStore.read(api, false).byComponent())
+          .isEqualTo(Map.of("kubelet", flag));
+      assertThat(ControlPlaneFlagStore.read(api, true).byComponent())
+          .isEqualTo(Map.of("kubelet", flag, "controllers", flag));
+    }
   }
 }
