@@ -116,6 +116,7 @@ class DevicePluginTest {
   }
 
   @Test
+  @Tag("long")
   void allocationsSurviveRestartsOfKubeletAndPlugin() throws IOException {
     plugin.preferred = List.of("unknown", "b");
     assertThat(run("first", 1)).isEqualTo("b");
