@@ -104,7 +104,7 @@ public final class DeviceManager {
             .orElse(null);
     Plugin plugin = plugins.find(request.resource()).orElse(null);
     if (plugin == null) {
-      requireManualResource(request, allocation);
+      requireNonDeviceResource(request, allocation);
       return ContainerAllocateResponse.getDefaultInstance();
     }
     if (allocation == null
@@ -122,11 +122,11 @@ public final class DeviceManager {
   }
 
   /** Records the result, so that the container can restart while the API server is unreachable. */
-  private void requireManualResource(Request request, @Nullable Allocation previous)
+  private void requireNonDeviceResource(Request request, @Nullable Allocation previous)
       throws IOException {
     if (previous == null
         && node.get()
-            .filter(one -> DeviceResources.isManual(one, request.resource()))
+            .filter(one -> !DeviceResources.names(one).contains(request.resource()))
             .isPresent()) {
       checkpoints.put(request.uid(), request.allocation().build());
     } else if (previous == null || previous.getIdsCount() > 0) {

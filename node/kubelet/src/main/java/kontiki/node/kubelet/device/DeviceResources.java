@@ -37,11 +37,6 @@ public final class DeviceResources {
     return names(node).contains(resource) && !hasCapacity(node, resource);
   }
 
-  /** Returns whether an administrator added the resource, so that it has no devices to allocate. */
-  static boolean isManual(Node node, String resource) {
-    return !names(node).contains(resource) && hasCapacity(node, resource);
-  }
-
   private static boolean hasCapacity(Node node, String resource) {
     Quantity capacity =
         node.getStatus() == null ? null : node.getStatus().getCapacity().get(resource);

@@ -52,7 +52,6 @@ class PodAdmissionManagerTest {
             FakeNode.container()
                 .withNewResources()
                 .addToRequests(resource, new Quantity(amount))
-                .addToLimits(resource, new Quantity(amount))
                 .endResources()
                 .build());
   }
@@ -106,9 +105,8 @@ class PodAdmissionManagerTest {
   void admitsOnlyResourcesThatNodeHas() {
     assertThat(outcome("pages", requesting("hugepages-2Mi", "2Mi")))
         .isEqualTo("OutOfhugepages-2Mi");
-    kubelet.create("early", requesting("example.com/unknown", "1").build());
-    kubelet.await(
-        "early", "waiting", pod -> pod.getStatus().toString().contains("no device plugin"));
+    assertThat(outcome("licensed", requesting("example.com/of-the-cluster", "1")))
+        .isEqualTo("runs");
     nodes.mergePatchStatus(
         KubeletUnderTest.NODE, Map.of("status", Map.of("capacity", Map.of(DONGLE, "3"))));
     assertThat(outcome("first", requesting(DONGLE, "2"))).isEqualTo("runs");
