@@ -14,6 +14,7 @@
     <module>scheduler</module>
     <module>cli</module>
     <module>compose</module>
+    <module>federation</module>
     <module>dashboard</module>
   </modules>
   <profiles>

@@ -18,6 +18,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-cli</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-compose</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-federation</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-dashboard</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>

@@ -178,6 +178,11 @@ public final class CommandTable {
               "compose",
               "Run Compose files and Swarm stacks.",
               "kontiki.orchestrator.compose.ComposeCommand"),
+          new Entry(
+              TOOLS,
+              "federation",
+              "Roll out manifests to several clusters.",
+              "kontiki.orchestrator.federation.FederationCommand"),
           new Entry(TOOLS, "kv", "Work with the key-value store.", "kontiki.kvstore.cli.KvCommand"),
           new Entry(TOOLS, "pki", "Create and verify certificates.", "kontiki.pki.ca.PkiCommand"),
           new Entry(

@@ -72,7 +72,7 @@ public final class KeyRequest {
   }
 
   /** Returns the private key as PEM. */
-  String key() {
+  public String key() {
     return CertificateAuthority.encode(keys);
   }
 

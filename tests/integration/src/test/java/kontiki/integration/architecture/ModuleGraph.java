@@ -66,6 +66,7 @@ final class ModuleGraph {
           module("orchestrator/scheduler", CLIENT + "pki/transport"),
           module("orchestrator/cli", PKI + CLIENT + "orchestrator/logs"),
           module("orchestrator/compose", PKI + CLIENT + "orchestrator/cli"),
+          module("orchestrator/federation", PKI + CLIENT + "orchestrator/cli"),
           module(
               "orchestrator/dashboard",
               PKI + CLIENT + "orchestrator/logs orchestrator/scheduler orchestrator/cli"),

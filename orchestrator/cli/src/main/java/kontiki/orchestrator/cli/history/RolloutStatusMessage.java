@@ -4,14 +4,14 @@ import java.util.Locale;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 
 /** The status of a rollout, with the message that {@code kubectl rollout status} prints. */
-record RolloutStatusMessage(boolean done, String message) {
+public record RolloutStatusMessage(boolean done, String message) {
 
   /**
    * Reads the status of a Deployment, StatefulSet or DaemonSet.
    *
    * @throws IllegalStateException when the rollout has failed or has no status
    */
-  static RolloutStatusMessage of(CtlFetchedObject workload) {
+  public static RolloutStatusMessage of(CtlFetchedObject workload) {
     if (workload.string("spec", "updateStrategy", "type").equals("OnDelete")) {
       throw new IllegalStateException(
           "rollout status is only available for RollingUpdate strategy type");

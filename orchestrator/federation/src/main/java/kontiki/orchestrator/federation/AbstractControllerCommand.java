@@ -1,0 +1,151 @@
+package kontiki.orchestrator.federation;
+
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
+import kontiki.orchestrator.cli.GoDurationConverter;
+import kontiki.orchestrator.cli.KubeconfigOptions;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.client.LeaderElector;
+import kontiki.orchestrator.federation.api.PeriodicController;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Runs a controller while this process is the leader. It outlasts outages of any length. */
+@Command(mixinStandardHelpOptions = true)
+abstract class AbstractControllerCommand implements Callable<Integer> {
+  private static final Logger LOG = LoggerFactory.getLogger(AbstractControllerCommand.class);
+  private static final Duration PASS_TIMEOUT = Duration.ofMinutes(2);
+  private static final LeaderElector.Timing ELECTION =
+      new LeaderElector.Timing(
+          Duration.ofSeconds(30), Duration.ofSeconds(20), Duration.ofSeconds(5));
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private final KubeconfigOptions kubeconfig = new KubeconfigOptions();
+
+  @Option(
+      names = "--interval",
+      paramLabel = "DURATION",
+      converter = GoDurationConverter.class,
+      description = "How often to check for changes (default: 5s).")
+  Duration interval = Duration.ofSeconds(5);
+
+  @Option(
+      names = "--leader-elect",
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description = "Use a Lease, so that only one of several instances is active (default: true).")
+  private boolean elect = true;
+
+  private volatile boolean leading;
+
+  abstract PeriodicController newController(KubeConfig config);
+
+  @Override
+  public final Integer call() throws IOException, InterruptedException {
+    if (interval.toMillis() < 100 || interval.toSeconds() > 600) {
+      throw new ParameterException(spec.commandLine(), "--interval must be between 100ms and 10m");
+    }
+    KubeConfig config = kubeconfig.load();
+    LOG.info("event=started component=federation-{} server={}", spec.name(), config.server());
+    if (elect) {
+      startElection(config);
+    } else {
+      leading = true;
+    }
+    String lastError = "";
+    while (true) {
+      if (leading) {
+        lastError = runUntilError(config, lastError);
+      }
+      Thread.sleep(interval);
+    }
+  }
+
+  /** Returns the error, and logs it unless it repeats the last one. */
+  private String runUntilError(KubeConfig config, String lastError) throws InterruptedException {
+    boolean synced = false;
+    try (PeriodicController controller = newController(config)) {
+      while (leading) {
+        runPass(controller);
+        if (!synced) {
+          LOG.info("event=synced");
+          synced = true;
+        }
+        Thread.sleep(interval);
+      }
+      return "";
+    } catch (ExecutionException | TimeoutException e) {
+      String error = Objects.requireNonNullElse(e.getCause(), e).toString();
+      if (synced || !error.equals(lastError)) {
+        LOG.warn("event=retrying error={}", error);
+      }
+      return error;
+    }
+  }
+
+  /** The timeout covers a link that fails in the middle of a response. */
+  private static void runPass(PeriodicController controller)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    FutureTask<Boolean> pass =
+        new FutureTask<>(() -> {
+          controller.sync();
+          return true;
+        });
+    Thread.startVirtualThread(pass);
+    try {
+      pass.get(PASS_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } finally {
+      pass.cancel(true);
+    }
+  }
+
+  private void startElection(KubeConfig config) {
+    LeaderElector.Listener listener =
+        new LeaderElector.Listener() {
+          @Override
+          public void started() {
+            leading = true;
+          }
+
+          @Override
+          public void stopped() {
+            leading = false;
+          }
+        };
+    LeaderElector elector =
+        new LeaderElector(
+            ApiClient.connect(config).resource(Lease.class).inNamespace("kube-system"),
+            "kontiki-federation-" + spec.name(),
+            UUID.randomUUID().toString(),
+            ELECTION,
+            listener,
+            InstantSource.system(),
+            RandomGenerator.getDefault());
+    Thread.startVirtualThread(elector::run);
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(() -> {
+              leading = false;
+              elector.close();
+              elector.release();
+            }));
+  }
+}
