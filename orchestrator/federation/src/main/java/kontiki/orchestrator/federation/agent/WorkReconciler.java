@@ -89,7 +89,7 @@ public final class WorkReconciler {
         status.add(item.identifier(), apply(item, items));
       }
       if (status.health().isHealthy()) {
-        // Without a history, a removal cannot be told from a restored hub.
+        // Without a history, a removal looks the same as a restored hub.
         if (!work.history().isEmpty()) {
           prune(inventory, items);
         }
