@@ -23,6 +23,7 @@ import kontiki.chaos.fault.PeerProxyNetwork;
 import kontiki.node.host.Main;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.federation.api.ApiKind;
 import kontiki.orchestrator.federation.api.ClusterClient;
@@ -128,7 +129,7 @@ final class FederationCluster implements AutoCloseable {
           api,
           "--advertise-address=127.0.0.1",
           "--endpoint-reconciler-type=none");
-      await("kube-apiserver", () -> client.find(ApiKind.NAMESPACE, "", "default").isPresent());
+      await("kube-apiserver", this::isReady);
       startKubernetes(
           "kube-controller-manager",
           controllers,
@@ -149,6 +150,12 @@ final class FederationCluster implements AutoCloseable {
     await(
         "the cluster " + name,
         () -> client.find(ApiKind.SERVICE_ACCOUNT, "default", "default").isPresent());
+  }
+
+  private boolean isReady() {
+    try (ApiTransport.Answer response = client.connection().open("/readyz", "*/*")) {
+      return response.status() == 200;
+    }
   }
 
   private void startKubernetes(String program, List<String> arguments, String... more)
