@@ -52,6 +52,7 @@ class PodAdmissionManagerTest {
             FakeNode.container()
                 .withNewResources()
                 .addToRequests(resource, new Quantity(amount))
+                .addToLimits(resource, new Quantity(amount))
                 .endResources()
                 .build());
   }
