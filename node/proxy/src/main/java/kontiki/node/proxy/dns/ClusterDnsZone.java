@@ -40,6 +40,9 @@ public final class ClusterDnsZone {
   /** The longest cluster domain under which every valid object name gives a valid DNS name. */
   private static final int MAX_DOMAIN_LENGTH = 58;
 
+  /** The domain of imported Services (KEP-1645). */
+  private static final DnsName CLUSTER_SET = DnsName.of("clusterset.local");
+
   private static final int WEIGHT = 100;
 
   /** The maximum number of SRV records for a Service's own name. No DNS message can hold more. */
@@ -73,11 +76,19 @@ public final class ClusterDnsZone {
   }
 
   private final Config config;
+  private final Optional<ClusterDnsZone> clusterSet;
   private final Map<String, Map<String, ServiceDnsInfo>> namespaces = new HashMap<>();
   private final Map<InetAddress, List<ServiceDnsInfo>> byAddress = new HashMap<>();
 
   public ClusterDnsZone(Config config, Collection<ServiceDnsInfo> services) {
     this.config = config;
+    List<ServiceDnsInfo> imports =
+        services.stream().flatMap(service -> service.imported().stream()).toList();
+    this.clusterSet =
+        imports.isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                new ClusterDnsZone(new Config(CLUSTER_SET, config.server(), List.of()), imports));
     for (ServiceDnsInfo service : services) {
       namespaces
           .computeIfAbsent(service.namespace(), absent -> new HashMap<>())
@@ -112,12 +123,28 @@ public final class ClusterDnsZone {
   /** Returns the response to a query of class IN, or empty if the name is outside the zone. */
   public Optional<DnsResponse> lookup(DnsName queryName, int type) {
     DnsName name = queryName.toLowerCase();
-    if (name.isIn(config.domain())) {
+    if (zoneOf(name).isPresent()) {
       return Optional.of(resolve(queryName, type));
     }
     return ReverseDnsNames.address(name)
         .filter(address -> byAddress.containsKey(address) || isClusterAddress(address))
         .map(address -> reverse(queryName, type, address));
+  }
+
+  /**
+   * Other clusterset.local names are forwarded, so that imports affect only their own namespace.
+   */
+  private Optional<ClusterDnsZone> zoneOf(DnsName name) {
+    return clusterSet
+        .filter(zone -> zone.hasNamespaceOf(name))
+        .or(() -> name.isIn(config.domain()) ? Optional.of(this) : Optional.empty());
+  }
+
+  private boolean hasNamespaceOf(DnsName name) {
+    DnsName services = config.domain().child("svc");
+    return name.isIn(services)
+        && !name.equals(services)
+        && namespaces.containsKey(name.relativeTo(services).getLast());
   }
 
   private boolean isClusterAddress(InetAddress address) {
@@ -140,19 +167,20 @@ public final class ClusterDnsZone {
     DnsName owner = queryName;
     while (answers.size() <= MAX_CNAME_CHAIN) {
       DnsName name = owner.toLowerCase();
-      if (!name.isIn(config.domain())) {
+      ClusterDnsZone zone = zoneOf(name).orElse(null);
+      if (zone == null) {
         return new DnsResponse(Code.NOERROR, answers, List.of(), List.of(), Optional.of(owner));
       }
-      Optional<List<DnsRecordData>> data = data(name.relativeTo(config.domain()), type);
+      Optional<List<DnsRecordData>> data = zone.data(name.relativeTo(zone.config.domain()), type);
       List<DnsRecord> found = matching(owner, data.orElse(List.of()), type);
       answers.addAll(found);
       if (found.isEmpty()) {
         Code code = data.isEmpty() ? Code.NXDOMAIN : Code.NOERROR;
-        return negative(code, answers, config.domain());
+        return negative(code, answers, zone.config.domain());
       }
       if (type == DnsRecordData.ANY || !(found.getFirst().data() instanceof Cname alias)) {
         return new DnsResponse(
-            Code.NOERROR, answers, List.of(), additionalRecords(found), Optional.empty());
+            Code.NOERROR, answers, List.of(), zone.additionalRecords(found), Optional.empty());
       }
       if (type == DnsRecordData.CNAME) {
         return new DnsResponse(Code.NOERROR, answers, List.of(), List.of(), Optional.empty());
@@ -263,7 +291,10 @@ public final class ClusterDnsZone {
               ? serviceRecords(service).map(_ -> allSrvRecords(service))
               : serviceRecords(service);
       case 1 -> lookupServiceChild(service, below.getFirst());
-      case 2 -> lookupPort(service, below.getFirst(), below.getLast());
+      case 2 ->
+          below.getFirst().startsWith("_")
+              ? lookupPort(service, below.getFirst(), below.getLast())
+              : lookupServiceChild(service, String.join(".", below));
       default -> Optional.empty();
     };
   }
@@ -287,7 +318,7 @@ public final class ClusterDnsZone {
     Stream<DnsRecordData> all =
         service.isHeadless()
             ? service.hosts().stream()
-                .flatMap(host -> srvRecords(host.ports(), nameOf(service).child(host.hostname())))
+                .flatMap(host -> srvRecords(host.ports(), nameOf(service, host)))
             : srvRecords(service.ports(), nameOf(service));
     return all.distinct().limit(MAX_RECORDS).toList();
   }
@@ -308,6 +339,10 @@ public final class ClusterDnsZone {
       boolean exists =
           ports(service).anyMatch(port -> !port.name().isEmpty() && isProtocol(port, label));
       return exists ? Optional.of(List.of()) : Optional.empty();
+    }
+    String clusterSuffix = "." + label;
+    if (service.hosts().stream().anyMatch(host -> host.hostname().endsWith(clusterSuffix))) {
+      return Optional.of(List.of());
     }
     return nonEmpty(
         service.hosts().stream()
@@ -334,8 +369,7 @@ public final class ClusterDnsZone {
     }
     return nonEmpty(
         service.hosts().stream()
-            .flatMap(host ->
-                srvRecords(host.ports(), name, protocol, nameOf(service).child(host.hostname())))
+            .flatMap(host -> srvRecords(host.ports(), name, protocol, nameOf(service, host)))
             .distinct());
   }
 
@@ -349,6 +383,10 @@ public final class ClusterDnsZone {
 
   private DnsName nameOf(ServiceDnsInfo service) {
     return config.domain().child(service.name(), service.namespace(), "svc");
+  }
+
+  private DnsName nameOf(ServiceDnsInfo service, Host host) {
+    return nameOf(service).child(host.hostname().split("\\.", -1));
   }
 
   /** Returns PTR records: the Service name for a ClusterIP, or one per Service for an endpoint. */
@@ -365,7 +403,7 @@ public final class ClusterDnsZone {
             .flatMap(service ->
                 service.hosts().stream()
                     .filter(host -> host.address().equals(address))
-                    .map(host -> nameOf(service).child(host.hostname())))
+                    .map(host -> nameOf(service, host)))
             .distinct()
             .<DnsRecordData>map(Ptr::new)
             .toList()

@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param externalName the target of an ExternalName Service
  * @param hosts the endpoints to publish
  * @param created the Service's creation time, as a string that sorts chronologically
+ * @param imported the data for {@code clusterset.local}, if the Service backs a ServiceImport
  */
 public record ServiceDnsInfo(
     String namespace,
@@ -19,7 +20,8 @@ public record ServiceDnsInfo(
     Optional<DnsName> externalName,
     List<Port> ports,
     List<Host> hosts,
-    String created) {
+    String created,
+    Optional<ServiceDnsInfo> imported) {
 
   /** A port. Unnamed ports have no SRV name of their own. */
   public record Port(String name, String protocol, int number) {}
@@ -27,6 +29,7 @@ public record ServiceDnsInfo(
   /**
    * An endpoint and the ports that it listens on.
    *
+   * @param hostname one label, or {@code HOST.CLUSTER} in {@code clusterset.local}
    * @param isPod whether the EndpointSlice controller found a pod of the namespace at the address
    */
   public record Host(String hostname, InetAddress address, List<Port> ports, boolean isPod) {}
@@ -39,7 +42,7 @@ public record ServiceDnsInfo(
       Optional<DnsName> externalName,
       List<Port> ports,
       List<Host> hosts) {
-    this(namespace, name, addresses, externalName, ports, hosts, "");
+    this(namespace, name, addresses, externalName, ports, hosts, "", Optional.empty());
   }
 
   public ServiceDnsInfo {

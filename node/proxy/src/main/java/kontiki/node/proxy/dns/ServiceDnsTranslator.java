@@ -1,5 +1,6 @@
 package kontiki.node.proxy.dns;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
@@ -32,6 +33,8 @@ public final class ServiceDnsTranslator {
   private static final Pattern HOSTNAME = Pattern.compile("[A-Za-z0-9-]{1,63}");
   private static final Pattern EXTERNAL_NAME = Pattern.compile("[A-Za-z0-9_.-]+");
 
+  private static final String IMPORT_NAME = "multicluster.kubernetes.io/service-name";
+  private static final String SOURCE_CLUSTER = "multicluster.kubernetes.io/source-cluster";
   private static final String MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
   private static final String SLICE_CONTROLLER = "endpointslice-controller.k8s.io";
 
@@ -102,6 +105,16 @@ public final class ServiceDnsTranslator {
                   + MAX_SLICE_PORTS
                   + " ports of a headless Service get SRV records"));
     }
+    Optional<ServiceDnsInfo> imported =
+        dnsLabel(service, IMPORT_NAME)
+            .map(importName ->
+                new ServiceDnsInfo(
+                    namespace,
+                    importName,
+                    addresses,
+                    Optional.empty(),
+                    ports,
+                    addresses.isEmpty() ? importedHosts(slices) : List.of()));
     return new ServiceDnsInfo(
         namespace,
         name,
@@ -109,7 +122,26 @@ public final class ServiceDnsTranslator {
         Optional.empty(),
         ports,
         hosts,
-        ProxyConflictAgeOrder.created(service));
+        ProxyConflictAgeOrder.created(service),
+        imported);
+  }
+
+  /** Names each endpoint HOST.CLUSTER, because hostnames are unique only within a cluster. */
+  private static List<Host> importedHosts(List<EndpointSlice> slices) {
+    return slices.stream()
+        .flatMap(slice -> {
+          String suffix = dnsLabel(slice, SOURCE_CLUSTER).map(cluster -> "." + cluster).orElse("");
+          return hosts(slice, false)
+              .map(host -> new Host(host.hostname() + suffix, host.address(), host.ports(), false));
+        })
+        .limit(MAX_HOSTS)
+        .toList();
+  }
+
+  /** Returns the value of an object's label if it is a valid DNS label. */
+  private static Optional<String> dnsLabel(HasMetadata object, String key) {
+    return Optional.ofNullable(LabelSelectors.labels(object).get(key))
+        .filter(value -> Names.dnsLabel(value).isEmpty());
   }
 
   private static <T> List<T> list(@Nullable List<T> list) {

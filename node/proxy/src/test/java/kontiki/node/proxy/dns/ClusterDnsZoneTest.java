@@ -269,7 +269,14 @@ class ClusterDnsZoneTest {
   private static ServiceDnsInfo claiming(String namespace, String created, boolean isPod) {
     Host host = new Host("h", DnsFixtures.address("10.244.1.5"), List.of(), isPod);
     return new ServiceDnsInfo(
-        namespace, "s", List.of(), Optional.empty(), List.of(), List.of(host), created);
+        namespace,
+        "s",
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        List.of(host),
+        created,
+        Optional.empty());
   }
 
   @Test
