@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
       FederationTokenCommand.class,
       FederationJoinCommand.class,
       FederationAgentCommand.class,
+      FederationServicesCommand.class,
       FederationClustersCommand.class,
       FederationDiffCommand.class,
       FederationApplyCommand.class,

@@ -22,11 +22,19 @@ public final class FederationInstaller {
   private FederationInstaller() {}
 
   public static void installHub(ClusterClient hub) throws IOException, InterruptedException {
-    install(hub, List.of(ApiKind.CLUSTER_PROFILE, ApiKind.WORK, ApiKind.MANIFEST_SET));
+    install(
+        hub,
+        List.of(
+            ApiKind.CLUSTER_PROFILE, ApiKind.WORK, ApiKind.MANIFEST_SET, ApiKind.SERVICE_REPORT));
   }
 
   public static void installMember(ClusterClient member) throws IOException, InterruptedException {
     install(member, List.of(ApiKind.APPLIED_WORK));
+  }
+
+  public static void installServices(ClusterClient member)
+      throws IOException, InterruptedException {
+    install(member, List.of(ApiKind.SERVICE_EXPORT, ApiKind.SERVICE_IMPORT));
   }
 
   private static void install(ClusterClient client, List<ApiKind> kinds)
@@ -39,7 +47,8 @@ public final class FederationInstaller {
     }
     for (ApiKind kind : kinds) {
       JsonObject crd = crd(kind.resource(), child(versions, kind.resource().kind()));
-      if (kind == ApiKind.MANIFEST_SET || client.find(ApiKind.CRD, "", name(crd)).isEmpty()) {
+      if (kind.resource().group().equals(FederationNames.GROUP)
+          || client.find(ApiKind.CRD, "", name(crd)).isEmpty()) {
         client.apply(ApiKind.CRD, crd);
       }
       for (int polls = 0;
@@ -61,6 +70,9 @@ public final class FederationInstaller {
     JsonObject schema =
         JsonObject.of("type", "object", "required", JsonArray.of("spec"))
             .put("properties", JsonObject.of("spec", source.get("spec"), "status", status));
+    if (source.bool("optionalSpec")) {
+      schema.remove("required");
+    }
     JsonObject version =
         JsonObject.of("name", resource.version(), "served", true, "storage", true)
             .put("subresources", JsonObject.of("status", new JsonObject()))
@@ -70,6 +82,9 @@ public final class FederationInstaller {
         JsonObject.of("group", resource.group(), "versions", JsonArray.of(version))
             .put("scope", resource.namespaced() ? "Namespaced" : "Cluster")
             .put("names", JsonObject.of("kind", resource.kind(), "plural", resource.plural()));
+    for (String older : source.strings("olderVersions")) {
+      spec.ensureList("versions").add(version.deepCopy().put("name", older).put("storage", false));
+    }
     return ApiKind.CRD.newObject("", resource.plural() + "." + resource.group()).put("spec", spec);
   }
 }

@@ -1,6 +1,8 @@
 package kontiki.orchestrator.federation.api;
 
 import java.time.Instant;
+import java.util.List;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 
@@ -24,6 +26,18 @@ public record StatusCondition(String type, String status, String reason, String 
         .filter(condition -> type.equals(condition.string("type")))
         .findFirst()
         .orElseGet(JsonObject::new);
+  }
+
+  /** Returns a status for an object that has only these conditions. */
+  public static JsonObject toStatus(
+      List<StatusCondition> conditions, JsonObject object, Instant now) {
+    JsonArray list = new JsonArray();
+    for (StatusCondition condition : conditions) {
+      list.add(
+          condition.toJson(
+              ObjectFields.child(object, "status"), ObjectFields.generation(object), now));
+    }
+    return JsonObject.of("conditions", list);
   }
 
   /** Keeps the previous transition time if the condition's status is unchanged. */

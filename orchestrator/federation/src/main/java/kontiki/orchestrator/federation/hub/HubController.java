@@ -33,6 +33,7 @@ public final class HubController implements PeriodicController {
   private final ClusterClient hub;
   private final InstantSource clock;
   private final HeartbeatMonitor heartbeats = new HeartbeatMonitor();
+  private final ServiceReportController services = new ServiceReportController();
   private boolean installed;
 
   public HubController(KubeConfig config, InstantSource clock) {
@@ -57,6 +58,10 @@ public final class HubController implements PeriodicController {
     forEach(
         profiles,
         profile -> updateConditions(profile, members.get(profiles.indexOf(profile)), profiles));
+
+    forEach(
+        services.changedReports(hub, profiles, clock.instant()),
+        report -> hub.save(ApiKind.SERVICE_REPORT, report));
 
     // Read the Works first. If another process updates one from a newer spec, our write conflicts.
     List<JsonObject> works = hub.poll(ApiKind.WORK, "", FederationNames.SET_LABEL);

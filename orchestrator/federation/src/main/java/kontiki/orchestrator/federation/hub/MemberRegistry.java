@@ -11,6 +11,7 @@ import static kontiki.orchestrator.federation.api.ObjectFields.text;
 import static kontiki.orchestrator.federation.api.ObjectFields.uid;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import kontiki.orchestrator.federation.api.ApiKind;
 import kontiki.orchestrator.federation.api.ClusterClient;
 import kontiki.orchestrator.federation.api.FederationNames;
 import kontiki.orchestrator.federation.api.JoinToken;
+import kontiki.orchestrator.federation.api.ServiceReport;
 
 /** Creates and deletes what the hub has for each member: a ClusterProfile, a namespace and RBAC. */
 public final class MemberRegistry {
@@ -68,6 +70,7 @@ public final class MemberRegistry {
     JsonObject lease = ApiKind.LEASE.newObject(namespace, AGENT);
     putLabel(lease, FederationNames.CLUSTER_LABEL, cluster);
     hub.apply(ApiKind.LEASE, lease);
+    ServiceReportController.register(hub, cluster);
     authorize(cluster, annotation(stored, USER_ANNOTATION));
   }
 
@@ -107,11 +110,15 @@ public final class MemberRegistry {
         subjects,
         rule(ApiKind.WORK, "", "get", "list", "watch"),
         rule(ApiKind.WORK, "/status", "patch", "update"),
-        rule(ApiKind.LEASE, "", "patch").put("resourceNames", JsonArray.of(AGENT)));
+        rule(ApiKind.LEASE, "", "patch")
+            .put("resourceNames", JsonArray.of(AGENT, ServiceReport.LEASE)));
     grant(
         NAMESPACE,
         namespace,
         subjects,
+        rule(ApiKind.SERVICE_REPORT, "", "get", "list"),
+        rule(ApiKind.SERVICE_REPORT, "/status", "patch")
+            .put("resourceNames", JsonArray.of(cluster)),
         rule(ApiKind.CLUSTER_PROFILE, "/status", "patch")
             .put("resourceNames", JsonArray.of(cluster)));
 
@@ -132,6 +139,7 @@ public final class MemberRegistry {
     delete(ApiKind.ROLE_BINDING, namespace, AGENT);
     delete(ApiKind.ROLE_BINDING, NAMESPACE, namespace);
     delete(ApiKind.ROLE, NAMESPACE, namespace);
+    ServiceReportController.withdraw(hub, cluster, Instant.now());
     boolean hadProfile = delete(ApiKind.CLUSTER_PROFILE, NAMESPACE, cluster);
     return delete(ApiKind.NAMESPACE, "", namespace) || hadProfile;
   }

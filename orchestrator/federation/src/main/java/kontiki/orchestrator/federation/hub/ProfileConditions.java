@@ -60,7 +60,7 @@ public final class ProfileConditions {
             "pod CIDRs overlap with " + String.join(", ", overlapping));
   }
 
-  private static boolean overlaps(String cidr, List<String> others) {
+  static boolean overlaps(String cidr, List<String> others) {
     return others.stream()
         .anyMatch(other -> IpAddresses.isWithin(cidr, other) || IpAddresses.isWithin(other, cidr));
   }

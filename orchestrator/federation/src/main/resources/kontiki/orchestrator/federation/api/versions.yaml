@@ -1,4 +1,4 @@
-# The schema and printer columns of each CRD. The first three kinds are defined by SIG Multicluster. Their schemas here are
+# The schema and printer columns of each CRD. The first five kinds are defined by SIG Multicluster. Their schemas here are
 # minimal, and are used only if the published CRDs are not installed.
 ClusterProfile:
   columns:
@@ -31,6 +31,37 @@ AppliedWork:
     type: object
     required: [workName, workNamespace]
     properties: {workName: {type: string}, workNamespace: {type: string}}
+ServiceExport:
+  olderVersions: [v1alpha1]
+  optionalSpec: true
+  columns:
+    - {name: Valid, type: string, jsonPath: '.status.conditions[?(@.type=="Valid")].reason'}
+    - {name: State, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].reason'}
+    - {name: Conflict, type: string, jsonPath: '.status.conditions[?(@.type=="Conflict")].reason'}
+  spec:
+    type: object
+    properties:
+      exportedLabels: {type: object, additionalProperties: {type: string}}
+      exportedAnnotations: {type: object, additionalProperties: {type: string}}
+ServiceImport:
+  olderVersions: [v1alpha1]
+  columns:
+    - {name: Type, type: string, jsonPath: .spec.type}
+    - {name: IP, type: string, jsonPath: '.spec.ips[0]'}
+    - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status'}
+    - {name: Endpoints, type: string, jsonPath: '.status.conditions[?(@.type=="EndpointsValid")].reason'}
+  spec: {type: object, x-kubernetes-preserve-unknown-fields: true}
+ServiceReport:
+  columns:
+    - {name: Pod CIDRs, type: string, jsonPath: .spec.podCIDRs}
+    - {name: Overlaps With, type: string, jsonPath: .spec.overlapsWith}
+    - {name: Stale, type: boolean, jsonPath: .spec.stale}
+  spec:
+    type: object
+    properties:
+      podCIDRs: {type: array, items: {type: string}, description: The CIDRs that the member's endpoints must be in.}
+      overlapsWith: {type: array, items: {type: string}, description: The members that already use this member's pod CIDRs.}
+      stale: {type: boolean, description: Whether the member has stopped sending heartbeats.}
 ManifestSet:
   columns:
     - {name: Revision, type: integer, jsonPath: .status.observedGeneration}
