@@ -53,7 +53,7 @@ class LocalCertificateRenewerTest {
     pki = PkiDirectory.create(spec.layout().pki(), PLAN, clock);
     KubeConfig others = KubeConfig.of("work", "work", "https://work:6443", "ca", "cert", "key");
     others.write(config);
-    new UserKubeconfig(config).merge(admin());
+    new UserKubeconfig(config).merge(admin(), List.of());
     KubeConfig.load(config).withCurrentContext("work").write(config);
   }
 
