@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
@@ -33,7 +34,7 @@ class RenewedKubeconfigTest {
         new ClusterUpSequence(spec, new StepPrinter(new PrintWriter(Writer.nullWriter())));
     PkiDirectory pki = bringup.prepareCredentials();
     KubeconfigGenerator kubeconfigs = new KubeconfigGenerator(pki, spec.network());
-    new UserKubeconfig(file).merge(kubeconfigs.admin());
+    new UserKubeconfig(file).merge(kubeconfigs.admin(), List.of());
     Connection before = KubeConfig.load(file).connection();
 
     assertThat(bringup.renewCertificates()).isFalse();
