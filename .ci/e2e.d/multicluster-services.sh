@@ -25,7 +25,7 @@ start_cluster_set() {
   on_laptop sh -ec 'mkdir -p /var/lib/home; mount --make-rshared /'
   check 'up --name east' laptop_kontiki up --yes --isolated --name east
   check 'up --name west' laptop_kontiki up --yes --isolated --name west --nodes 2
-  check 'the pods of west avoid the node that the route points to' in_context kontiki-west cordon west-kn1
+  check 'the pods of west avoid the node that the route points to' on_laptop "$kubectl" --context kontiki-west cordon west-kn1
   start_federation_process hub east
   for member in east west; do
     laptop_kontiki federation token $member --context kontiki-east >"$work/laptop/token"

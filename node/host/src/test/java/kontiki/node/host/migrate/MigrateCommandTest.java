@@ -197,7 +197,7 @@ class MigrateCommandTest {
         protobuf(
             """
             {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: p},
-             spec: {hostUsers: false, containers: [{name: c, resources: {limits: {a.example/gpu: "1"}}}]}}
+             spec: {hostUsers: false, containers: [{name: c, resources: {limits: {hugepages-2Mi: 2Mi}}}]}}
             """));
 
     assertThat(migrate(0, "--check"))
@@ -205,7 +205,7 @@ class MigrateCommandTest {
             "1  pods",
             "1  /registry/ranges/",
             "Pod default/p: on a Kontiki node, hostUsers",
-            "needs a.example/gpu");
+            "needs hugepages-2Mi");
     assertThat(target.root()).doesNotExist();
   }
 
