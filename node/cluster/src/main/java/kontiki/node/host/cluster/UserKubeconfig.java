@@ -185,7 +185,8 @@ public final class UserKubeconfig {
 
   /** Returns whether the entries still match the backup, ignoring the current context. */
   private boolean sameEntries(KubeConfig remaining) throws IOException {
-    KubeConfig old = load(backup());
+    // A merge also adds the sections that the original lacks.
+    KubeConfig old = load(backup()).merge(KubeConfig.empty());
     return remaining.withCurrentContext("").yaml().equals(old.withCurrentContext("").yaml());
   }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UserKubeconfigTest {
 
@@ -65,6 +66,26 @@ class UserKubeconfigTest {
     assertThat(directory.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
     new UserKubeconfig(file).remove("kontiki", List.of());
     assertThat(Files.readString(file)).isEqualTo(OTHERS);
+    assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "# nothing yet\n",
+        "kind: Config\n",
+        "clusters: null\ncontexts: null\nusers: null\n",
+        "clusters: []\ncontexts: []\nusers: []\n"
+      })
+  void restoresFileWithoutEntries(String original) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, original);
+
+    new UserKubeconfig(file).merge(ADDED, List.of());
+    new UserKubeconfig(file).remove("kontiki", List.of());
+
+    assertThat(Files.readString(file)).isEqualTo(original);
     assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
   }
 

@@ -1,6 +1,7 @@
 package kontiki.pki.ca.internal.files;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +36,11 @@ public final class KubeconfigDocument {
 
   public static String yaml(Map<String, Object> document) {
     DumpSettings settings = DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).build();
-    return new Dump(settings).dumpToString(document);
+    // Empty lists are often one shared object, which would be written with an anchor and aliases.
+    Map<String, Object> unshared = new LinkedHashMap<>(document);
+    unshared.replaceAll(
+        (_, value) -> value instanceof List<?> list ? new ArrayList<>(list) : value);
+    return new Dump(settings).dumpToString(unshared);
   }
 
   private static Map<String, Object> pair(String key1, Object value1, String key2, Object value2) {
