@@ -18,7 +18,6 @@ import kontiki.node.proxy.dns.DnsRecordData.Srv;
 import kontiki.node.proxy.dns.DnsRecordData.Text;
 import kontiki.node.proxy.dns.DnsResponse.Code;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Host;
-import kontiki.node.proxy.dns.ServiceDnsInfo.Port;
 
 /**
  * A snapshot of the cluster's DNS zone, following "Kubernetes DNS-Based Service Discovery" 1.1.0.
@@ -43,16 +42,8 @@ public final class ClusterDnsZone {
   /** The domain of imported Services (KEP-1645). */
   private static final DnsName CLUSTER_SET = DnsName.of("clusterset.local");
 
-  private static final int WEIGHT = 100;
-
-  /** The maximum number of SRV records for a Service's own name. No DNS message can hold more. */
-  private static final int MAX_RECORDS = 4096;
-
   /** The maximum number of Services that give one address a PTR record. */
   private static final int MAX_REVERSE_SERVICES = 32;
-
-  /** The SRV data of an endpoint without ports. */
-  private static final List<Port> NO_PORTS = List.of(new Port("", "", 0));
 
   private static final Comparator<ServiceDnsInfo> OLDEST_FIRST =
       Comparator.comparing(ServiceDnsInfo::created).thenComparing(ServiceDnsInfo::namespace);
@@ -76,12 +67,14 @@ public final class ClusterDnsZone {
   }
 
   private final Config config;
+  private final ServiceDnsRecords serviceRecords;
   private final Optional<ClusterDnsZone> clusterSet;
   private final Map<String, Map<String, ServiceDnsInfo>> namespaces = new HashMap<>();
   private final Map<InetAddress, List<ServiceDnsInfo>> byAddress = new HashMap<>();
 
   public ClusterDnsZone(Config config, Collection<ServiceDnsInfo> services) {
     this.config = config;
+    this.serviceRecords = new ServiceDnsRecords(config.domain());
     List<ServiceDnsInfo> imports =
         services.stream().flatMap(service -> service.imported().stream()).toList();
     this.clusterSet =
@@ -285,108 +278,7 @@ public final class ClusterDnsZone {
       return Optional.empty();
     }
     List<String> below = labels.subList(0, labels.size() - 2);
-    return switch (below.size()) {
-      case 0 ->
-          type == DnsRecordData.SRV && service.externalName().isEmpty()
-              ? serviceRecords(service).map(_ -> allSrvRecords(service))
-              : serviceRecords(service);
-      case 1 -> lookupServiceChild(service, below.getFirst());
-      case 2 ->
-          below.getFirst().startsWith("_")
-              ? lookupPort(service, below.getFirst(), below.getLast())
-              : lookupServiceChild(service, String.join(".", below));
-      default -> Optional.empty();
-    };
-  }
-
-  private static Optional<List<DnsRecordData>> serviceRecords(ServiceDnsInfo service) {
-    if (service.externalName().isPresent()) {
-      return Optional.of(List.of(new Cname(service.externalName().get())));
-    }
-    Stream<InetAddress> addresses =
-        service.isHeadless()
-            ? service.hosts().stream().map(Host::address).distinct()
-            : service.addresses().stream();
-    return nonEmpty(addresses.map(Address::new));
-  }
-
-  /**
-   * Returns SRV records for every port, named or not, of the Service or of each endpoint of a
-   * headless Service.
-   */
-  private List<DnsRecordData> allSrvRecords(ServiceDnsInfo service) {
-    Stream<DnsRecordData> all =
-        service.isHeadless()
-            ? service.hosts().stream()
-                .flatMap(host -> srvRecords(host.ports(), nameOf(service, host)))
-            : srvRecords(service.ports(), nameOf(service));
-    return all.distinct().limit(MAX_RECORDS).toList();
-  }
-
-  private static Stream<DnsRecordData> srvRecords(List<Port> ports, DnsName target) {
-    return (ports.isEmpty() ? NO_PORTS : ports)
-        .stream().map(port -> new Srv(0, WEIGHT, port.number(), target));
-  }
-
-  /** Returns the records, or empty (no such name) if there are none. */
-  private static Optional<List<DnsRecordData>> nonEmpty(Stream<? extends DnsRecordData> records) {
-    List<DnsRecordData> all = records.<DnsRecordData>map(one -> one).toList();
-    return all.isEmpty() ? Optional.empty() : Optional.of(all);
-  }
-
-  private Optional<List<DnsRecordData>> lookupServiceChild(ServiceDnsInfo service, String label) {
-    if (label.startsWith("_")) {
-      boolean exists =
-          ports(service).anyMatch(port -> !port.name().isEmpty() && isProtocol(port, label));
-      return exists ? Optional.of(List.of()) : Optional.empty();
-    }
-    String clusterSuffix = "." + label;
-    if (service.hosts().stream().anyMatch(host -> host.hostname().endsWith(clusterSuffix))) {
-      return Optional.of(List.of());
-    }
-    return nonEmpty(
-        service.hosts().stream()
-            .filter(host -> host.hostname().equals(label))
-            .map(Host::address)
-            .distinct()
-            .map(Address::new));
-  }
-
-  private static Stream<Port> ports(ServiceDnsInfo service) {
-    return service.isHeadless()
-        ? service.hosts().stream().flatMap(host -> host.ports().stream())
-        : service.ports().stream();
-  }
-
-  private static boolean isProtocol(Port port, String label) {
-    return label.equals("_" + port.protocol());
-  }
-
-  private Optional<List<DnsRecordData>> lookupPort(
-      ServiceDnsInfo service, String name, String protocol) {
-    if (!service.isHeadless()) {
-      return nonEmpty(srvRecords(service.ports(), name, protocol, nameOf(service)));
-    }
-    return nonEmpty(
-        service.hosts().stream()
-            .flatMap(host -> srvRecords(host.ports(), name, protocol, nameOf(service, host)))
-            .distinct());
-  }
-
-  private static Stream<DnsRecordData> srvRecords(
-      List<Port> ports, String name, String protocol, DnsName target) {
-    return ports.stream()
-        .filter(port -> !port.name().isEmpty())
-        .filter(port -> name.equals("_" + port.name()) && isProtocol(port, protocol))
-        .map(port -> new Srv(0, WEIGHT, port.number(), target));
-  }
-
-  private DnsName nameOf(ServiceDnsInfo service) {
-    return config.domain().child(service.name(), service.namespace(), "svc");
-  }
-
-  private DnsName nameOf(ServiceDnsInfo service, Host host) {
-    return nameOf(service).child(host.hostname().split("\\.", -1));
+    return serviceRecords.lookup(service, below, type);
   }
 
   /** Returns PTR records: the Service name for a ClusterIP, or one per Service for an endpoint. */
@@ -395,7 +287,7 @@ public final class ClusterDnsZone {
     List<DnsRecordData> clusterIpRecords =
         owners.stream()
             .filter(service -> service.addresses().contains(address))
-            .<DnsRecordData>map(service -> new Ptr(nameOf(service)))
+            .<DnsRecordData>map(service -> new Ptr(serviceRecords.nameOf(service)))
             .distinct()
             .toList();
     return clusterIpRecords.isEmpty()
@@ -403,7 +295,7 @@ public final class ClusterDnsZone {
             .flatMap(service ->
                 service.hosts().stream()
                     .filter(host -> host.address().equals(address))
-                    .map(host -> nameOf(service, host)))
+                    .map(host -> serviceRecords.nameOf(service, host)))
             .distinct()
             .<DnsRecordData>map(Ptr::new)
             .toList()
