@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -15,9 +16,11 @@ import java.util.random.RandomGenerator;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElector;
 import kontiki.orchestrator.federation.api.PeriodicController;
+import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -54,7 +57,7 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
       description = "Use a Lease, so that only one of several instances is active (default: true).")
   private boolean elect = true;
 
-  private volatile boolean leading;
+  @Mixin private final HealthFlags healthFlags = new HealthFlags();
 
   abstract PeriodicController newController(KubeConfig config);
 
@@ -65,26 +68,31 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
     }
     KubeConfig config = kubeconfig.load();
     LOG.info("event=started component=federation-{} server={}", spec.name(), config.server());
+    ControllerStatus status = new ControllerStatus(spec.name());
+    MetricsRegistry metrics = new MetricsRegistry().add(status::writeMetrics);
+    var _ = healthFlags.serve(status.health(), Map.of("/metrics", metrics::respond));
     if (elect) {
-      startElection(config);
+      startElection(config, status);
     } else {
-      leading = true;
+      status.setLeading(true);
     }
     String lastError = "";
     while (true) {
-      if (leading) {
-        lastError = runUntilError(config, lastError);
+      if (status.isLeading()) {
+        lastError = runUntilError(config, status, lastError);
       }
       Thread.sleep(interval);
     }
   }
 
   /** Returns the error, and logs it unless it repeats the last one. */
-  private String runUntilError(KubeConfig config, String lastError) throws InterruptedException {
+  private String runUntilError(KubeConfig config, ControllerStatus status, String lastError)
+      throws InterruptedException {
     boolean synced = false;
     try (PeriodicController controller = newController(config)) {
-      while (leading) {
+      while (status.isLeading()) {
         runPass(controller);
+        status.recordSuccess(InstantSource.system().instant());
         if (!synced) {
           LOG.info("event=synced");
           synced = true;
@@ -94,6 +102,7 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
       return "";
     } catch (ExecutionException | TimeoutException e) {
       String error = Objects.requireNonNullElse(e.getCause(), e).toString();
+      status.recordFailure(error);
       if (synced || !error.equals(lastError)) {
         LOG.warn("event=retrying error={}", error);
       }
@@ -117,17 +126,17 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
     }
   }
 
-  private void startElection(KubeConfig config) {
+  private void startElection(KubeConfig config, ControllerStatus status) {
     LeaderElector.Listener listener =
         new LeaderElector.Listener() {
           @Override
           public void started() {
-            leading = true;
+            status.setLeading(true);
           }
 
           @Override
           public void stopped() {
-            leading = false;
+            status.setLeading(false);
           }
         };
     LeaderElector elector =
@@ -143,7 +152,7 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(() -> {
-              leading = false;
+              status.setLeading(false);
               elector.close();
               elector.release();
             }));

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import kontiki.chaos.fault.PeerProxyNetwork;
@@ -35,16 +34,14 @@ import kontiki.pki.ca.PkiDirectory;
 final class FederationCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final CountDownLatch NEVER = new CountDownLatch(1);
-  private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(Integer.getInteger("federation.firstPort", 0));
 
   final String name;
   final Path directory;
-  final int port = freePort();
+  final int port = PeerProxyNetwork.freePort();
   final KubeConfig config;
   final ClusterClient client;
 
-  private final int storePort = freePort();
+  private final int storePort = PeerProxyNetwork.freePort();
   private final PkiDirectory pki;
   private final Optional<Path> kubernetes;
   private final String kubeconfigFlag;
@@ -74,10 +71,6 @@ final class FederationCluster implements AutoCloseable {
     config.write(directory.resolve("kubeconfig"));
     kubeconfigFlag = "--kubeconfig=" + directory.resolve("kubeconfig");
     client = new ClusterClient(config);
-  }
-
-  private static int freePort() throws IOException {
-    return NEXT_PORT.get() == 0 ? PeerProxyNetwork.freePort() : NEXT_PORT.getAndIncrement();
   }
 
   /** Waits for a condition, also while an API server is down. */
