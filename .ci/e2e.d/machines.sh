@@ -137,6 +137,7 @@ machine_init() { # machine_init NAME ADDRESS FOLDER [PACKAGE-FOLDER]
   mount -t proc proc /proc
   [ -z "${4:-}" ] || mount -t overlay -o "lowerdir=$4/usr:/usr" package /usr
   mount --bind "$3" /var/lib
+  ! mountpoint -q /run/netns || umount -l /run/netns # the kernel would list it even when it is covered
   mount -t tmpfs run /run
   mount -t tmpfs logs /var/log
   grep -E ' /sys/fs/cgroup' /proc/self/mounts >/run/groups
