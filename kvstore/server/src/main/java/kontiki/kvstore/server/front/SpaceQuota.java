@@ -92,6 +92,11 @@ public final class SpaceQuota {
     return quotaBytes;
   }
 
+  /** Returns whether less than 1 GiB is left. */
+  public boolean isLow() {
+    return remaining.get() < 1L << 30;
+  }
+
   /** Measures disk usage and raises the alarm if no space is left. Called by one thread. */
   public void measure() {
     DiskUsage space = measurement.get();

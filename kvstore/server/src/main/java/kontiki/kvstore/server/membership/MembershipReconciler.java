@@ -45,8 +45,12 @@ public final class MembershipReconciler {
   private final Map<Long, Long> lastSeenNanos = new ConcurrentHashMap<>();
   private long nextStatusNanos = System.nanoTime();
 
-  /** The only member of a cluster has little to check, and does so once per status interval. */
+  /**
+   * The only member of a cluster checks at most once per status interval, and only after a write.
+   */
   private boolean isAlone;
+
+  private long checkedIndex;
 
   private volatile List<Member> lastMembers;
   private volatile boolean learner;
@@ -151,9 +155,13 @@ public final class MembershipReconciler {
   }
 
   public void tick() {
-    if (isAlone && lastMembers.size() == 1 && System.nanoTime() - nextStatusNanos < 0) {
+    long applied = node.store().state().appliedIndex();
+    if (isAlone
+        && lastMembers.size() == 1
+        && (applied == checkedIndex || System.nanoTime() - nextStatusNanos < 0)) {
       return;
     }
+    checkedIndex = applied;
     List<Member> members = refreshMembers();
     RaftGroupView group = node.members().view();
     RaftStatus role = node.role();
