@@ -1,6 +1,5 @@
 package kontiki.node.host.bringup;
 
-import io.fabric8.kubernetes.api.model.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,12 +24,15 @@ import kontiki.node.host.cluster.SavedApiServerAddresses;
 import kontiki.node.host.images.BuiltInImageImporter;
 import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.machine.ContainerdSetup;
+import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.ComponentLogFile;
 import kontiki.node.host.supervise.ComponentPhase;
 import kontiki.node.host.supervise.ComponentReport;
 import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.supervise.SupervisorStateFile;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
@@ -61,9 +64,10 @@ final class ReadinessWaiter {
   private final Set<String> healthyComponents = new HashSet<>();
   private final Set<String> readyNodes = new HashSet<>();
   private final Map<String, Integer> restartsBefore = new HashMap<>();
-  private long nextSupervisorCheck = System.nanoTime();
+  private long nextSupervisorCheck = System.nanoTime() + SUPERVISOR_CHECK_INTERVAL.toNanos();
   private long nextNodeCheck = System.nanoTime();
   private long lastProgress = System.nanoTime();
+  private Optional<ProcessIdentity> supervisor = Optional.empty();
   private int supervisorMissed;
   private boolean apiServerResponded;
 
@@ -127,8 +131,11 @@ final class ReadinessWaiter {
 
   /** Returns the running supervisor's reports, ignoring a state file left by an earlier one. */
   private List<ComponentReport> reports() throws IOException {
-    boolean isFresh = SupervisorStateFile.runningSupervisor(layout.state()).isPresent();
-    List<ComponentReport> reports = isFresh ? SupervisorStateFile.read(layout.state()) : List.of();
+    if (supervisor.filter(ProcessIdentity::isAlive).isEmpty()) {
+      supervisor = SupervisorStateFile.runningSupervisor(layout.state());
+    }
+    List<ComponentReport> reports =
+        supervisor.isPresent() ? SupervisorStateFile.read(layout.state()) : List.of();
     reports.forEach(report -> restartsBefore.putIfAbsent(report.name(), report.restarts()));
     return reports;
   }
@@ -162,7 +169,8 @@ final class ReadinessWaiter {
       return;
     }
     nextSupervisorCheck = System.nanoTime() + SUPERVISOR_CHECK_INTERVAL.toNanos();
-    supervisorMissed = ClusterLocator.supervisor(spec).isPresent() ? 0 : supervisorMissed + 1;
+    boolean isRunning = supervisor.isPresent() || ClusterLocator.supervisor(spec).isPresent();
+    supervisorMissed = isRunning ? 0 : supervisorMissed + 1;
     if (supervisorMissed >= SUPERVISOR_MISSED_LIMIT) {
       throw new IOException(
           "the supervisor has exited; "
@@ -243,8 +251,7 @@ final class ReadinessWaiter {
     try {
       for (LocalNode localNode : spec.localNodes()) {
         String name = localNode.name();
-        if (!readyNodes.contains(name)
-            && api.resource(Node.class).find(name).filter(ReadinessWaiter::isReady).isPresent()) {
+        if (!readyNodes.contains(name) && isReady(api, name)) {
           readyNodes.add(name);
           reportProgress("node " + name + " is Ready");
         }
@@ -256,11 +263,13 @@ final class ReadinessWaiter {
     }
   }
 
-  private static boolean isReady(Node node) {
-    return node.getStatus() != null
-        && node.getStatus().getConditions() != null
-        && node.getStatus().getConditions().stream()
-            .anyMatch(one -> "Ready".equals(one.getType()) && "True".equals(one.getStatus()));
+  /** Reads the Node as JSON, because loading the model classes would slow the startup. */
+  private static boolean isReady(ApiClient api, String node) {
+    JsonObject status = Json.parseObject(api.get("/api/v1/nodes/" + node)).object("status");
+    return status != null
+        && status.objects("conditions").stream()
+            .anyMatch(one ->
+                one.string("type", "").equals("Ready") && one.string("status", "").equals("True"));
   }
 
   private boolean isComplete(List<ComponentReport> reports) {

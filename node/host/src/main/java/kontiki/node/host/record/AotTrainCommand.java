@@ -39,6 +39,7 @@ import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.supervise.SupervisedComponent;
 import kontiki.node.host.supervise.Supervisor;
 import kontiki.node.host.supervise.SupervisorStateFile;
+import kontiki.node.proxy.SampleNftRules;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.pki.ca.PkiDirectory;
@@ -195,6 +196,9 @@ public final class AotTrainCommand implements Callable<Integer> {
     run("ctl", "describe", "deployment", "train", admin);
     run("ctl", "delete", "-f", manifest.toString(), "--wait=false", admin);
     run("--help");
+    // The parts of 'up' that the training cluster does not use.
+    run("up", "--help");
+    var _ = SampleNftRules.nftScript();
     recordKv(directory);
   }
 
@@ -281,31 +285,9 @@ public final class AotTrainCommand implements Callable<Integer> {
     }
   }
 
-  /** The policy is included because its expression loads the CEL compiler. */
+  /** Has no CEL expression, because every control plane would then map the compiler's classes. */
   private static final String MANIFEST =
       """
-      apiVersion: admissionregistration.k8s.io/v1
-      kind: ValidatingAdmissionPolicy
-      metadata:
-        name: train
-      spec:
-        matchConstraints:
-          resourceRules:
-          - apiGroups: [apps]
-            apiVersions: [v1]
-            operations: [CREATE, UPDATE]
-            resources: [deployments]
-        validations:
-        - expression: object.spec.replicas < 100 && object.metadata.name.startsWith('train')
-      ---
-      apiVersion: admissionregistration.k8s.io/v1
-      kind: ValidatingAdmissionPolicyBinding
-      metadata:
-        name: train
-      spec:
-        policyName: train
-        validationActions: [Deny]
-      ---
       apiVersion: apps/v1
       kind: Deployment
       metadata:

@@ -208,7 +208,8 @@ public record ImageArchive(String name, byte[] tar) {
             """
                 .formatted(
                     descriptor("application/vnd.oci.image.config.v1+json", config),
-                    descriptor("application/vnd.oci.image.layer.v1.tar", layer)));
+                    descriptor(
+                        "application/vnd.oci.image.layer.v1.tar", layerDigest, layer.length)));
     String manifestDescriptor = descriptor("application/vnd.oci.image.manifest.v1+json", manifest);
     StringJoiner entries = new StringJoiner(",");
     StringJoiner tags = new StringJoiner("\",\"");
@@ -243,15 +244,20 @@ public record ImageArchive(String name, byte[] tar) {
             .file("manifest.json", 0644, docker)
             .directory("blobs", 0755)
             .directory("blobs/sha256", 0755);
-    for (byte[] blob : List.of(config, manifest, layer)) {
+    for (byte[] blob : List.of(config, manifest)) {
       tar.file("blobs/sha256/" + Sha256.hex(blob), 0644, blob);
     }
+    tar.file("blobs/sha256/" + layerDigest, 0644, layer);
     return new ImageArchive(names.getFirst(), tar.bytes());
   }
 
   private static String descriptor(String mediaType, byte[] blob) {
+    return descriptor(mediaType, Sha256.hex(blob), blob.length);
+  }
+
+  private static String descriptor(String mediaType, String digest, int size) {
     return "{\"mediaType\":\"%s\",\"digest\":\"sha256:%s\",\"size\":%d}"
-        .formatted(mediaType, Sha256.hex(blob), blob.length);
+        .formatted(mediaType, digest, size);
   }
 
   private static byte[] script(String name) {

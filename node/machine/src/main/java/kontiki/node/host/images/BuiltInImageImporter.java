@@ -41,18 +41,30 @@ public final class BuiltInImageImporter {
     this.layout = spec.layout();
   }
 
-  /** Returns whether every local node responds and has the built-in images. */
+  /**
+   * Returns whether every local node responds and has the built-in images. Running ctr takes far
+   * less CPU time than a first gRPC call in a new JVM.
+   */
   public static boolean arePresent(ClusterSpec spec) {
-    for (LocalNode localNode : spec.localNodes()) {
-      try (NodeImageStore node = new NodeImageStore(spec.layout(), localNode.name())) {
-        if (node.find(ImageArchive.SANDBOX).isEmpty() || node.find(ImageArchive.KUBIA).isEmpty()) {
+    for (LocalNode node : spec.localNodes()) {
+      try {
+        List<String> names = ctr(spec.layout(), node.name(), "ls", "--quiet").lines().toList();
+        if (!names.containsAll(List.of(ImageArchive.SANDBOX, ImageArchive.KUBIA))) {
           return false;
         }
-      } catch (CriException starting) {
+      } catch (IOException starting) {
+        LOG.debug("cannot list images: node={} reason={}", node.name(), starting.getMessage());
         return false;
       }
     }
     return true;
+  }
+
+  private static String ctr(ClusterDataDirLayout layout, String node, String verb, String argument)
+      throws IOException {
+    String socket = layout.runtimeSocket(node).toString();
+    return CommandRunner.run(
+        "ctr", "--address", socket, "--namespace", "k8s.io", "images", verb, argument);
   }
 
   /** Runs until its thread is interrupted. */
@@ -93,7 +105,9 @@ public final class BuiltInImageImporter {
     boolean check() {
       try {
         if (Files.exists(layout.runtimeSocket(images.node()))) {
-          importMissing();
+          List<String> names =
+              images.list().stream().flatMap(image -> image.getRepoTagsList().stream()).toList();
+          importMissing(names);
           discardLeftovers();
           lastLoggedError = "";
           return true;
@@ -111,15 +125,14 @@ public final class BuiltInImageImporter {
       return false;
     }
 
-    private void importMissing() throws IOException {
-      if (images.find(ImageArchive.SANDBOX).isEmpty()
-          || images.find(ImageArchive.PAUSE).isEmpty()) {
+    private void importMissing(List<String> names) throws IOException {
+      if (!names.containsAll(List.of(ImageArchive.SANDBOX, ImageArchive.PAUSE))) {
         Path pause = Files.createDirectories(layout.images()).resolve("pause.tar");
         ImageArchive.pause(Architecture.host()).writeTo(pause);
         add(pause);
       }
       // Also import at the first check, because the archive may be newer than the image.
-      if (images.find(ImageArchive.KUBIA).isEmpty() || isFirstCheck) {
+      if (!names.contains(ImageArchive.KUBIA) || isFirstCheck) {
         Path kubia = Files.createDirectories(layout.images()).resolve("kubia.tar");
         if (!Files.exists(kubia)) {
           ImageArchive.kubia(SystemPackages.busybox()).writeTo(kubia);
@@ -130,16 +143,7 @@ public final class BuiltInImageImporter {
     }
 
     private void add(Path archive) throws IOException {
-      String socket = layout.runtimeSocket(images.node()).toString();
-      CommandRunner.run(
-          "ctr",
-          "--address",
-          socket,
-          "--namespace",
-          "k8s.io",
-          "images",
-          "import",
-          archive.toString());
+      ctr(layout, images.node(), "import", archive.toString());
       LOG.info("imported: node={} archive={}", images.node(), archive.getFileName());
     }
 

@@ -27,7 +27,9 @@ enum JvmOptions {
   NODE(Heap.NODE_HEAP, C2Thresholds.RARE),
   // C2 makes the gateway about 25% faster.
   NODE_WITH_GATEWAY(Heap.NODE_HEAP, C2Thresholds.LATE),
-  SUPERVISE("-Xms12m -Xmn4m -Xmx64m" + Heap.SHRINK, C2Thresholds.NEVER);
+  SUPERVISE(
+      "-Xms12m -Xmn2m -Xmx64m -Dio.netty.allocator.type=unpooled" + Heap.SHRINK,
+      C2Thresholds.NEVER);
 
   private final String heap;
   private final C2Thresholds c2Thresholds;
@@ -46,6 +48,8 @@ enum JvmOptions {
         "-XX:+UseSerialGC",
         c2Thresholds.options,
         "-XX:+ExitOnOutOfMemoryError",
+        // The default wakes an idle JVM four times per second.
+        "-XX:AsyncDeflationInterval=5000",
         // Map the AOT cache without relocation, so that all components share its pages. At a random
         // address each process would need 45 MB of private memory.
         "-XX:ArchiveRelocationMode=0",
@@ -77,7 +81,7 @@ enum JvmOptions {
      * young generation grows with the live data.
      */
     static final String CONTROL_PLANE =
-        "-Xms40m -XX:MaxRAMPercentage=25 -XX:NewSize=16m -XX:MaxNewSize=64m -XX:NewRatio=3"
+        "-Xms40m -XX:MaxRAMPercentage=25 -XX:NewSize=8m -XX:MaxNewSize=64m -XX:NewRatio=3"
             + SHRINK
             + " -XX:+UseTransparentHugePages"
             + " -XX:ReservedCodeCacheSize=128m -Dkontiki.tuneCarriers=true"
@@ -85,7 +89,7 @@ enum JvmOptions {
             + BUFFER_POOL;
 
     /** Memory used while starting pods is returned to the OS afterwards. */
-    static final String NODE_HEAP = "-Xms24m -Xmn8m -Xmx192m" + SHRINK;
+    static final String NODE_HEAP = "-Xms24m -Xmn8m -Xmx192m" + SHRINK + BUFFER_POOL;
   }
 
   /** When C2 compiles a method. */
@@ -105,8 +109,8 @@ enum JvmOptions {
     RARE(
         "-XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=60000"
             + " -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000"
-            + " -XX:-AOTReplayTraining"),
-    NEVER("-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining");
+            + " -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=11 -XX:Tier3DelayOn=10000"),
+    NEVER("-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=11");
 
     final String options;
 

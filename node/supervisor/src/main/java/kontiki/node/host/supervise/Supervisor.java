@@ -204,7 +204,7 @@ public final class Supervisor {
 
   private void reconcile(ManagedProcess entry, Instant now) throws InterruptedException {
     Optional<ProcessIdentity> process = entry.process();
-    if (process.isPresent() && !process.get().isAlive()) {
+    if (process.isPresent() && !isAlive(process.get())) {
       String exit = describeExit(children.remove(process.get()), entry.processSpec.log());
       String reason = entry.stopReason.isEmpty() ? exit : entry.stopReason;
       entry.onExited(reason, now);
@@ -222,6 +222,12 @@ public final class Supervisor {
         break;
       }
     }
+  }
+
+  /** Only an adopted process has to be looked up in /proc. */
+  private boolean isAlive(ProcessIdentity process) {
+    Process child = children.get(process);
+    return child == null ? process.isAlive() : child.isAlive();
   }
 
   /**
