@@ -11,6 +11,7 @@ import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.Release;
 import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.firewall.HostFirewallAllowRules;
+import kontiki.node.host.outbound.HostNetworkLock;
 import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.outbound.NodeResolvConf;
 import kontiki.node.host.supervise.ClusterLocator;
@@ -79,12 +80,19 @@ public final class ClusterReconfigurer {
   private void apply(ClusterSpec from, ClusterSpec to) throws IOException, InterruptedException {
     ClusterDataDirLayout layout = to.layout();
     List<ComponentReport> before = SupervisorStateFile.read(layout.state());
-    to.write(layout.spec());
-    to.write(HostClusters.LOCAL.activeSpec(to.slot()));
-    if (from.outbound() != to.outbound()) {
-      NodeOutboundNatConfigurer.apply(to);
-      HostFirewallAllowRules.allow(to);
-      NodeResolvConf.write(to);
+    boolean changesOutbound = from.outbound() != to.outbound();
+    HostNetworkLock.run(
+        layout,
+        () -> {
+          to.write(layout.spec());
+          to.write(HostClusters.LOCAL.activeSpec(to.slot()));
+          if (changesOutbound) {
+            NodeOutboundNatConfigurer.apply(to);
+            HostFirewallAllowRules.allow(to);
+            NodeResolvConf.write(to);
+          }
+        });
+    if (changesOutbound) {
       FirewallAdvice.internal(to).forEach(advice -> printer.step("warning: " + advice.text()));
       printer.step(to.outbound() ? "nodes have outbound access" : "nodes are isolated");
     }

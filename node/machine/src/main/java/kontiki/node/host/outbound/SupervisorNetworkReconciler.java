@@ -33,10 +33,6 @@ public final class SupervisorNetworkReconciler {
   private final Map<String, String> lastErrors = new HashMap<>();
   private @Nullable ResolvConfForwarder forwarder;
 
-  interface Task {
-    void run() throws IOException;
-  }
-
   public SupervisorNetworkReconciler(Supplier<ClusterSpec> cluster) {
     this.cluster = cluster;
   }
@@ -51,9 +47,9 @@ public final class SupervisorNetworkReconciler {
     try {
       while (true) {
         ClusterSpec spec = cluster.get();
-        attempt("firewall", () -> syncFirewall(spec));
+        attempt("firewall", () -> HostNetworkLock.run(spec.layout(), () -> syncFirewall(spec)));
         if (!spec.network().isHostNode()) {
-          attempt("NAT", () -> syncNat(spec));
+          attempt("NAT", () -> HostNetworkLock.run(spec.layout(), () -> syncNat(spec)));
           attempt("DNS forwarder", () -> syncForwarder(spec));
           attempt("resolv.conf", () -> NodeResolvConf.write(spec));
         }
@@ -65,7 +61,7 @@ public final class SupervisorNetworkReconciler {
   }
 
   /** Runs a task so that its failure does not block the others. Each error is logged once. */
-  void attempt(String name, Task task) {
+  void attempt(String name, HostNetworkLock.Task task) {
     try {
       task.run();
       lastErrors.remove(name);
