@@ -56,7 +56,7 @@ write_to_store() { "$kontiki" kv put --endpoints $members --data-dir "$data" kep
 use_store() { # runs while the members restart, and checks the history afterwards
   local files=$data/pki/store-client
   "$kontiki" chaos run --endpoints $members --cacert "$files/ca.crt" --cert "$files/kv.crt" --key "$files/kv.key" \
-    --time 150 --clients 3 --dir "$work/chaos" >"$work/chaos.log" 2>&1
+    --time 150 --clients 3 --dir "$work/upgrade-chaos" >"$work/chaos.log" 2>&1
   echo "ended with $?" >>"$work/chaos.log"
 }
 chaos_run_passed() { says '^ended with 0$' cat "$work/chaos.log"; }
