@@ -33,8 +33,11 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
   private static final String SIMULATED_SELECTOR = "?labelSelector=kontiki.simulated";
   private static final Duration TICK = Duration.ofMillis(100);
 
-  /** A phase fails if it makes no progress for this long. */
-  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(90);
+  /**
+   * A phase fails if it makes no progress for this long. When deleting all pods times out, the
+   * namespace controller of Kubernetes can take minutes to try again.
+   */
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
 
   /** The maximum time for the namespace controller to delete the pods and their events. */
   private static final Duration CLEANUP_TIMEOUT = Duration.ofHours(1);
