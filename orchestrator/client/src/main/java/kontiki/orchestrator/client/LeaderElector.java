@@ -75,6 +75,7 @@ public final class LeaderElector implements AutoCloseable {
   private volatile @Nullable Thread runThread;
   private volatile boolean closed;
   private long failures;
+  private volatile Optional<String> lastError = Optional.of("the lease has not been read yet");
 
   public LeaderElector(
       Resource<Lease> leases,
@@ -135,6 +136,11 @@ public final class LeaderElector implements AutoCloseable {
         : Optional.empty();
   }
 
+  /** Returns why the last attempt could not reach the lease. Losing a race is not an error. */
+  public Optional<String> lastError() {
+    return lastError;
+  }
+
   private void stepDown(String reason) {
     leading = false;
     LOG.warn("lease={} event=stopped-leading reason=\"{}\"", name, reason);
@@ -162,6 +168,7 @@ public final class LeaderElector implements AutoCloseable {
   private boolean tryAcquireOrRenew() {
     Lease lastHeld = held;
     held = null;
+    Optional<String> error = Optional.empty();
     try {
       if (leading && lastHeld != null) {
         held = leasesWithTimeout().update(buildLease(lastHeld));
@@ -182,7 +189,12 @@ public final class LeaderElector implements AutoCloseable {
     } catch (ApiException e) {
       LOG.atLevel(++failures % FAILURES_PER_WARNING == 0 ? Level.WARN : Level.DEBUG)
           .log("lease={} event=attempt-failed error={}", name, e.getMessage());
+      if (e.code() != 409) {
+        error = Optional.of("cannot read or write the lease " + name + ": " + e.getMessage());
+      }
       return false;
+    } finally {
+      lastError = error;
     }
   }
 

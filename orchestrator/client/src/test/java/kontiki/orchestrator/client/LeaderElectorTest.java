@@ -79,6 +79,23 @@ class LeaderElectorTest {
   }
 
   @Test
+  void standbyReportsUnreachableLeaseUntilItRecovers() {
+    new Candidate("a").elector.tick();
+    HangingTransport transport = new HangingTransport();
+    transport.whileHanging = () -> clock.advance(STEP);
+    LeaderElector standby = new Candidate("b", transport).elector;
+    assertThat(standby.lastError()).isPresent();
+    standby.tick();
+    assertThat(standby.lastError()).isEmpty();
+    transport.hangs = true;
+    standby.tick();
+    assertThat(standby.lastError()).get().asString().contains("the lease role");
+    transport.hangs = false;
+    standby.tick();
+    assertThat(standby.lastError()).isEmpty();
+  }
+
+  @Test
   void reportsHungLeader() {
     Candidate only = new Candidate("a");
     only.elector.tick();

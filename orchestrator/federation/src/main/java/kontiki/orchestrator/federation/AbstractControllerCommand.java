@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElector;
@@ -70,12 +71,13 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
     LOG.info("event=started component=federation-{} server={}", spec.name(), config.server());
     ControllerStatus status = new ControllerStatus(spec.name());
     MetricsRegistry metrics = new MetricsRegistry().add(status::writeMetrics);
-    var _ = healthFlags.serve(status.health(), Map.of("/metrics", metrics::respond));
+    Health health = status.health();
     if (elect) {
-      startElection(config, status);
+      health = health.ready("lease", startElection(config, status)::lastError);
     } else {
       status.setLeading(true);
     }
+    var _ = healthFlags.serve(health, Map.of("/metrics", metrics::respond));
     String lastError = "";
     while (true) {
       if (status.isLeading()) {
@@ -126,7 +128,7 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
     }
   }
 
-  private void startElection(KubeConfig config, ControllerStatus status) {
+  private LeaderElector startElection(KubeConfig config, ControllerStatus status) {
     LeaderElector.Listener listener =
         new LeaderElector.Listener() {
           @Override
@@ -156,5 +158,6 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
               elector.close();
               elector.release();
             }));
+    return elector;
   }
 }
