@@ -35,12 +35,10 @@ abstract class AbstractApiBench extends AbstractLoadCommand {
     }
     List<BenchmarkedApiServer> servers = new ArrayList<>();
     try (ProgressReporter progress = newProgressReporter()) {
-      servers.add(
-          new BenchmarkedApiServer(bench.names.getFirst(), config.connection(), bench.connections));
+      servers.add(new BenchmarkedApiServer(bench.names.getFirst(), config, bench.connections));
       if (bench.against != null) {
         KubeConfig other = KubeConfig.load(bench.against);
-        servers.add(
-            new BenchmarkedApiServer(bench.names.getLast(), other.connection(), bench.connections));
+        servers.add(new BenchmarkedApiServer(bench.names.getLast(), other, bench.connections));
       }
       ApiBenchReport report = new ApiBenchmarkRunner(workload, bench, progress).run(servers);
       progress.begin("");

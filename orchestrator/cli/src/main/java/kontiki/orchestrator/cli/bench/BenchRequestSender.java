@@ -1,9 +1,10 @@
 package kontiki.orchestrator.cli.bench;
 
 import java.io.IOException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
+import java.util.Map;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.pki.transport.internal.bench.ProgressReporter;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the benchmark's requests to one server. Thread-safe. */
 record BenchRequestSender(BenchmarkedApiServer server, BenchObjectFactory objects) {
@@ -15,39 +16,32 @@ record BenchRequestSender(BenchmarkedApiServer server, BenchObjectFactory object
 
   long create(int client, String name, long number) throws IOException, InterruptedException {
     byte[] body = objects.encode(name, number, "new");
-    return server.send(
-        client, writeRequest(server.path(objects)).POST(BodyPublishers.ofByteArray(body)).build());
+    return server.send(client, request("POST", "", body));
   }
 
   /** Replaces a preloaded object unconditionally. */
   long update(int client, long object, String stamp) throws IOException, InterruptedException {
     String name = preloadedName(object);
     byte[] body = objects.encode(name, object, stamp);
-    return server.send(
-        client,
-        writeRequest(server.path(objects) + "/" + name)
-            .PUT(BodyPublishers.ofByteArray(body))
-            .build());
+    return server.send(client, request("PUT", "/" + name, body));
   }
 
   long get(int client, long object) throws IOException, InterruptedException {
-    return server.send(
-        client, readRequest(server.path(objects) + "/" + preloadedName(object)).build());
+    return server.send(client, request("GET", "/" + preloadedName(object), null));
   }
 
   /** Lists the objects. The query string has no leading question mark. */
   long list(int client, String query, boolean gzip) throws IOException, InterruptedException {
-    HttpRequest.Builder request = readRequest(server.path(objects) + "?" + query);
-    return server.send(
-        client, (gzip ? request.header("Accept-Encoding", "gzip") : request).build());
+    ApiRequest request = request("GET", "?" + query, null);
+    return server.send(client, gzip ? request.withHeader("Accept-Encoding", "gzip") : request);
   }
 
-  private HttpRequest.Builder readRequest(String path) throws IOException {
-    return server.request(path).header("Accept", objects.contentType());
-  }
-
-  private HttpRequest.Builder writeRequest(String path) throws IOException {
-    return readRequest(path).header("Content-Type", objects.contentType());
+  private ApiRequest request(String method, String suffix, byte @Nullable [] body) {
+    String type = objects.contentType();
+    Map<String, String> headers =
+        body == null ? Map.of("Accept", type) : Map.of("Accept", type, "Content-Type", type);
+    return new ApiRequest(
+        method, server.path(objects) + suffix, headers, body, BenchmarkedApiServer.REQUEST_TIMEOUT);
   }
 
   /** Creates the objects {@code loaded-0}, {@code loaded-1} and so on. */

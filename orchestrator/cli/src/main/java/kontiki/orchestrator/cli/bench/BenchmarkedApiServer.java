@@ -1,11 +1,12 @@
 package kontiki.orchestrator.cli.bench;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -17,8 +18,12 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Connection;
+import kontiki.orchestrator.client.ContextClient;
+import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.Http2Client;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.UpgradedConnection;
 
@@ -27,20 +32,26 @@ final class BenchmarkedApiServer implements AutoCloseable {
   /** The number of objects deleted per request, small enough to avoid a timeout. */
   private static final int DELETE_BATCH_SIZE = 500;
 
-  private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
+  private static final String USER_AGENT = "kontiki-bench";
+  static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
   private static final int MAX_ERROR_BYTES = 2_000;
 
   private final String name;
   private final Connection connection;
   private final List<HttpsClient> clients = new ArrayList<>();
+
+  /** Measured requests use these, because the client's own CPU time is part of each latency. */
+  private final List<ContextClient> measuringClients = new ArrayList<>();
+
   private final String namespace =
       "kontiki-bench-" + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
 
-  BenchmarkedApiServer(String name, Connection connection, int connections) throws IOException {
+  BenchmarkedApiServer(String name, KubeConfig config, int connections) throws IOException {
     this.name = name;
-    this.connection = connection;
+    this.connection = config.connection();
     for (int i = 0; i < connections; i++) {
       clients.add(HttpsClient.create(connection.identity()));
+      measuringClients.add(ContextClient.forComponent(config));
     }
   }
 
@@ -62,7 +73,7 @@ final class BenchmarkedApiServer implements AutoCloseable {
     HttpRequest.Builder builder =
         HttpRequest.newBuilder(URI.create(connection.server() + path))
             .timeout(REQUEST_TIMEOUT)
-            .header("User-Agent", "kontiki-bench");
+            .header("User-Agent", USER_AGENT);
     String bearer = connection.bearer();
     return bearer == null ? builder : builder.header("Authorization", "Bearer " + bearer);
   }
@@ -78,13 +89,16 @@ final class BenchmarkedApiServer implements AutoCloseable {
    * @return the size of the body
    * @throws BenchHttpStatusException if the status is 300 or higher
    */
-  long send(int client, HttpRequest request) throws IOException, InterruptedException {
-    BodyHandler<Long> counted = _ -> new CountingBodySubscriber(_ -> {});
-    HttpResponse<Long> response = client(client).send(request, counted);
-    if (response.statusCode() >= 300) {
-      throw new BenchHttpStatusException(response.statusCode(), "HTTP " + response.statusCode());
+  long send(int client, ApiRequest request) throws IOException, InterruptedException {
+    Http2Client.Response response =
+        measuringClients.get(client % measuringClients.size()).send(request, USER_AGENT);
+    try (InputStream body = response.body()) {
+      long size = body.transferTo(OutputStream.nullOutputStream());
+      if (response.status() >= 300) {
+        throw new BenchHttpStatusException(response.status(), "HTTP " + response.status());
+      }
+      return size;
     }
-    return response.body();
   }
 
   /** Requests {@code /livez} on a new connection, and leaves the connection open. */
@@ -172,5 +186,6 @@ final class BenchmarkedApiServer implements AutoCloseable {
   @Override
   public void close() {
     clients.forEach(HttpsClient::close);
+    measuringClients.forEach(ContextClient::close);
   }
 }

@@ -67,7 +67,7 @@ final class InformerOutageBenchRun implements AutoCloseable {
   InformerOutageBenchRun(KubeConfig config, int connections, ProgressReporter progress)
       throws IOException, InterruptedException {
     this.progress = progress;
-    this.server = new BenchmarkedApiServer("the server", config.connection(), 1);
+    this.server = new BenchmarkedApiServer("the server", config, 1);
     server.prepare();
     this.writer = ApiClient.unlimited(config, "kontiki-bench");
     for (int i = 0; i < connections; i++) {
