@@ -102,14 +102,19 @@ enum JvmOptions {
     // Compiles less of the code that only runs at startup, and no method twice with C1.
     CONTROL_PLANE(
         EARLY.options
-            + " -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier3DelayOn=10000"),
+            + " -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier3DelayOn=10000"
+            + " -XX:Tier4InvocationThreshold=10000 -XX:Tier4MinInvocationThreshold=1200"
+            + " -XX:Tier4CompileThreshold=30000 -XX:C1MaxInlineSize=6"),
     LATE(
         "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
             + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"),
     RARE(
         "-XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=60000"
             + " -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000"
-            + " -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=11 -XX:Tier3DelayOn=10000"),
+            + " -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=8 -XX:Tier3DelayOn=10000"
+            // Most methods never reach C2, so they would pay for profiling forever.
+            + " -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls"
+            + " -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts"),
     NEVER("-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=11");
 
     final String options;
