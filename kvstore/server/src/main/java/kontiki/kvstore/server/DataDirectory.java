@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Properties;
 import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.pki.ca.internal.files.DurableFiles;
+import kontiki.pki.ca.internal.files.LockFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,8 +72,7 @@ final class DataDirectory implements AutoCloseable {
    * @throws EtcdMemberStartException if the directory is in use
    */
   static FileChannel lock(Path root) throws IOException {
-    FileChannel channel =
-        FileChannel.open(root.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    FileChannel channel = LockFiles.open(root.resolve("LOCK"));
     boolean locked = false;
     try {
       locked = tryLock(channel) != null;

@@ -27,6 +27,7 @@ import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.supervise.Supervisor;
 import kontiki.node.host.trust.CaSyncLoop;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.internal.files.LockFiles;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -63,8 +64,7 @@ public final class SuperviseCommand implements Callable<Integer> {
                     "there is no cluster in " + layout.root() + ": start one with 'kontiki up'"));
     Files.createDirectories(layout.run());
     protectFromOomKiller();
-    try (FileChannel channel =
-            FileChannel.open(layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    try (FileChannel channel = LockFiles.open(layout.lock());
         FileLock lock = channel.tryLock()) {
       if (lock == null) {
         throw new IOException("the cluster in " + layout.root() + " already has a supervisor");

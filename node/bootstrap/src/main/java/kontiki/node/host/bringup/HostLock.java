@@ -6,11 +6,11 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.machine.DirectoryTrees;
+import kontiki.pki.ca.internal.files.LockFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +32,7 @@ public final class HostLock implements AutoCloseable {
   public static HostLock acquire() throws IOException {
     while (true) {
       Files.createDirectories(DIRECTORY);
-      FileChannel channel =
-          FileChannel.open(FILE, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      FileChannel channel = LockFiles.open(FILE);
       Object opened = fileKey();
       FileLock lock = channel.tryLock();
       if (lock == null) {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
@@ -13,6 +12,7 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.pki.ca.internal.files.DurableFiles;
+import kontiki.pki.ca.internal.files.LockFiles;
 
 /**
  * The temporary files of a migration, inside the data directory. While its lock file exists without
@@ -40,7 +40,7 @@ final class StagingDirectory implements AutoCloseable {
     }
     Files.createDirectories(path);
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
-    this.lock = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    this.lock = LockFiles.open(lockFile);
     try {
       if (lock.tryLock() == null) {
         throw new IOException("another migration into " + layout.root() + " is running");

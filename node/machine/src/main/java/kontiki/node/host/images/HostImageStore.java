@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +20,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
+import kontiki.pki.ca.internal.files.LockFiles;
 
 /**
  * Loads, lists and removes the images of all nodes on this host. A load changes no name on any node
@@ -108,10 +108,7 @@ public final class HostImageStore implements AutoCloseable {
 
   /** Opens the file that a load locks. If it is not locked, staged images are leftovers. */
   static FileChannel lockFile(ClusterDataDirLayout layout) throws IOException {
-    return FileChannel.open(
-        Files.createDirectories(layout.run()).resolve("images.lock"),
-        StandardOpenOption.CREATE,
-        StandardOpenOption.WRITE);
+    return LockFiles.open(Files.createDirectories(layout.run()).resolve("images.lock"));
   }
 
   static List<ArchivedImage> assignNames(

@@ -3,8 +3,8 @@ package kontiki.node.host.outbound;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
+import kontiki.pki.ca.internal.files.LockFiles;
 
 /**
  * Keeps a running cluster's supervisor from repairing firewall rules and sysctls while a command
@@ -21,8 +21,7 @@ public final class HostNetworkLock {
   /** Waits for the lock, and runs the task while holding it. */
   public static void run(ClusterDataDirLayout layout, Task task) throws IOException {
     Path file = layout.run().resolve("network.lock");
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+    try (FileChannel channel = LockFiles.open(file)) {
       channel.lock();
       task.run();
     }

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.concurrent.locks.ReentrantLock;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.pki.ca.internal.files.LockFiles;
 
 /**
  * Stores the registry settings on a host: the cluster's settings, changes that are not in the
@@ -87,8 +87,7 @@ public final class RegistrySettingsStore {
   public void withLock(Action action) throws IOException {
     Path lock = Files.createDirectories(directory).resolve(".lock");
     THREAD_LOCK.lock();
-    try (FileChannel channel =
-        FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+    try (FileChannel channel = LockFiles.open(lock)) {
       channel.lock();
       action.run();
     } finally {

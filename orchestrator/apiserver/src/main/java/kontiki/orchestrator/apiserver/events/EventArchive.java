@@ -8,7 +8,6 @@ import java.net.URLEncoder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Collections;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import kontiki.orchestrator.logs.LogScope;
+import kontiki.pki.ca.internal.files.LockFiles;
 
 /**
  * The archive's directory, {@code v1/NAMESPACE_UID/}, within its size and age budget. One thread
@@ -46,8 +46,7 @@ final class EventArchive implements AutoCloseable {
     Path root = settings.directory().resolve("v1");
     Files.createDirectories(root);
     Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
-    FileChannel lock =
-        FileChannel.open(root.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    FileChannel lock = LockFiles.open(root.resolve("LOCK"));
     try {
       if (lock.tryLock() == null) {
         throw new IOException(

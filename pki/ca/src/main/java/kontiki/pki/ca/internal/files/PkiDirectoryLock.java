@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -34,9 +33,7 @@ public final class PkiDirectoryLock {
         return action.run();
       }
       PkiFiles.createDirectories(root);
-      try (FileChannel channel =
-              FileChannel.open(
-                  root.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      try (FileChannel channel = LockFiles.open(root.resolve(".lock"));
           FileLock lock = channel.lock()) {
         assert lock.isValid();
         return action.run();
