@@ -30,7 +30,6 @@ import org.slf4j.LoggerFactory;
 final class EtcdPeriodicTasks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdPeriodicTasks.class);
   private static final long TICK_MILLIS = 200;
-  private static final int IDLE_MEASURE_TICKS = 10;
   private static final CompletableFuture<Outcome> NO_COMPACTION =
       CompletableFuture.completedFuture(Outcome.Unanswered.UNANSWERED);
   private static final long FLUSH_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -46,13 +45,12 @@ final class EtcdPeriodicTasks implements AutoCloseable {
   private final Condition closeSignal = lock.newCondition();
   private final IdleGcTrigger idleGc =
       new IdleGcTrigger(Runtime.getRuntime()::totalMemory, System::gc);
+  private final SpaceCheckSchedule spaceChecks = new SpaceCheckSchedule();
   private final Thread thread;
   private boolean closed;
   private CompletableFuture<Void> flushing = CompletableFuture.completedFuture(null);
   private CompletableFuture<Outcome> compacting = NO_COMPACTION;
   private long firstLogIndex;
-  private long measuredIndex = -1;
-  private int unmeasuredTicks;
   private volatile long flushedIndex;
   private volatile long nextFlushNanos;
 
@@ -111,7 +109,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
         detectLogPurge();
         node.log().updateWatermark();
         var _ = node.log().writtenBytes();
-        measureSpace();
+        spaceChecks.tick(node.store().state().appliedIndex(), quota.isLow(), quota::measure);
         idleGc.tick(node.store().state().appliedIndex());
         compact(compaction);
         corruption.tick();
@@ -140,16 +138,6 @@ final class EtcdPeriodicTasks implements AutoCloseable {
       return false;
     } finally {
       lock.unlock();
-    }
-  }
-
-  /** An idle member with plenty of space measures it less often. */
-  private void measureSpace() {
-    long applied = node.store().state().appliedIndex();
-    if (applied != measuredIndex || quota.isLow() || ++unmeasuredTicks >= IDLE_MEASURE_TICKS) {
-      quota.measure();
-      measuredIndex = applied;
-      unmeasuredTicks = 0;
     }
   }
 
