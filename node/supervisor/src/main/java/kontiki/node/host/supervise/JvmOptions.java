@@ -69,7 +69,7 @@ enum JvmOptions {
     /** Returns free heap to the OS after each full GC, and freed native memory every 10 s. */
     static final String SHRINK =
         " -XX:MinHeapFreeRatio=15 -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps"
-            + " -XX:TrimNativeHeapInterval=10000";
+            + " -XX:MarkSweepDeadRatio=0 -XX:TrimNativeHeapInterval=10000";
 
     /** Netty's default allocator keeps about three times as much memory. Chunks are 1 MB. */
     private static final String BUFFER_POOL =
@@ -89,7 +89,8 @@ enum JvmOptions {
             + BUFFER_POOL;
 
     /** Memory used while starting pods is returned to the OS afterwards. */
-    static final String NODE_HEAP = "-Xms24m -Xmn8m -Xmx192m" + SHRINK + BUFFER_POOL;
+    static final String NODE_HEAP =
+        "-Xms20m -Xmx192m -XX:NewSize=4m -XX:MaxNewSize=8m -XX:NewRatio=4" + SHRINK + BUFFER_POOL;
   }
 
   /** When C2 compiles a method. */
@@ -111,10 +112,10 @@ enum JvmOptions {
     RARE(
         "-XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=60000"
             + " -XX:Tier4CompileThreshold=1500000 -XX:Tier4BackEdgeThreshold=4000000"
-            + " -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=8 -XX:Tier3DelayOn=10000"
+            + " -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier3DelayOn=10000"
             // Most methods never reach C2, so they would pay for profiling forever.
             + " -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls"
-            + " -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts"),
+            + " -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:C1MaxInlineSize=6"),
     NEVER("-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=11");
 
     final String options;
