@@ -5,8 +5,10 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.List;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig.Source;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.internal.files.FileWatcher;
 import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConfigFileReloader<T> implements AutoCloseable {
   /** How often the file is checked, the same as for certificates. */
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private static final Logger LOG = LoggerFactory.getLogger(ConfigFileReloader.class);
 
@@ -64,10 +66,10 @@ public final class ConfigFileReloader<T> implements AutoCloseable {
   }
 
   private void run() {
-    try {
+    try (FileWatcher watcher = new FileWatcher(List.of(source.file()))) {
       while (true) {
-        Thread.sleep(POLL_INTERVAL);
         poll();
+        watcher.await(lastError.isEmpty() ? FileWatcher.RESYNC_INTERVAL : RETRY_DELAY);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

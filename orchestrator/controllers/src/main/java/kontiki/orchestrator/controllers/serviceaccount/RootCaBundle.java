@@ -2,12 +2,12 @@ package kontiki.orchestrator.controllers.serviceaccount;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.TextFiles;
+import kontiki.pki.ca.internal.files.FileWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,9 +19,8 @@ public final class RootCaBundle {
   private static final Logger LOG = LoggerFactory.getLogger(RootCaBundle.class);
 
   /** How often the file is checked for changes. */
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
   private volatile String pem;
 
   public RootCaBundle(String pem) {
@@ -31,7 +30,7 @@ public final class RootCaBundle {
   /** Loads the bundle from a file and keeps polling the file for changes. */
   public static RootCaBundle watching(Path file) throws IOException {
     RootCaBundle certificates = new RootCaBundle(TextFiles.readPem(file));
-    Thread.ofVirtual().name("root-certificates").start(() -> certificates.pollFile(file));
+    Thread.ofVirtual().name("root-certificates").start(() -> certificates.watchFile(file));
     return certificates;
   }
 
@@ -52,11 +51,10 @@ public final class RootCaBundle {
     }
   }
 
-  private void pollFile(Path file) {
+  private void watchFile(Path file) {
     String lastError = "";
-    try {
+    try (FileWatcher watcher = new FileWatcher(List.of(file))) {
       while (true) {
-        Thread.sleep(POLL_INTERVAL);
         try {
           String text = TextFiles.readPem(file);
           if (!text.equals(pem) && !Pem.certificates(text, file.toString()).isEmpty()) {
@@ -71,6 +69,7 @@ public final class RootCaBundle {
             LOG.warn("event=root-certificates-kept file={} reason=\"{}\"", file, reason);
           }
         }
+        watcher.await();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
