@@ -286,7 +286,7 @@ public final class Kubelet implements AutoCloseable {
     if (staticPods.isPresent()) {
       // Static pods must have workers before the sources count as complete.
       staticPods.get().sync();
-      repeat("static-pods", staticPods.get()::sync);
+      repeat("static-pods", staticPods.get()::awaitAndSync);
     }
     repeat("mirror-pods", mirrors::sync);
     repeat("log-rotation", () -> logs.sync(activePods()));
@@ -358,6 +358,7 @@ public final class Kubelet implements AutoCloseable {
     podWatcher.close();
     serviceInformer.close();
     tasks.forEach(PeriodicTask::close);
+    staticPods.ifPresent(StaticPodSource::close);
     logExporter.close();
     nodeAdmitter.close();
     pods.close();

@@ -15,6 +15,14 @@ public final class PeriodicTask implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicTask.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+  /**
+   * Tasks with this period, the most common one, run together. An idle node then wakes less often.
+   */
+  private static final Duration SHARED_PERIOD = Duration.ofSeconds(10);
+
+  /** Differs between kubelets, so that their heartbeats stay spread out. */
+  private static final long ORIGIN_NANOS = System.nanoTime();
+
   private final Iteration iteration;
   private final Thread thread;
 
@@ -43,10 +51,17 @@ public final class PeriodicTask implements AutoCloseable {
     }
   }
 
+  /** Shortens a delay of one shared period to the start of the next period. */
+  static Duration aligned(Duration delay, Duration uptime) {
+    return delay.equals(SHARED_PERIOD)
+        ? delay.minusNanos(uptime.toNanos() % delay.toNanos())
+        : delay;
+  }
+
   private void run() {
     try {
       while (!Thread.currentThread().isInterrupted()) {
-        Thread.sleep(runOnce());
+        Thread.sleep(aligned(runOnce(), Duration.ofNanos(System.nanoTime() - ORIGIN_NANOS)));
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();

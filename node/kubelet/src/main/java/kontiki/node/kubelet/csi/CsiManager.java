@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -18,15 +19,16 @@ import kontiki.node.kubelet.volume.Mounter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.pki.ca.internal.files.FileWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Sets up CSI support on this node, for registered drivers and the built-in node disk driver. One
- * virtual thread checks for added and removed drivers every {@link #POLL_INTERVAL}.
+ * virtual thread watches for added and removed drivers.
  */
 public final class CsiManager implements AutoCloseable {
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   /** How long a pod worker waits for a driver or an attachment before it backs off. */
   private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(10);
@@ -37,6 +39,7 @@ public final class CsiManager implements AutoCloseable {
   private final Supplier<Optional<Node>> node;
   private final CsiNodeInfoManager nodeInfo;
   private final CsiPluginWatcher pluginWatcher;
+  private final FileWatcher registrations;
   private final VolumesInUseTracker attachments;
   private final CsiVolumeManager volumes;
   private final CsiVolumeStatsProvider stats;
@@ -79,7 +82,9 @@ public final class CsiManager implements AutoCloseable {
     this.nodeInfo = new CsiNodeInfoManager(deps.client());
     this.pluginWatcher =
         new CsiPluginWatcher(rootDir, drivers, nodeInfo, objects, deps.devicePlugins());
-    this.attachments = new VolumesInUseTracker(config.nodeName(), objects, layout, poller);
+    this.registrations = new FileWatcher(List.of(rootDir.registrations()));
+    this.attachments =
+        new VolumesInUseTracker(config.nodeName(), objects, layout, poller, registrations::wake);
     this.volumes =
         new CsiVolumeManager(
             new CsiVolumeManager.Dependencies(
@@ -120,13 +125,14 @@ public final class CsiManager implements AutoCloseable {
   @Override
   public void close() {
     loop.close();
+    registrations.close();
     pluginWatcher.close();
   }
 
-  private Duration sync() {
+  private Duration sync() throws InterruptedException {
     Optional<Node> self = node.get();
     if (self.isEmpty()) {
-      return POLL_INTERVAL;
+      return RETRY_DELAY;
     }
     try {
       if (!lastNodeUid.equals(self.get().getMetadata().getUid())) {
@@ -143,6 +149,8 @@ public final class CsiManager implements AutoCloseable {
       }
       lastError = error;
     }
-    return POLL_INTERVAL;
+    boolean hasFailed = !lastError.isEmpty() || pluginWatcher.hasFailedSockets();
+    registrations.await(hasFailed ? RETRY_DELAY : FileWatcher.RESYNC_INTERVAL);
+    return Duration.ZERO;
   }
 }

@@ -76,11 +76,17 @@ final class CsiPluginWatcher implements AutoCloseable {
         unregister(self, each.getKey(), each.getValue());
       }
     }
+    lastErrors.keySet().retainAll(present.keySet());
     for (Map.Entry<Path, String> each : present.entrySet()) {
       if (!known.containsKey(each.getKey())) {
         tryRegister(self, each.getKey(), each.getValue());
       }
     }
+  }
+
+  /** Returns whether the last {@link #reconcile} could not register a socket. */
+  boolean hasFailedSockets() {
+    return !lastErrors.isEmpty();
   }
 
   /** Logs failures, so that an unresponsive or killed driver blocks no others and is retried. */

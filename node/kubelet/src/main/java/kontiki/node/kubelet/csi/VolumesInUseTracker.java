@@ -24,11 +24,17 @@ final class VolumesInUseTracker {
   private final CsiApiClient objects;
   private final CsiDirectoryLayout layout;
   private final CsiRetryPoller poller;
+  private final Runnable onChange;
   private @Nullable List<String> reported;
   private volatile boolean changed = true;
 
   VolumesInUseTracker(
-      String node, CsiApiClient objects, CsiDirectoryLayout layout, CsiRetryPoller poller) {
+      String node,
+      CsiApiClient objects,
+      CsiDirectoryLayout layout,
+      CsiRetryPoller poller,
+      Runnable onChange) {
+    this.onChange = onChange;
     this.node = node;
     this.objects = objects;
     this.layout = layout;
@@ -38,6 +44,7 @@ final class VolumesInUseTracker {
   /** Records that the set of volumes in use, as stored in {@link CsiVolumeData}, has changed. */
   void markChanged() {
     changed = true;
+    onChange.run();
   }
 
   /** Updates {@code volumesInUse} in the node status if it has changed. */

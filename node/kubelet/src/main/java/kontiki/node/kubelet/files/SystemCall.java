@@ -16,18 +16,20 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * The Linux file system calls that the JDK lacks. They go through syscall(2), because glibc exports
+ * The Linux system calls that the JDK lacks. They go through syscall(2), because glibc exports
  * getdents64 only since 2.30 and mknodat since 2.33. Every integer or pointer argument is passed in
  * a 64-bit register, so one signature serves them all. Thread-safe.
  */
-enum SystemCall {
+public enum SystemCall {
   OPENAT(257, 56),
   CLOSE(3, 57),
   STATX(332, 291),
   GETDENTS64(217, 61),
   LSEEK(8, 62),
   PREAD(17, 67),
+  READ(0, 63),
   WRITE(1, 64),
+  SOCKET(41, 198),
   READLINKAT(267, 78),
   SYMLINKAT(266, 36),
   MKNODAT(259, 33);
@@ -73,7 +75,7 @@ enum SystemCall {
    * @return the lower 32 bits of the result
    * @throws NoSuchFileException for ENOENT
    */
-  int call(Object... arguments) throws IOException {
+  public int call(Object... arguments) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       long[] words = new long[MAX_ARGUMENTS];
       for (int i = 0; i < arguments.length; i++) {

@@ -69,6 +69,7 @@ public final class MirrorPodManager implements PodStatusSink {
   /** Records a mirror pod that was added or updated in the API server. */
   public synchronized void mirrorUpdated(Pod mirror) {
     mirrors.put(StaticPodParser.fullName(mirror), mirror);
+    notifyAll();
     PodStatus status = latestStatuses.get(StaticPodParser.hash(mirror));
     if (status != null) {
       statuses.report(mirror, status);
@@ -88,6 +89,7 @@ public final class MirrorPodManager implements PodStatusSink {
       return;
     }
     latestStatuses.put(pod.getMetadata().getUid(), status);
+    notifyAll();
     Pod mirror = mirrors.get(StaticPodParser.fullName(pod));
     if (mirror != null && StaticPodParser.hash(mirror).equals(StaticPodParser.hash(pod))) {
       statuses.report(mirror, status);
@@ -111,10 +113,18 @@ public final class MirrorPodManager implements PodStatusSink {
     statuses.forget(uid);
   }
 
-  /** Reconciles the mirror pods once and returns the delay before the next run. */
-  public Duration sync() {
+  /** Waits for work, reconciles the mirror pods once, and returns the delay before the next run. */
+  public Duration sync() throws InterruptedException {
+    awaitWork();
     node.get().ifPresent(this::reconcile);
     return PERIOD;
+  }
+
+  /** Blocks until a static pod has a status or a mirror pod exists. Most nodes have neither. */
+  private synchronized void awaitWork() throws InterruptedException {
+    while (mirrors.isEmpty() && latestStatuses.isEmpty()) {
+      wait();
+    }
   }
 
   private void reconcile(Node self) {

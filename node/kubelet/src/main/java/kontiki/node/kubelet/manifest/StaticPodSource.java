@@ -9,17 +9,20 @@ import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodWorkers;
+import kontiki.pki.ca.internal.files.FileWatcher;
 
 /**
  * Runs the static pods defined by the host's manifests, with or without an API server. Polls every
  * {@link #PERIOD} on one virtual thread.
  */
-public final class StaticPodSource {
+public final class StaticPodSource implements AutoCloseable {
   static final Duration PERIOD = Duration.ofSeconds(1);
 
   private final StaticPodManifestReader manifests;
   private final PodWorkers workers;
+  private final FileWatcher watcher;
   private volatile boolean hasErrors;
+  private boolean isIdle;
 
   /**
    * The pods to start and stop.
@@ -32,15 +35,29 @@ public final class StaticPodSource {
   public StaticPodSource(Path path, String node, PodWorkers workers) {
     this.manifests = new StaticPodManifestReader(path, node);
     this.workers = workers;
+    this.watcher = new FileWatcher(List.of(path));
   }
 
-  /** Passes the manifests to the pod workers and returns the delay before the next poll. */
-  public Duration sync() {
-    Changes changes = decide(manifests.read(), workers.pods());
+  /** Passes the manifests to the pod workers. */
+  public void sync() {
+    List<Pod> desired = manifests.read();
+    Changes changes = decide(desired, workers.pods());
     hasErrors = manifests.hasErrors();
+    isIdle = desired.isEmpty() && changes.stops.isEmpty() && !hasErrors;
     changes.stops.forEach(workers::remove);
     changes.starts.forEach(workers::put);
-    return PERIOD;
+  }
+
+  /** Waits until a sync is due, and runs it. Without static pods, only a new file makes it due. */
+  public Duration awaitAndSync() throws InterruptedException {
+    watcher.await(isIdle ? FileWatcher.RESYNC_INTERVAL : PERIOD);
+    sync();
+    return Duration.ZERO;
+  }
+
+  @Override
+  public void close() {
+    watcher.close();
   }
 
   /** Returns whether a manifest is invalid or unreadable. Thread-safe. */

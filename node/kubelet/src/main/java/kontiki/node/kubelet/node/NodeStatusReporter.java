@@ -40,7 +40,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeStatusReporter {
   static final Duration POLL_NOT_READY = Duration.ofMillis(100);
-  static final Duration POLL_READY = Duration.ofSeconds(5);
+
+  /** The default nodeStatusUpdateFrequency of Kubernetes. */
+  static final Duration POLL_READY = Duration.ofSeconds(10);
 
   /** How long the runtime may be unreachable, as during a restart, before the node is NotReady. */
   static final Duration RUNTIME_GRACE_PERIOD = Duration.ofSeconds(30);

@@ -14,6 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.files.DirectoryListing;
@@ -48,9 +50,12 @@ public final class PodWorkers implements AutoCloseable {
   /** How often orphaned pod directories are cleaned up, and failed removals are retried. */
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(30);
 
+  private static final Duration EMPTY_RELIST_DELAY = Duration.ofSeconds(29);
+
   private final PodWorkerServices services;
   private final QosCgroupManager qos;
   private final Map<String, PodWorker> workers = new LinkedHashMap<>();
+  private final Semaphore newWorkers = new Semaphore(0);
   private final Set<String> orphans = ConcurrentHashMap.newKeySet();
 
   /** The UIDs of stopped orphans that the runtime failed to remove since the last sweep. */
@@ -93,6 +98,7 @@ public final class PodWorkers implements AutoCloseable {
       services.admissions().restore(pod);
       PodWorker newWorker = new PodWorker(pod, services, () -> forget(uid));
       workers.put(uid, newWorker);
+      newWorkers.release();
       newWorker.start();
     }
   }
@@ -193,21 +199,18 @@ public final class PodWorkers implements AutoCloseable {
   }
 
   private void relistUntilClosed() {
-    RelistSchedule schedule = new RelistSchedule();
+
     try {
       while (!Thread.currentThread().isInterrupted()) {
         Thread.sleep(KubeletConfig.RELIST_PERIOD);
-        if (!schedule.isDue(hasWorkers())) {
-          continue;
-        }
+
         long startNanos = System.nanoTime();
+        boolean isEmpty = false;
         try {
           boolean findsOrphans = sourcesComplete;
           relistOnce();
           qos.update(pods());
-          if (findsOrphans && states.isEmpty()) {
-            schedule.onRuntimeEmpty();
-          }
+          isEmpty = findsOrphans && states.isEmpty();
         } catch (CriException | IOException unreachable) {
           LOG.warn("event=relist-failed error={}", unreachable.getMessage());
         } catch (RuntimeException unexpected) {
@@ -215,6 +218,9 @@ public final class PodWorkers implements AutoCloseable {
           LOG.error("event=relist-failed", unexpected);
         }
         services.metrics().recordRelist(startNanos);
+        if (isEmpty) {
+          awaitFirstWorker();
+        }
       }
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();
@@ -249,10 +255,15 @@ public final class PodWorkers implements AutoCloseable {
     }
   }
 
-  private boolean hasWorkers() {
+  /** On a node without pods, a relist can only find orphans, so it need not run often. */
+  private void awaitFirstWorker() throws InterruptedException {
+    newWorkers.drainPermits();
     synchronized (workers) {
-      return !workers.isEmpty();
+      if (!workers.isEmpty()) {
+        return;
+      }
     }
+    var _ = newWorkers.tryAcquire(EMPTY_RELIST_DELAY.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private boolean hasWorker(String uid) {

@@ -40,6 +40,9 @@ public final class PodNetwork {
 
   private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(30);
 
+  /** Without other nodes, there are no routes to repair. */
+  private static final Duration SOLE_NODE_RESYNC_INTERVAL = Duration.ofSeconds(60);
+
   private static final Logger LOG = LoggerFactory.getLogger(PodNetwork.class);
 
   /** All inputs that determine the kernel's state. */
@@ -98,7 +101,8 @@ public final class PodNetwork {
       boolean routedExternally = other.isPresent() || plan.mode() == PodNetworkMode.CLOUD;
       sync(routedExternally ? plan.withoutPeers() : plan, other, writeCniConfig);
       applied = desired;
-      nextResyncNanos = System.nanoTime() + RESYNC_INTERVAL.toNanos();
+      Duration interval = plan.peers().isEmpty() ? SOLE_NODE_RESYNC_INTERVAL : RESYNC_INTERVAL;
+      nextResyncNanos = System.nanoTime() + interval.toNanos();
     }
     if (!unreachable.isEmpty()) {
       throw new NodeRoutesRejectedException(unreachable);
