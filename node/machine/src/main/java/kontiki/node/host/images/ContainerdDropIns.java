@@ -151,13 +151,18 @@ public final class ContainerdDropIns {
   /** Returns the files for all nodes on the host, then those for this node, each sorted by name. */
   private List<Path> files() throws IOException {
     List<Path> files = new ArrayList<>();
-    for (Path parent : List.of(layout.nodeSettings(), layout.nodeSettings().resolve(node))) {
-      DirectoryTrees.list(parent.resolve(DIRECTORY)).stream()
+    for (Path directory : directories()) {
+      DirectoryTrees.list(directory).stream()
           .filter(file -> String.valueOf(file.getFileName()).matches("[^.].*\\.toml"))
           .filter(Files::isRegularFile)
           .forEach(files::add);
     }
     return files;
+  }
+
+  List<Path> directories() {
+    Path settings = layout.nodeSettings();
+    return List.of(settings.resolve(DIRECTORY), settings.resolve(node).resolve(DIRECTORY));
   }
 
   private JsonObject state() throws IOException {

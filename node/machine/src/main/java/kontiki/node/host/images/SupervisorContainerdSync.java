@@ -2,6 +2,7 @@ package kontiki.node.host.images;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.ProcessIdentity;
@@ -17,6 +19,7 @@ import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettingsStore;
 import kontiki.node.host.registry.RegistrySync;
+import kontiki.pki.ca.internal.files.FileWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class SupervisorContainerdSync {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisorContainerdSync.class);
 
-  /** Delays drop-ins and settings from other hosts. Local commands apply their changes at once. */
-  private static final Duration PERIOD = Duration.ofSeconds(5);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
   private SupervisorContainerdSync() {}
 
@@ -38,10 +40,11 @@ public final class SupervisorContainerdSync {
    */
   public static void start(ClusterSpec spec) {
     keepInheritedProxy(spec);
+    FileWatcher watcher = new FileWatcher(inputs(spec));
     List<String> problems = refresh(spec, List.of());
     Thread.ofVirtual()
         .name("containerd-configuration")
-        .start(() -> refreshPeriodically(spec, problems));
+        .start(() -> refreshOnChange(spec, watcher, problems));
     Thread.ofVirtual().name("images").start(new BuiltInImageImporter(spec)::run);
     if (spec.network().isHostNode()) {
       Thread.ofVirtual().name("registries").start(new RegistrySync(spec)::run);
@@ -75,11 +78,20 @@ public final class SupervisorContainerdSync {
     }
   }
 
-  private static void refreshPeriodically(ClusterSpec spec, List<String> initialProblems) {
+  private static List<Path> inputs(ClusterSpec spec) {
+    List<Path> directories = new ArrayList<>(List.of(spec.layout().nodeSettings()));
+    for (LocalNode node : spec.localNodes()) {
+      directories.addAll(new ContainerdDropIns(spec.layout(), node.name()).directories());
+    }
+    return directories;
+  }
+
+  private static void refreshOnChange(
+      ClusterSpec spec, FileWatcher watcher, List<String> initialProblems) {
     List<String> problems = initialProblems;
-    try {
+    try (watcher) {
       while (true) {
-        Thread.sleep(PERIOD);
+        watcher.await(problems.isEmpty() ? FileWatcher.RESYNC_INTERVAL : RETRY_DELAY);
         problems = refresh(spec, problems);
       }
     } catch (InterruptedException stopped) {

@@ -158,7 +158,8 @@ public final class ContainerdSetup {
     return warnings.stream().distinct().toList();
   }
 
-  private static Path environmentFile(ClusterDataDirLayout layout, String node) {
+  /** Returns the file that {@link #environment} reads. */
+  public static Path environmentFile(ClusterDataDirLayout layout, String node) {
     return layout.node(node).resolve("containerd.env");
   }
 

@@ -4,13 +4,17 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.firewall.FirewallGeneration;
 import kontiki.node.host.firewall.HostFirewallAllowRules;
 import kontiki.node.host.machine.SavedSysctls;
 import kontiki.node.proxy.dns.ResolvConfForwarder;
@@ -28,10 +32,15 @@ public final class SupervisorNetworkReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(SupervisorNetworkReconciler.class);
   private static final Duration PERIOD = Duration.ofSeconds(5);
 
+  /** Unchanged rules are still listed this often, in case a listing failed unnoticed. */
+  private static final Duration FULL_CHECK_INTERVAL = Duration.ofMinutes(1);
+
   private final Supplier<ClusterSpec> cluster;
   private final Semaphore wakeUps = new Semaphore(0);
   private final Map<String, String> lastErrors = new HashMap<>();
   private @Nullable ResolvConfForwarder forwarder;
+  private List<Object> checkedInputs = List.of();
+  private long nextCheckNanos;
 
   public SupervisorNetworkReconciler(Supplier<ClusterSpec> cluster) {
     this.cluster = cluster;
@@ -47,9 +56,8 @@ public final class SupervisorNetworkReconciler {
     try {
       while (true) {
         ClusterSpec spec = cluster.get();
-        attempt("firewall", () -> HostNetworkLock.run(spec.layout(), () -> syncFirewall(spec)));
+        attempt("host network", () -> syncRules(spec));
         if (!spec.network().isHostNode()) {
-          attempt("NAT", () -> HostNetworkLock.run(spec.layout(), () -> syncNat(spec)));
           attempt("DNS forwarder", () -> syncForwarder(spec));
           attempt("resolv.conf", () -> NodeResolvConf.write(spec));
         }
@@ -58,6 +66,28 @@ public final class SupervisorNetworkReconciler {
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Runs iptables and nft only if the rules, IP forwarding or the spec may have changed. */
+  private void syncRules(ClusterSpec spec) throws IOException {
+    OptionalInt generation = FirewallGeneration.read();
+    List<Object> inputs = new ArrayList<>(List.of(spec, generation));
+    if (spec.outbound() && !spec.network().isHostNode()) {
+      for (IpFamily family : spec.network().families()) {
+        inputs.add(SavedSysctls.read(SavedSysctls.forwarding(family)));
+      }
+    }
+    if (generation.isPresent()
+        && inputs.equals(checkedInputs)
+        && System.nanoTime() - nextCheckNanos < 0) {
+      return;
+    }
+    attempt("firewall", () -> HostNetworkLock.run(spec.layout(), () -> syncFirewall(spec)));
+    if (!spec.network().isHostNode()) {
+      attempt("NAT", () -> HostNetworkLock.run(spec.layout(), () -> syncNat(spec)));
+    }
+    checkedInputs = lastErrors.isEmpty() ? inputs : List.of();
+    nextCheckNanos = System.nanoTime() + FULL_CHECK_INTERVAL.toNanos();
   }
 
   /** Runs a task so that its failure does not block the others. Each error is logged once. */

@@ -2,6 +2,7 @@ package kontiki.node.host.supervise;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,16 +10,17 @@ import java.util.function.Consumer;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.internal.files.FileWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the cluster spec and containerd's settings on disk, so that commands can reconfigure a
+ * Watches the cluster spec and containerd's settings on disk, so that commands can reconfigure a
  * running cluster by writing files. Not thread-safe.
  */
 public final class ClusterSpecWatcher {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSpecWatcher.class);
-  private static final Duration PERIOD = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
   private final Consumer<ClusterSpec> onChange;
   private ClusterSpec spec;
@@ -37,10 +39,13 @@ public final class ClusterSpecWatcher {
 
   /** Runs until its thread is interrupted. */
   public void run() {
-    try {
+    List<Path> files = new ArrayList<>(List.of(spec.layout().spec()));
+    spec.localNodes()
+        .forEach(node -> files.add(ContainerdSetup.environmentFile(spec.layout(), node.name())));
+    try (FileWatcher watcher = new FileWatcher(files)) {
       while (true) {
         poll();
-        Thread.sleep(PERIOD);
+        watcher.await(lastError.isEmpty() ? FileWatcher.RESYNC_INTERVAL : RETRY_DELAY);
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

@@ -16,7 +16,7 @@ final class ComponentMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ComponentMonitor.class);
 
   private static final Duration STARTING_PROBE_INTERVAL = Duration.ofMillis(250);
-  private static final Duration HEALTHY_PROBE_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration HEALTHY_PROBE_INTERVAL = Duration.ofSeconds(20);
   private static final Duration UNHEALTHY_PROBE_INTERVAL = Duration.ofSeconds(2);
 
   final SupervisedComponent component;
@@ -38,6 +38,15 @@ final class ComponentMonitor {
   /** Returns whether a probe should start now. None starts until the last result is recorded. */
   boolean isProbeDue(Instant now) {
     return !probeInFlight && tracker.process().isPresent() && !now.isBefore(nextProbe);
+  }
+
+  /** Returns how long a running component needs no attention, unless a probe finishes. */
+  Duration untilNextProbe(Instant now) {
+    return probeInFlight
+            || component.probe() instanceof HealthProbe.ProcessAlive
+            || nextProbe.isAfter(now.plus(HEALTHY_PROBE_INTERVAL))
+        ? HEALTHY_PROBE_INTERVAL
+        : Duration.between(now, nextProbe);
   }
 
   void onProbeStarted() {
@@ -63,10 +72,19 @@ final class ComponentMonitor {
     if (before != tracker.phase()) {
       LOG.info("component={} phase={}", component.name(), tracker.phase().label());
     }
-    Duration interval =
-        outcome instanceof Outcome.Healthy ? HEALTHY_PROBE_INTERVAL : UNHEALTHY_PROBE_INTERVAL;
+
     nextProbe =
-        now.plus(tracker.phase() == ComponentPhase.STARTING ? STARTING_PROBE_INTERVAL : interval);
+        tracker.phase() == ComponentPhase.STARTING
+            ? now.plus(STARTING_PROBE_INTERVAL)
+            : outcome instanceof Outcome.Healthy
+                ? nextHealthyProbe(now)
+                : now.plus(UNHEALTHY_PROBE_INTERVAL);
     return tracker.hungFor(now);
+  }
+
+  /** All healthy components are probed together, so that each process wakes up only once. */
+  private static Instant nextHealthyProbe(Instant now) {
+    long interval = HEALTHY_PROBE_INTERVAL.toMillis();
+    return Instant.ofEpochMilli((now.toEpochMilli() / interval + 1) * interval);
   }
 }

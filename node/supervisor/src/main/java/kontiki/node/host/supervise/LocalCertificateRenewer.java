@@ -39,6 +39,9 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
   /** Gives the user time to fix a kubeconfig that cannot be written. */
   private static final Duration KUBECONFIG_RETRY_DELAY = Duration.ofMinutes(1);
 
+  /** How often to look for files that another process has replaced. */
+  private static final Duration FILE_CHECK_INTERVAL = Duration.ofSeconds(5);
+
   private final ClusterDataDirLayout layout;
   private final PkiDirectory pki;
   private final Renewal renewal;
@@ -87,6 +90,12 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
     } catch (PkiException | IOException | UncheckedIOException failed) {
       LOG.error("cannot check the certificates: reason={}", failed.getMessage());
     }
+  }
+
+  @Override
+  public Duration tickDelay(Instant now) {
+    Duration shortest = CertificateRenewer.super.tickDelay(now);
+    return nextCheck.isAfter(now.plus(FILE_CHECK_INTERVAL)) ? FILE_CHECK_INTERVAL : shortest;
   }
 
   private void renewIfDue(Renewal.Leaf leaf) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.supervise.HealthProbe.Outcome;
+import kontiki.pki.ca.internal.files.FileWatcher;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +67,7 @@ public final class Supervisor {
   private final Map<String, ComponentStateMachine> trackers = new LinkedHashMap<>();
   private final Map<ProcessIdentity, Process> children = new HashMap<>();
   private final BlockingQueue<ProbeResponse> probeResponses;
+  private final FileWatcher wakeUps;
   private final AtomicReference<List<ProcessSpec>> pendingSpecs = new AtomicReference<>(List.of());
   private List<ComponentReport> lastReports = List.of();
   private Instant nextLogCheck = Instant.EPOCH;
@@ -77,6 +80,7 @@ public final class Supervisor {
     this.spec = spec;
     this.renewer = renewer;
     this.clock = clock;
+    this.wakeUps = new FileWatcher(List.of(spec.layout().spec()));
     for (ProcessSpec processSpec : processes) {
       ManagedProcess entry = new ManagedProcess(processSpec, clock.instant());
       managed.add(entry);
@@ -92,7 +96,7 @@ public final class Supervisor {
     CountDownLatch exit = new CountDownLatch(1);
     Thread certificates =
         Thread.ofPlatform().name("certificates").start(() -> renewCertificates(exit));
-    try {
+    try (wakeUps) {
       reconcileLoop();
     } finally {
       exit.countDown();
@@ -106,7 +110,7 @@ public final class Supervisor {
    */
   private void renewCertificates(CountDownLatch exit) {
     try {
-      while (!exit.await(HEALTHY_POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+      while (!exit.await(renewer.tickDelay(clock.instant()).toMillis(), TimeUnit.MILLISECONDS)) {
         renewer.tick(clock.instant());
       }
     } catch (InterruptedException interrupted) {
@@ -126,10 +130,8 @@ public final class Supervisor {
       }
       rotateLogs(now);
       writeState();
-      boolean allHealthy =
-          trackers.values().stream().allMatch(entry -> entry.phase() == ComponentPhase.RUNNING);
-      Duration pause = allHealthy ? HEALTHY_POLL_INTERVAL : POLL_INTERVAL;
-      ProbeResponse response = probeResponses.poll(pause.toMillis(), TimeUnit.MILLISECONDS);
+      wakeUps.await(pause(now));
+      ProbeResponse response = probeResponses.poll();
       while (response != null) {
         handleProbeResponse(response);
         response = probeResponses.poll();
@@ -138,9 +140,28 @@ public final class Supervisor {
     LOG.info("the cluster spec was deleted, exiting: file={}", spec.layout().spec());
   }
 
+  /** Returns the time until the next pass. Probe results and exits of children end it early. */
+  private Duration pause(Instant now) {
+    List<Duration> limits = new ArrayList<>(List.of(LOG_ROTATION_INTERVAL));
+    for (ManagedProcess entry : managed) {
+      // Nothing reports the exit of an adopted process.
+      if (entry.process().filter(children::containsKey).isEmpty()) {
+        limits.add(HEALTHY_POLL_INTERVAL);
+      }
+      for (ComponentMonitor monitor : entry.monitored) {
+        if (monitor.tracker.phase() != ComponentPhase.RUNNING) {
+          return POLL_INTERVAL;
+        }
+        limits.add(monitor.untilNextProbe(now));
+      }
+    }
+    return Collections.min(limits);
+  }
+
   /** Replaces the process specs, and restarts processes whose flags or environment changed. */
   public void updateProcesses(List<ProcessSpec> processes) {
     pendingSpecs.set(processes);
+    wakeUps.wake();
   }
 
   private void applySpec(ProcessSpec processSpec) {
@@ -268,6 +289,7 @@ public final class Supervisor {
         return;
       }
       children.put(identity.get(), child);
+      var _ = child.onExit().thenRun(wakeUps::wake);
       entry.started = now;
       entry.stopReason = "";
       entry.restartAfter = Optional.empty();
@@ -299,6 +321,7 @@ public final class Supervisor {
             outcome = new Outcome.Unready("the health probe failed: " + failed);
           }
           probeResponses.add(new ProbeResponse(entry, monitored, process, outcome));
+          wakeUps.wake();
         });
   }
 
