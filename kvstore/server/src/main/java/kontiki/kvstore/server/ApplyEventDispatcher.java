@@ -38,6 +38,7 @@ final class ApplyEventDispatcher implements ApplyListener {
   private final AtomicBoolean faulted = new AtomicBoolean();
   private volatile @Nullable Components components;
   private volatile UnaryOperator<Throwable> faultExplainer = UnaryOperator.identity();
+  private volatile Runnable onApplied = () -> {};
   private long compactRevision;
 
   ApplyEventDispatcher(StoreMetrics meters, Consumer<Throwable> onFault) {
@@ -60,6 +61,11 @@ final class ApplyEventDispatcher implements ApplyListener {
     components = new Components(node, hub, lessor, compaction, leases, tokens);
   }
 
+  /** Sets a task to run after each entry. It must not block. */
+  void onApplied(Runnable task) {
+    onApplied = task;
+  }
+
   LeaseService leaseService() {
     return requireConnected().leases;
   }
@@ -70,6 +76,7 @@ final class ApplyEventDispatcher implements ApplyListener {
     meters.recordApply(entry.commands(), applied, nanos);
     targets.hub.applied(applied);
     targets.lessor.applied(applied.leases());
+    onApplied.run();
     if (targets.tokens instanceof SimpleTokenProvider simple && !applied.tokens().isEmpty()) {
       simple.applied(applied.tokens());
     }

@@ -46,6 +46,10 @@ final class AutoCompactionScheduler {
     samples.add(revision);
   }
 
+  Duration sampleInterval() {
+    return Duration.ofNanos(sampleIntervalNanos);
+  }
+
   /**
    * Returns the revision to compact at now, if any. A compaction stays due at the next sample until
    * {@link #markCompacted} is called.

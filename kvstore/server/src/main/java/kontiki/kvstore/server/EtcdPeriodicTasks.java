@@ -1,8 +1,10 @@
 package kontiki.kvstore.server;
 
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import kontiki.kvstore.api.EtcdError;
@@ -18,6 +20,7 @@ import kontiki.kvstore.server.membership.LearnerPromoter;
 import kontiki.kvstore.server.membership.MembershipReconciler;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.raft.RatisPauseMonitor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +33,13 @@ import org.slf4j.LoggerFactory;
 final class EtcdPeriodicTasks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdPeriodicTasks.class);
   private static final long TICK_MILLIS = 200;
+
+  /** A cluster's only member waits for this many ticks, unless it applies an entry. */
+  private static final int IDLE_TICKS = 10;
+
+  /** Skipped ticks would noticeably delay an auto-compaction that samples more often. */
+  private static final Duration MIN_SAMPLE_INTERVAL_TO_SKIP = Duration.ofSeconds(30);
+
   private static final CompletableFuture<Outcome> NO_COMPACTION =
       CompletableFuture.completedFuture(Outcome.Unanswered.UNANSWERED);
   private static final long FLUSH_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -42,12 +52,15 @@ final class EtcdPeriodicTasks implements AutoCloseable {
   private final LeaderMonitor leaderMonitor;
   private final CorruptionCheck corruption;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition closeSignal = lock.newCondition();
+  private final Condition wakeUp = lock.newCondition();
   private final IdleGcTrigger idleGc =
       new IdleGcTrigger(Runtime.getRuntime()::totalMemory, System::gc);
   private final SpaceCheckSchedule spaceChecks = new SpaceCheckSchedule();
   private final Thread thread;
   private boolean closed;
+  private final AtomicLong appliedEntries = new AtomicLong();
+  private volatile boolean isIdle;
+  private long appliedAtLastTick = -1;
   private CompletableFuture<Void> flushing = CompletableFuture.completedFuture(null);
   private CompletableFuture<Outcome> compacting = NO_COMPACTION;
   private long firstLogIndex;
@@ -83,7 +96,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
     lock.lock();
     try {
       closed = true;
-      closeSignal.signal();
+      wakeUp.signal();
     } finally {
       lock.unlock();
     }
@@ -94,14 +107,32 @@ final class EtcdPeriodicTasks implements AutoCloseable {
     }
   }
 
+  /** Ends an idle wait. Called by the apply thread. */
+  void onApplied() {
+    appliedEntries.incrementAndGet();
+    if (isIdle) {
+      lock.lock();
+      try {
+        wakeUp.signal();
+      } finally {
+        lock.unlock();
+      }
+    }
+  }
+
   private void run() {
+    RatisPauseMonitor pauseMonitor = node.pauseMonitor();
     AutoCompactionScheduler compaction =
         new AutoCompactionScheduler(
             config.limits().retention(), System.nanoTime(), node.store().state().revision());
-    while (awaitNextTick()) {
+    boolean compactsRarely =
+        compaction.sampleInterval().compareTo(MIN_SAMPLE_INTERVAL_TO_SKIP) >= 0;
+    int ticks;
+    while ((ticks = awaitNextTick(compactsRarely && membership.isAlone() && !quota.isLow())) > 0) {
       try {
         leaderMonitor.tick();
         membership.tick();
+        pauseMonitor.setEnabled(!membership.isAlone());
         if (config.membership().promoteLearners()) {
           promotion.tick();
         }
@@ -109,8 +140,11 @@ final class EtcdPeriodicTasks implements AutoCloseable {
         detectLogPurge();
         node.log().updateWatermark();
         var _ = node.log().writtenBytes();
-        spaceChecks.tick(node.store().state().appliedIndex(), quota.isLow(), quota::measure);
-        idleGc.tick(node.store().state().appliedIndex());
+        long applied = node.store().state().appliedIndex();
+        for (int tick = 0; tick < ticks; tick++) {
+          spaceChecks.tick(applied, quota.isLow(), quota::measure);
+          idleGc.tick(applied);
+        }
         compact(compaction);
         corruption.tick();
       } catch (StoreClosedException e) {
@@ -126,17 +160,27 @@ final class EtcdPeriodicTasks implements AutoCloseable {
     }
   }
 
-  /** Returns false once the member is closing. */
-  private boolean awaitNextTick() {
+  /** Returns how many ticks have passed, or 0 once the member is closing. */
+  private int awaitNextTick(boolean maySkip) {
     lock.lock();
     try {
-      if (!closed) {
-        closeSignal.await(TICK_MILLIS, TimeUnit.MILLISECONDS);
+      int ticks = 1;
+      isIdle = true;
+      if (maySkip
+          && !closed
+          && appliedEntries.get() == appliedAtLastTick
+          && !wakeUp.await(IDLE_TICKS * TICK_MILLIS, TimeUnit.MILLISECONDS)) {
+        ticks = IDLE_TICKS;
+      } else if (!closed) {
+        isIdle = false;
+        wakeUp.await(TICK_MILLIS, TimeUnit.MILLISECONDS);
       }
-      return !closed;
+      appliedAtLastTick = appliedEntries.get();
+      return closed ? 0 : ticks;
     } catch (InterruptedException e) {
-      return false;
+      return 0;
     } finally {
+      isIdle = false;
       lock.unlock();
     }
   }

@@ -187,6 +187,7 @@ public final class EtcdServer implements AutoCloseable {
     dispatcher.connect(node, hub, lessor, compaction, leases, tokens);
     this.housekeeping =
         new EtcdPeriodicTasks(config, node, quota, membership, leaderMonitor, corruption);
+    dispatcher.onApplied(housekeeping::onApplied);
     startRaft();
     HealthService health = new HealthService(() -> node.role().hasLeader());
     leaderMonitor.onTick(health::tick);

@@ -1,5 +1,6 @@
 package kontiki.pki.transport;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
@@ -59,7 +60,7 @@ public final class GrpcChannels {
             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .build();
-    scheduleBackoffReset(channel);
+    limitBackoff(channel, endpoints.size() > 1);
     return channel;
   }
 
@@ -78,22 +79,28 @@ public final class GrpcChannels {
             // A unix socket has no keep-alive: unset the option that gRPC sets on every channel.
             .withOption(ChannelOption.SO_KEEPALIVE, null)
             .build();
-    scheduleBackoffReset(channel);
+    limitBackoff(channel, false);
     return channel;
   }
 
   /**
    * Resets the reconnect backoff periodically. gRPC backs off for up to two minutes, and would take
    * that long to notice that a server is back after an outage.
+   *
+   * @param hasSeveralEndpoints whether a ready channel may still have an unreachable endpoint
    */
-  private static void scheduleBackoffReset(ManagedChannel channel) {
+  private static void limitBackoff(ManagedChannel channel, boolean hasSeveralEndpoints) {
+    if (!hasSeveralEndpoints && channel.getState(false) == ConnectivityState.READY) {
+      channel.notifyWhenStateChanged(ConnectivityState.READY, () -> limitBackoff(channel, false));
+      return;
+    }
     var _ =
         EventLoops.group()
             .schedule(
                 () -> {
                   if (!channel.isShutdown()) {
                     channel.resetConnectBackoff();
-                    scheduleBackoffReset(channel);
+                    limitBackoff(channel, hasSeveralEndpoints);
                   }
                 },
                 RECONNECT_INTERVAL.toMillis(),

@@ -48,7 +48,7 @@ public final class MembershipReconciler {
   /**
    * The only member of a cluster checks at most once per status interval, and only after a write.
    */
-  private boolean isAlone;
+  private volatile boolean isAlone;
 
   private long checkedIndex;
 
@@ -156,9 +156,7 @@ public final class MembershipReconciler {
 
   public void tick() {
     long applied = node.store().state().appliedIndex();
-    if (isAlone
-        && lastMembers.size() == 1
-        && (applied == checkedIndex || System.nanoTime() - nextStatusNanos < 0)) {
+    if (isAlone() && (applied == checkedIndex || System.nanoTime() - nextStatusNanos < 0)) {
       return;
     }
     checkedIndex = applied;
@@ -181,6 +179,11 @@ public final class MembershipReconciler {
     }
     lastSeenNanos.values().removeIf(lastSeen -> now - lastSeen > LIVENESS_TIMEOUT_NANOS);
     reconcile();
+  }
+
+  /** Returns whether this was the cluster's only member, and its leader, at the last tick. */
+  public boolean isAlone() {
+    return isAlone && lastMembers.size() == 1;
   }
 
   /**

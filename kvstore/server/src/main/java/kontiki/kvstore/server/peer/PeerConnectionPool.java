@@ -22,6 +22,7 @@ public final class PeerConnectionPool implements AutoCloseable {
   private final PeerTraffic traffic = new PeerTraffic();
   // Confined to the event loop.
   private final Map<Long, PeerConnection> members = new HashMap<>();
+  private boolean checksTimeouts;
 
   /**
    * @param self the ID of this member, or 0 if it has none yet
@@ -32,8 +33,6 @@ public final class PeerConnectionPool implements AutoCloseable {
         new FrameClient(
             "peer-out", identity, limits.maxFrameBytes(), limits.connect(), limits.handshake());
     this.limits = limits;
-    client.every(
-        TIMEOUT_CHECK_INTERVAL, () -> members.values().forEach(PeerConnection::checkTimeouts));
   }
 
   /** Sets the address (host:port) of a member. */
@@ -54,6 +53,11 @@ public final class PeerConnectionPool implements AutoCloseable {
   }
 
   private PeerConnection connection(long member, String address) {
+    if (member != self && !checksTimeouts) {
+      checksTimeouts = true;
+      client.every(
+          TIMEOUT_CHECK_INTERVAL, () -> members.values().forEach(PeerConnection::checkTimeouts));
+    }
     return new PeerConnection(client, limits, traffic.forMember(member), address);
   }
 

@@ -147,6 +147,7 @@ public final class AggregationController implements AutoCloseable {
       ready.await();
       long nextCheck = System.nanoTime();
       long changes = -1;
+      ResourceCatalog registered = null;
       while (true) {
         resyncs.syncStarted();
         WatchCache.Snapshot state = resource.cache().snapshot("");
@@ -160,7 +161,11 @@ public final class AggregationController implements AutoCloseable {
             long delay = allAvailable ? CHECK_INTERVAL_MILLIS : SYNC_INTERVAL_MILLIS;
             nextCheck = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
           }
-          apiServices.syncLocal(local, state.objects());
+          if (due || !local.equals(registered)) {
+            registered = null;
+            apiServices.syncLocal(local, state.objects());
+            registered = local;
+          }
         } catch (StorageException | StatusException e) {
           failed = true;
           LOG.warn(

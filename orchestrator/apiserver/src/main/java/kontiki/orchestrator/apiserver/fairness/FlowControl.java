@@ -37,6 +37,9 @@ public final class FlowControl {
   /** The number of samples between adjustments of lending and borrowing: ten seconds. */
   static final int SAMPLES_PER_PERIOD = 50;
 
+  /** A sample that finds no request stands for this many intervals. */
+  private static final int IDLE_INTERVALS = 5;
+
   /** The largest fraction of a level's nominal seats that one request may occupy. */
   private static final double MAX_SEAT_FRACTION = 0.15;
 
@@ -189,15 +192,25 @@ public final class FlowControl {
     return cache.all().stream().map(CachedObject::tree).toList();
   }
 
-  /** Samples the demand and periodically redistributes the seats. Only one thread may call it. */
-  void tick() {
+  /**
+   * Samples the demand and periodically redistributes the seats. Only one thread may call it.
+   *
+   * @return the number of sample intervals until the next call
+   */
+  int tick() {
     List<Level> all = configuration().levels();
-    all.forEach(level -> level.demand().sample(level.limiter().demand()));
-    samples++;
-    if (samples < SAMPLES_PER_PERIOD) {
-      return;
+    int intervals =
+        all.stream().allMatch(level -> level.limiter().demand() == 0) ? IDLE_INTERVALS : 1;
+    all.forEach(level -> level.demand().sample(level.limiter().demand(), intervals));
+    samples += intervals;
+    if (samples >= SAMPLES_PER_PERIOD) {
+      samples = 0;
+      redistribute(all);
     }
-    samples = 0;
+    return intervals;
+  }
+
+  private void redistribute(List<Level> all) {
     List<Demand> demands = new ArrayList<>();
     for (Level level : all) {
       demands.add(level.demand().finishPeriod(level.bounds()));

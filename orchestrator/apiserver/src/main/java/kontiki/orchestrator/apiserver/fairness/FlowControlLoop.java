@@ -42,8 +42,7 @@ public final class FlowControlLoop implements AutoCloseable {
     long lastMaintenanceNanos = System.nanoTime();
     try {
       while (true) {
-        Thread.sleep(FlowControl.SAMPLE_MILLIS);
-        control.tick();
+        Thread.sleep(control.tick() * FlowControl.SAMPLE_MILLIS);
         if (due.getAsBoolean()
             || System.nanoTime() - lastMaintenanceNanos >= MAINTENANCE_INTERVAL_NANOS) {
           lastMaintenanceNanos = System.nanoTime();

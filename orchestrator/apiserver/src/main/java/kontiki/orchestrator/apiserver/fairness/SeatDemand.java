@@ -17,10 +17,11 @@ final class SeatDemand {
   private double highest;
   private volatile double smoothed;
 
-  void sample(int seats) {
-    samples++;
-    sum += seats;
-    squares += (double) seats * seats;
+  /** Records a demand that stands for this many sample intervals. */
+  void sample(int seats, int intervals) {
+    samples += intervals;
+    sum += (double) seats * intervals;
+    squares += (double) seats * seats * intervals;
     highest = Math.max(highest, seats);
   }
 
