@@ -21,6 +21,9 @@ final class CarrierThreadTuner {
   /** The interval between checks, and how long a new virtual thread may wait for a carrier. */
   private static final Duration PERIOD = Duration.ofMillis(200);
 
+  /** The interval after a check that found no running virtual thread. */
+  private static final Duration IDLE_PERIOD = Duration.ofSeconds(1);
+
   private final VirtualThreadSchedulerMXBean scheduler =
       ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
   private final int carriers;
@@ -42,7 +45,7 @@ final class CarrierThreadTuner {
     try {
       while (true) {
         adjust();
-        Thread.sleep(PERIOD);
+        Thread.sleep(scheduler.getMountedVirtualThreadCount() == 0 ? IDLE_PERIOD : PERIOD);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

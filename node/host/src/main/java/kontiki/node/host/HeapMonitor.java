@@ -32,6 +32,12 @@ final class HeapMonitor {
   /** A small heap is collected this often, so that an idle process does not slowly grow. */
   private static final int SMALL_HEAP_POLLS = 120;
 
+  /** A small heap that has grown less than this since its last full GC is left alone. */
+  private static final long SMALL_HEAP_GROWTH_BYTES = 2L * MB;
+
+  /** While the old generation does not grow, only the multiples of this poll number run. */
+  private static final int IDLE_POLLS = 5;
+
   private boolean hasWarned;
 
   /** Starts a thread that polls the heap from after startup until the process exits. */
@@ -50,16 +56,24 @@ final class HeapMonitor {
   private void watch() throws InterruptedException {
     Thread.sleep(PERIOD);
     Optional<MemoryPoolMXBean> oldGeneration = HeapGuard.oldGeneration();
-    for (long poll = 1; oldGeneration.isPresent(); poll++) {
+    Optional<YoungGenerationSizer> young = YoungGenerationSizer.create();
+    long lastUsed = 0;
+    long poll = 1;
+    while (oldGeneration.isPresent()) {
       MemoryUsage live = oldGeneration.get().getCollectionUsage();
       if (live != null) {
         warning(live.getUsed(), live.getMax()).ifPresent(LOG::warn);
       }
       long used = oldGeneration.get().getUsage().getUsed();
-      if (isScheduled(poll, used) || shouldCollect(used, live == null ? 0 : live.getUsed())) {
+      long liveBytes = live == null ? 0 : live.getUsed();
+      boolean isResized = young.isPresent() && young.get().poll(liveBytes == 0 ? used : liveBytes);
+      if (isResized || isScheduled(poll, used, liveBytes) || shouldCollect(used, liveBytes)) {
         System.gc();
       }
-      Thread.sleep(PERIOD);
+      long periods = used == lastUsed && young.isEmpty() ? IDLE_POLLS - poll % IDLE_POLLS : 1;
+      Thread.sleep(PERIOD.multipliedBy(periods));
+      poll += periods;
+      lastUsed = used;
     }
   }
 
@@ -72,9 +86,10 @@ final class HeapMonitor {
     return used > live + Math.max(live / 2, MIN_GARBAGE_BYTES);
   }
 
-  /** Returns whether a full GC is due regardless of the amount of garbage. */
-  static boolean isScheduled(long poll, long used) {
-    return poll == STARTUP_POLLS || (poll % SMALL_HEAP_POLLS == 0 && used < MIN_GARBAGE_BYTES);
+  /** Returns whether a full GC is due although there is little garbage. */
+  static boolean isScheduled(long poll, long used, long live) {
+    boolean isSmallAndGrowing = used < MIN_GARBAGE_BYTES && used - live >= SMALL_HEAP_GROWTH_BYTES;
+    return poll == STARTUP_POLLS || (poll % SMALL_HEAP_POLLS == 0 && isSmallAndGrowing);
   }
 
   /** Returns the warning to log, only once until heap usage has dropped again. */

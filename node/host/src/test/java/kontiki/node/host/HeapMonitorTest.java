@@ -31,12 +31,15 @@ class HeapMonitorTest {
   }
 
   @Test
-  void collectsOnlySmallHeapsPeriodically() {
+  void collectsOnlySmallGrowingHeapsPeriodically() {
     assertThat(
-            LongStream.rangeClosed(1, 300).filter(poll -> HeapMonitor.isScheduled(poll, 30 << 20)))
+            LongStream.rangeClosed(1, 300)
+                .filter(poll -> HeapMonitor.isScheduled(poll, 30 << 20, 28 << 20)))
         .containsExactly(20L, 120L, 240L);
     assertThat(
-            LongStream.rangeClosed(1, 300).filter(poll -> HeapMonitor.isScheduled(poll, 300 << 20)))
+            LongStream.rangeClosed(1, 300)
+                .filter(poll -> HeapMonitor.isScheduled(poll, 300 << 20, 0)))
         .containsExactly(20L);
+    assertThat(HeapMonitor.isScheduled(120, 30 << 20, 29 << 20)).isFalse();
   }
 }
