@@ -125,6 +125,7 @@ public final class DeviceManager {
   private void requireNonDeviceResource(Request request, @Nullable Allocation previous)
       throws IOException {
     if (previous == null
+        && !plugins.hasRegistered(request.resource())
         && node.get()
             .filter(one -> !DeviceResources.names(one).contains(request.resource()))
             .isPresent()) {

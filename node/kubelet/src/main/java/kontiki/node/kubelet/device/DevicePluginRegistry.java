@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,6 +36,7 @@ public final class DevicePluginRegistry implements AutoCloseable {
 
   private final Path rootDir;
   private final BiConsumer<String, String> warnings;
+  private final Set<String> registered = ConcurrentHashMap.newKeySet();
   private final UnixSockets sockets = new UnixSockets("device-plugins");
   private final Map<String, Plugin> plugins = new ConcurrentHashMap<>();
   private volatile @Nullable RegistrationServer server;
@@ -93,6 +95,7 @@ public final class DevicePluginRegistry implements AutoCloseable {
       warn("DevicePluginRejected", resource, rejected.getMessage());
       throw rejected;
     }
+    registered.add(resource);
     Plugin replaced = plugins.put(resource, Plugin.of(client, List.of()));
     if (replaced != null) {
       replaced.client().close();
@@ -139,6 +142,11 @@ public final class DevicePluginRegistry implements AutoCloseable {
   private void warn(String reason, String resource, @Nullable String error) {
     LOG.warn("resource={} event=device-plugin-failed reason={} error={}", resource, reason, error);
     warnings.accept(reason, resource + ": " + error);
+  }
+
+  /** Returns whether a plugin has ever registered it. The Node learns of that only later. */
+  boolean hasRegistered(String resource) {
+    return registered.contains(resource);
   }
 
   Optional<Plugin> find(String resource) {
