@@ -1,19 +1,16 @@
 package kontiki.node.host.bringup;
 
 import java.io.PrintWriter;
-import java.time.Duration;
-import java.time.Instant;
+import java.lang.management.ManagementFactory;
 import java.util.Locale;
 
 /** Prints each completed step with the time elapsed since the command started. Thread-safe. */
 public final class StepPrinter {
 
   private final PrintWriter out;
-  private final Instant start;
 
   public StepPrinter(PrintWriter out) {
     this.out = out;
-    this.start = ProcessHandle.current().info().startInstant().orElseGet(Instant::now);
   }
 
   /** Prints a line for a completed step. */
@@ -22,7 +19,8 @@ public final class StepPrinter {
     out.flush();
   }
 
+  /** Uses the JVM's uptime, because the process start time from /proc is up to a second off. */
   public double seconds() {
-    return Duration.between(start, Instant.now()).toMillis() / 1000.0;
+    return ManagementFactory.getRuntimeMXBean().getUptime() / 1000.0;
   }
 }
