@@ -21,8 +21,7 @@ public final class HostNetworkLock {
   /** Waits for the lock, and runs the task while holding it. */
   public static void run(ClusterDataDirLayout layout, Task task) throws IOException {
     Path file = layout.run().resolve("network.lock");
-    try (FileChannel channel = LockFiles.open(file)) {
-      channel.lock();
+    try (FileChannel _ = LockFiles.lock(file)) {
       task.run();
     }
   }

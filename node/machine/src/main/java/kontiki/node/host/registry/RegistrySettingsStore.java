@@ -87,8 +87,7 @@ public final class RegistrySettingsStore {
   public void withLock(Action action) throws IOException {
     Path lock = Files.createDirectories(directory).resolve(".lock");
     THREAD_LOCK.lock();
-    try (FileChannel channel = LockFiles.open(lock)) {
-      channel.lock();
+    try (FileChannel _ = LockFiles.lock(lock)) {
       action.run();
     } finally {
       THREAD_LOCK.unlock();

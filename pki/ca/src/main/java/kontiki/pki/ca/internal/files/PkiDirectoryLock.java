@@ -3,7 +3,6 @@ package kontiki.pki.ca.internal.files;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,9 +32,7 @@ public final class PkiDirectoryLock {
         return action.run();
       }
       PkiFiles.createDirectories(root);
-      try (FileChannel channel = LockFiles.open(root.resolve(".lock"));
-          FileLock lock = channel.lock()) {
-        assert lock.isValid();
+      try (FileChannel _ = LockFiles.lock(root.resolve(".lock"))) {
         return action.run();
       }
     } catch (IOException e) {
