@@ -1,5 +1,6 @@
 package kontiki.integration.controlplane;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
@@ -10,6 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import kontiki.node.host.Main;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.pki.ca.CertificateSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,8 +26,12 @@ class SimulateComparisonTest {
 
   private static String simulate(int exitCode, TestControlPlane cluster, String... flags)
       throws Exception {
+    return simulate(exitCode, cluster.adminKubeconfig(), flags);
+  }
+
+  private static String simulate(int exitCode, Path kubeconfig, String... flags) {
     List<String> words = new ArrayList<>(List.of("simulate", "--nodes=2", "--pods=4", "--yes"));
-    words.add("--kubeconfig=" + cluster.adminKubeconfig());
+    words.add("--kubeconfig=" + kubeconfig);
     words.addAll(List.of(flags));
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
@@ -32,6 +41,51 @@ class SimulateComparisonTest {
 
   private static String pids(TestControlPlane cluster) {
     return cluster.pids().stream().map(Object::toString).collect(Collectors.joining(","));
+  }
+
+  private static byte[] post(ApiClient client, String path, String json) {
+    return client.send(ApiRequest.of("POST", path, "application/json", json.getBytes(UTF_8)));
+  }
+
+  @Test
+  void stopsIfTheUserMayNotWatchPods() throws Exception {
+    try (var cluster = new TestControlPlane(directory);
+        ApiClient admin = cluster.admin()) {
+      String rbac = "/apis/rbac.authorization.k8s.io/v1";
+      String accounts = "/api/v1/namespaces/default/serviceaccounts";
+      post(admin, accounts, "{\"metadata\": {\"name\": \"no-watch\"}}");
+      post(
+          admin,
+          rbac + "/clusterroles",
+          """
+          {"metadata": {"name": "no-watch"}, "rules": [
+            {"apiGroups": ["*"], "resources": ["*"],
+             "verbs": ["get", "list", "create", "update", "patch", "delete", "deletecollection"]},
+            {"nonResourceURLs": ["*"], "verbs": ["get"]}]}
+          """);
+      post(
+          admin,
+          rbac + "/clusterrolebindings",
+          """
+          {"metadata": {"name": "no-watch"}, "roleRef": {"kind": "ClusterRole", "name": "no-watch"},
+           "subjects": [{"kind": "ServiceAccount", "namespace": "default", "name": "no-watch"}]}
+          """);
+      String token =
+          Json.parseObject(post(admin, accounts + "/no-watch/token", "{}"))
+              .stringAt("status", "token");
+      Path kubeconfig =
+          Files.writeString(
+              directory.resolve("no-watch.kubeconfig"),
+              """
+              current-context: c
+              contexts: [{name: c, context: {cluster: c, user: u}}]
+              clusters: [{name: c, cluster: {server: "%s", certificate-authority: "%s"}}]
+              users: [{name: u, user: {token: %s}}]
+              """
+                  .formatted(
+                      admin.server(), cluster.pki().authority(CertificateSet.API_SERVER), token));
+      assertThat(simulate(1, kubeconfig)).contains("error: cannot watch the pods", "forbidden");
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -135,7 +136,15 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
         options.nodes + " nodes registered in " + options.zones + " zones", start, options.nodes);
   }
 
+  /** The API server rejects pods until a controller has created their service account. */
+  private void awaitServiceAccount() throws InterruptedException {
+    String path = NAMESPACES + "/" + NAMESPACE + "/serviceaccounts/default";
+    IntSupplier count = () -> exists(path) ? 1 : 0;
+    await("service accounts", 1, count, System.nanoTime(), CompletableFuture.completedFuture(""));
+  }
+
   private void createPods() throws InterruptedException {
+    awaitServiceAccount();
     long start = System.nanoTime();
     JsonObject template = options.kind.template();
     Future<?> creation =
@@ -223,6 +232,7 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
           && task.exceptionNow() instanceof RuntimeException failure) {
         throw failure;
       }
+      pods.checkWatch();
       if (now != last) {
         last = now;
         lastProgress = System.nanoTime();
@@ -268,8 +278,12 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
   }
 
   private boolean namespaceExists() {
+    return exists(NAMESPACES + "/" + NAMESPACE);
+  }
+
+  private boolean exists(String path) {
     try {
-      return client.get(NAMESPACES + "/" + NAMESPACE).length > 0;
+      return client.get(path).length > 0;
     } catch (ApiException e) {
       if (e.isNotFound()) {
         return false;

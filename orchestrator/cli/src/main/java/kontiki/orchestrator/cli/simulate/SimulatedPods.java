@@ -3,23 +3,28 @@ package kontiki.orchestrator.cli.simulate;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Acts as the kubelet for pods on simulated nodes: reports a pod as running as soon as it is bound,
@@ -27,12 +32,9 @@ import kontiki.orchestrator.client.ApiTransport;
  * #runWatch}; any thread may read the counters.
  */
 final class SimulatedPods {
-  private static final String WATCH =
-      "/api/v1/pods?watch=true&allowWatchBookmarks=true&labelSelector=";
-
-  /** Requests the existing pods first, then a bookmark, then the changes. */
-  private static final String INITIAL_EVENTS =
-      "&sendInitialEvents=true&resourceVersionMatch=NotOlderThan";
+  private static final String PODS = "/api/v1/pods?labelSelector=";
+  private static final String PAGE = "&limit=500&continue=";
+  private static final String WATCH = "&watch=true&allowWatchBookmarks=true&resourceVersion=";
 
   private static final Duration REWATCH_DELAY = Duration.ofMillis(500);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
@@ -56,6 +58,7 @@ final class SimulatedPods {
   private final AtomicInteger terminated = new AtomicInteger();
   private final AtomicInteger addresses = new AtomicInteger();
   private String version = "";
+  private volatile @Nullable ApiException refusal;
 
   /**
    * @param labelSelector the pods to watch, URL-encoded; empty for all
@@ -93,12 +96,24 @@ final class SimulatedPods {
     return stages.size();
   }
 
+  /** Throws if the server has refused to list or watch the pods, and would do so again. */
+  void checkWatch() {
+    ApiException cause = refusal;
+    if (cause != null) {
+      throw new IllegalStateException("cannot watch the pods: " + cause.getMessage(), cause);
+    }
+  }
+
   /** Watches the pods until the thread is interrupted. */
   void runWatch() throws InterruptedException {
     while (!Thread.interrupted()) {
       try {
+        if (version.isEmpty()) {
+          list();
+        }
         watch();
       } catch (ApiException e) {
+        refusal = e.isGone() || e.isRetriable() ? null : e;
         version = e.isGone() ? "" : version;
         Thread.sleep(REWATCH_DELAY);
       } catch (IOException e) {
@@ -108,9 +123,27 @@ final class SimulatedPods {
     throw new InterruptedException();
   }
 
+  /** Not every server can send the existing pods in a watch: that needs a recent etcd. */
+  private void list() {
+    Set<String> uids = new HashSet<>();
+    JsonObject metadata = new JsonObject();
+    do {
+      String next = URLEncoder.encode(metadata.string("continue", ""), StandardCharsets.UTF_8);
+      JsonObject page =
+          Json.parseObject(client.get(PODS + labelSelector + PAGE + next), JsonLimits.TRUSTED);
+      for (JsonObject pod : page.objects("items")) {
+        uids.add(pod.ensureObject("metadata").string("uid", ""));
+        onPodEvent(false, pod);
+      }
+      metadata = page.ensureObject("metadata");
+    } while (!metadata.string("continue", "").isEmpty());
+    stages.keySet().retainAll(uids);
+    version = metadata.string("resourceVersion", "");
+  }
+
   private void watch() throws IOException {
-    String from = version.isEmpty() ? INITIAL_EVENTS : "&resourceVersion=" + version;
-    try (ApiTransport.Answer response = client.raw(ApiRequest.get(WATCH + labelSelector + from))) {
+    String path = PODS + labelSelector + WATCH + version;
+    try (ApiTransport.Answer response = client.raw(ApiRequest.get(path))) {
       if (response.status() >= 300) {
         throw ApiClient.refusal(response.status(), response.body().readAllBytes());
       }
