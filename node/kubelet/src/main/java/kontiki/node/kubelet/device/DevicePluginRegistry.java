@@ -95,6 +95,9 @@ public final class DevicePluginRegistry implements AutoCloseable {
       warn("DevicePluginRejected", resource, rejected.getMessage());
       throw rejected;
     }
+    if (registered.size() >= 2 * MAX_RESOURCES) {
+      registered.retainAll(plugins.keySet());
+    }
     registered.add(resource);
     Plugin replaced = plugins.put(resource, Plugin.of(client, List.of()));
     if (replaced != null) {
@@ -144,7 +147,7 @@ public final class DevicePluginRegistry implements AutoCloseable {
     warnings.accept(reason, resource + ": " + error);
   }
 
-  /** Returns whether a plugin has ever registered it. The Node learns of that only later. */
+  /** Returns whether a plugin has recently registered it. The Node learns of that only later. */
   boolean hasRegistered(String resource) {
     return registered.contains(resource);
   }
