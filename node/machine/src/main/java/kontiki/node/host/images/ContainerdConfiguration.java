@@ -16,6 +16,14 @@ public final class ContainerdConfiguration {
   static final String OPT = "io.containerd.internal.v1.opt";
   static final String NRI = "io.containerd.nri.v1.nri";
 
+  private static final String GC = "io.containerd.gc.v1.scheduler";
+
+  /**
+   * containerd looks for garbage at an interval of its average GC pause divided by this fraction.
+   * The default of 0.02 wakes an idle containerd ten times per second.
+   */
+  private static final double GC_PAUSE_FRACTION = 0.005;
+
   /** As in containerd's own systemd unit. */
   private static final int OOM_SCORE = -999;
 
@@ -50,6 +58,7 @@ public final class ContainerdConfiguration {
         .put(
             "plugins",
             JsonObject.of()
+                .put(GC, JsonObject.of("pause_threshold", GC_PAUSE_FRACTION))
                 .put(OPT, JsonObject.of("path", runtimeDirectory.resolve("opt").toString()))
                 .put(
                     NRI,
