@@ -53,8 +53,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
   private final CorruptionCheck corruption;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition wakeUp = lock.newCondition();
-  private final IdleGcTrigger idleGc =
-      new IdleGcTrigger(Runtime.getRuntime()::totalMemory, System::gc);
+
   private final SpaceCheckSchedule spaceChecks = new SpaceCheckSchedule();
   private final Thread thread;
   private boolean closed;
@@ -122,6 +121,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
 
   private void run() {
     RatisPauseMonitor pauseMonitor = node.pauseMonitor();
+    IdleGcTrigger idleGc = IdleGcTrigger.create();
     AutoCompactionScheduler compaction =
         new AutoCompactionScheduler(
             config.limits().retention(), System.nanoTime(), node.store().state().revision());

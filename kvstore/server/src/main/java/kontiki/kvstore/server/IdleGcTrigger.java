@@ -1,5 +1,8 @@
 package kontiki.kvstore.server;
 
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,16 +22,20 @@ final class IdleGcTrigger {
   static final long GROWTH_BYTES = 16 << 20;
 
   private final LongSupplier heapBytes;
+  private final LongSupplier fullCollections;
   private final Runnable collector;
+  private long knownCollections;
   private long heapBytesAfterGc;
   private long lastAppliedIndex;
   private int idleTicks;
 
   /**
    * @param heapBytes supplies the committed heap size
+   * @param fullCollections supplies the number of full GCs, whatever triggered them
    * @param collector runs a full GC and lets the heap shrink
    */
-  IdleGcTrigger(LongSupplier heapBytes, Runnable collector) {
+  IdleGcTrigger(LongSupplier heapBytes, LongSupplier fullCollections, Runnable collector) {
+    this.fullCollections = fullCollections;
     this.heapBytes = heapBytes;
     this.collector = collector;
     this.heapBytesAfterGc = heapBytes.getAsLong();
@@ -38,11 +45,28 @@ final class IdleGcTrigger {
   void tick(long appliedIndex) {
     idleTicks = appliedIndex - lastAppliedIndex > MAX_IDLE_ENTRIES ? 0 : idleTicks + 1;
     lastAppliedIndex = appliedIndex;
+    long collections = fullCollections.getAsLong();
+    if (collections != knownCollections) {
+      knownCollections = collections;
+      heapBytesAfterGc = heapBytes.getAsLong();
+    }
     long allowed =
         idleTicks >= IDLE_TICKS ? GROWTH_BYTES : Math.max(GROWTH_BYTES, heapBytesAfterGc);
     if (heapBytes.getAsLong() - heapBytesAfterGc > allowed) {
       collector.run();
       heapBytesAfterGc = heapBytes.getAsLong();
     }
+  }
+
+  /** Returns a trigger for this JVM's heap. */
+  static IdleGcTrigger create() {
+    List<GarbageCollectorMXBean> serial =
+        ManagementFactory.getGarbageCollectorMXBeans().stream()
+            .filter(bean -> bean.getName().equals("MarkSweepCompact"))
+            .toList();
+    return new IdleGcTrigger(
+        Runtime.getRuntime()::totalMemory,
+        () -> serial.isEmpty() ? 0 : serial.getFirst().getCollectionCount(),
+        System::gc);
   }
 }

@@ -9,9 +9,10 @@ class IdleGcTriggerTest {
   private static final long GROWN = START + IdleGcTrigger.GROWTH_BYTES + 1;
 
   private long heap = START;
-  private final IdleGcTrigger idle = new IdleGcTrigger(() -> heap, this::collect);
-  private long applied;
   private int collections;
+  private final IdleGcTrigger idle =
+      new IdleGcTrigger(() -> heap, () -> collections, this::collect);
+  private long applied;
 
   private void collect() {
     collections++;
@@ -48,6 +49,14 @@ class IdleGcTriggerTest {
 
     heap++;
     ticks(100, IdleGcTrigger.MAX_IDLE_ENTRIES + 1);
+    assertThat(collections).isEqualTo(1);
+  }
+
+  @Test
+  void acceptsTheHeapSizeThatAnotherFullGcChose() {
+    heap = 4 * START;
+    collections = 1;
+    ticks(10 * IdleGcTrigger.IDLE_TICKS, 0);
     assertThat(collections).isEqualTo(1);
   }
 
