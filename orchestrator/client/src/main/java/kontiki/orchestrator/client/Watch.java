@@ -5,8 +5,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.internal.json.JsonScanner;
+import kontiki.orchestrator.client.internal.json.RecentDocuments;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
@@ -19,6 +21,9 @@ public final class Watch<T> implements AutoCloseable {
   public static final int MAX_EVENT_BYTES = 16 << 20;
 
   private static final int BUFFER_BYTES = 16 << 10;
+
+  /** Only for trimmed objects, which are never modified. */
+  private static final RecentDocuments RECENT_EVENTS = new RecentDocuments();
 
   private final ApiTransport.Answer response;
   private final InputStream in;
@@ -127,8 +132,9 @@ public final class Watch<T> implements AutoCloseable {
       } else if (field.equals("object") && kind.equals("ERROR")) {
         throw ApiException.of(Json.decoder(false).read(in, Status.class));
       } else if (field.equals("object") && !kind.isEmpty()) {
-        return new WatchEvent<>(
-            type(kind), new DecodeResult.Readable<>(Json.decoder(trimPods).read(in, type)));
+        Supplier<T> decode = () -> Json.decoder(trimPods).read(in, type);
+        T object = trimPods ? RECENT_EVENTS.get(line, type, decode) : decode.get();
+        return new WatchEvent<>(type(kind), new DecodeResult.Readable<>(object));
       } else {
         in.skipValue();
       }
