@@ -83,7 +83,7 @@ enum JvmOptions {
     static final String CONTROL_PLANE =
         "-Xms40m -XX:MaxRAMPercentage=25 -XX:NewSize=8m -XX:MaxNewSize=64m -XX:NewRatio=3"
             + SHRINK
-            + " -XX:+UseTransparentHugePages"
+            + " -XX:MaxTenuringThreshold=1 -XX:+UseTransparentHugePages -XX:+SegmentedCodeCache"
             + " -XX:ReservedCodeCacheSize=128m -Dkontiki.tuneCarriers=true"
             + " -Dkontiki.cpusPerEventLoop=2"
             + BUFFER_POOL;
@@ -104,8 +104,7 @@ enum JvmOptions {
     CONTROL_PLANE(
         EARLY.options
             + " -XX:-AOTReplayTraining -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier3DelayOn=10000"
-            + " -XX:Tier4InvocationThreshold=10000 -XX:Tier4MinInvocationThreshold=1200"
-            + " -XX:Tier4CompileThreshold=30000 -XX:C1MaxInlineSize=6"),
+            + " -XX:C1MaxInlineSize=6"),
     LATE(
         "-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000"
             + " -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"),
