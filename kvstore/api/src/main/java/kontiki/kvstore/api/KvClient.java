@@ -1,12 +1,17 @@
 package kontiki.kvstore.api;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import kontiki.kvstore.api.pb.ClusterGrpc;
@@ -79,7 +84,7 @@ public final class KvClient implements AutoCloseable {
   }
 
   public TxnResponse txn(TxnRequest request) {
-    return write(remaining -> kv(remaining).txn(request));
+    return write(remaining -> callUnary(KVGrpc.getTxnMethod(), request, remaining));
   }
 
   public CompactionResponse compact(CompactionRequest request) {
@@ -142,6 +147,27 @@ public final class KvClient implements AutoCloseable {
       channel.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Wakes the caller once. A blocking stub wakes it for the headers, the message and the status.
+   */
+  private <Q, A> A callUnary(MethodDescriptor<Q, A> method, Q request, Duration remaining) {
+    CallOptions options =
+        CallOptions.DEFAULT.withDeadlineAfter(remaining).withExecutor(Runnable::run);
+    Future<A> response = ClientCalls.futureUnaryCall(channel.newCall(method, options), request);
+    try {
+      return response.get();
+    } catch (ExecutionException e) {
+      throw Status.fromThrowable(e).asRuntimeException(Status.trailersFromThrowable(e));
+    } catch (InterruptedException e) {
+      response.cancel(true);
+      Thread.currentThread().interrupt();
+      throw Status.CANCELLED
+          .withDescription("Thread interrupted")
+          .withCause(e)
+          .asRuntimeException();
     }
   }
 

@@ -26,6 +26,7 @@ import kontiki.kvstore.api.pb.PutResponse;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
+import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 import kontiki.kvstore.api.pb.WatchGrpc;
 import kontiki.kvstore.api.pb.WatchRequest;
@@ -70,6 +71,22 @@ class KvClientTest {
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessageContaining("UNAVAILABLE");
     assertThat(calls).hasValue(1);
+  }
+
+  @Test
+  void transactionFailsWithTheStatusOfTheServer() {
+    assertThatThrownBy(() -> client.txn(TxnRequest.getDefaultInstance()))
+        .isInstanceOf(StatusRuntimeException.class)
+        .hasMessageStartingWith("UNIMPLEMENTED");
+  }
+
+  @Test
+  void interruptCancelsTransactionAndStaysSet() {
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(() -> client.txn(TxnRequest.getDefaultInstance()))
+        .isInstanceOf(StatusRuntimeException.class)
+        .hasMessageStartingWith("CANCELLED");
+    assertThat(Thread.interrupted()).isTrue();
   }
 
   @Test

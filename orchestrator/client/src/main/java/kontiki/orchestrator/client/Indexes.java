@@ -26,7 +26,9 @@ public final class Indexes {
 
   public static List<String> ownerUids(HasMetadata object) {
     List<OwnerReference> owners = object.getMetadata().getOwnerReferences();
-    return owners == null ? List.of() : owners.stream().map(OwnerReference::getUid).toList();
+    return owners == null || owners.isEmpty()
+        ? List.of()
+        : owners.stream().map(OwnerReference::getUid).toList();
   }
 
   public static List<String> claim(PersistentVolume volume) {

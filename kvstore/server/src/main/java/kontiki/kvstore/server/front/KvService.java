@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.CompactionRequest;
 import kontiki.kvstore.api.pb.CompactionResponse;
@@ -343,16 +342,22 @@ public final class KvService extends KVGrpc.KVImplBase {
    * in Kubernetes updates, is no larger than the request that wrote it and needs no limit.
    */
   private static int maxReturnedKeys(TxnRequest txn) {
-    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-        .mapToInt(op ->
-            switch (op.getRequestCase()) {
-              case REQUEST_RANGE -> op.getRequestRange().getRangeEnd().isEmpty() ? 1 : 2;
-              case REQUEST_TXN -> maxReturnedKeys(op.getRequestTxn());
-              case REQUEST_DELETE_RANGE -> maxReturnedKeys(op.getRequestDeleteRange());
-              case REQUEST_PUT -> op.getRequestPut().getPrevKv() ? 1 : 0;
-              case REQUEST_NOT_SET -> 0;
-            })
-        .sum();
+    return maxReturnedKeys(txn.getSuccessList()) + maxReturnedKeys(txn.getFailureList());
+  }
+
+  private static int maxReturnedKeys(List<RequestOp> ops) {
+    int keys = 0;
+    for (RequestOp op : ops) {
+      keys +=
+          switch (op.getRequestCase()) {
+            case REQUEST_RANGE -> op.getRequestRange().getRangeEnd().isEmpty() ? 1 : 2;
+            case REQUEST_TXN -> maxReturnedKeys(op.getRequestTxn());
+            case REQUEST_DELETE_RANGE -> maxReturnedKeys(op.getRequestDeleteRange());
+            case REQUEST_PUT -> op.getRequestPut().getPrevKv() ? 1 : 0;
+            case REQUEST_NOT_SET -> 0;
+          };
+    }
+    return keys;
   }
 
   private static int maxReturnedKeys(DeleteRangeRequest delete) {

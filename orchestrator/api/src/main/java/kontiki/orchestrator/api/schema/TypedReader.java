@@ -276,9 +276,8 @@ public final class TypedReader {
       throw mismatch(value, "", schema.goType());
     }
     try {
-      return Quantity.parse(
-              value instanceof Number ? Json.writeText(value) : value.toString().strip())
-          .toString();
+      return Quantity.canonical(
+          value instanceof Number ? Json.writeText(value) : value.toString().strip());
     } catch (IllegalArgumentException malformed) {
       String message = malformed.getMessage();
       throw new TypeMismatchException(path(), message == null ? Quantity.FORM : message);

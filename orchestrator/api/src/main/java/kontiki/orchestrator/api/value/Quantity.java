@@ -69,6 +69,23 @@ public record Quantity(BigDecimal value, Format format) implements Comparable<Qu
         parts.group(1).equals("-") ? number.negate() : number, parts.group(4), parts.group(5));
   }
 
+  /** Returns the canonical form of a quantity, or throws like {@link #parse}. */
+  public static String canonical(String text) {
+    int digits = 0;
+    int number = 0;
+    // Larger numbers and units can exceed the maximum value.
+    while (digits < Math.min(6, text.length()) && "0123456789".indexOf(text.charAt(digits)) >= 0) {
+      number = 10 * number + text.charAt(digits++) - '0';
+    }
+    boolean isShortest =
+        switch (text.substring(digits)) {
+          case "m", "", "k", "M", "G" -> number % 1000 != 0;
+          case "Ki", "Mi", "Gi" -> number % 1024 != 0;
+          default -> false;
+        };
+    return isShortest && !text.startsWith("0") ? text : parse(text).toString();
+  }
+
   /**
    * Fast path for the most common case: a small integer, with or without a unit. Returns null for
    * other input.

@@ -3,12 +3,47 @@ package kontiki.orchestrator.api.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class QuantityTest {
+  @Test
+  void canonicalFormEqualsThatOfTheParsedQuantity() {
+    List<String> numbers =
+        List.of(
+            "0",
+            "00",
+            "01",
+            "1",
+            "999",
+            "1000",
+            "1001",
+            "1024",
+            "3072",
+            "999999",
+            "1000000",
+            "1000001",
+            "1048576",
+            "99999999999",
+            "+1",
+            "-1",
+            "1.0",
+            "0.5");
+    for (String number : numbers) {
+      for (String unit : List.of("n", "m", "", "k", "M", "G", "E", "Ki", "Mi", "Gi", "Ei", "e3")) {
+        assertThat(Quantity.canonical(number + unit))
+            .isEqualTo(Quantity.parse(number + unit).toString());
+      }
+    }
+    for (String invalid : List.of("", "m", "1K", "1 ", "١")) {
+      assertThatThrownBy(() -> Quantity.canonical(invalid))
+          .isInstanceOf(IllegalArgumentException.class);
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "0,0",

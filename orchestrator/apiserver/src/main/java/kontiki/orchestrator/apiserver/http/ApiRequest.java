@@ -232,6 +232,9 @@ public final class ApiRequest {
    * the request succeeded.
    */
   private static List<String> truncateWarnings(Collection<String> warnings) {
+    if (warnings.isEmpty()) {
+      return List.of();
+    }
     boolean fit = warnings.stream().mapToLong(String::length).sum() <= MAX_WARNING_CHARACTERS;
     List<String> result = new ArrayList<>();
     int characters = 0;

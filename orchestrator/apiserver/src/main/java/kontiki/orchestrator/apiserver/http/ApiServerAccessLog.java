@@ -79,9 +79,13 @@ public final class ApiServerAccessLog {
 
   /** Quotes client-supplied text that could otherwise be read as extra fields or lines. */
   static String quoteIfNeeded(String text) {
-    return text.chars().allMatch(c -> c > ' ' && c < 0x7f && c != '"' && c != '[')
-        ? text
-        : Json.writeText(text);
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c <= ' ' || c >= 0x7f || c == '"' || c == '[') {
+        return Json.writeText(text);
+      }
+    }
+    return text;
   }
 
   private static String firstWord(String text) {

@@ -116,9 +116,10 @@ final class RequestOptionsParser {
 
   private static boolean isDryRun(ApiRequest request) {
     DryRun.checkNames(request.query().keys());
-    return DryRun.isRequested(
-        optionsKind(request),
-        request.query().all("dryRun").stream().filter(value -> !value.isEmpty()).toList());
+    return request.query().has("dryRun")
+        && DryRun.isRequested(
+            optionsKind(request),
+            request.query().all("dryRun").stream().filter(value -> !value.isEmpty()).toList());
   }
 
   private static String optionsKind(ApiRequest request) {
