@@ -1,6 +1,6 @@
 package kontiki.orchestrator.client.internal.json;
 
-import java.util.Arrays;
+import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +17,7 @@ public final class RecentDocuments {
 
   private final @Nullable Entry[] slots = new Entry[SLOTS];
 
-  @SuppressWarnings("ArrayRecordComponent")
-  private record Entry(byte[] json, Class<?> type, Object value) {}
+  private record Entry(ByteBuffer json, Class<?> type, Object value) {}
 
   /** Returns the value of an equal document, or decodes this one. Neither may be modified later. */
   public <T> T get(byte[] json, Class<T> type, Supplier<T> decode) {
@@ -29,11 +28,11 @@ public final class RecentDocuments {
     checksum.update(json);
     int slot = (int) (checksum.getValue() % SLOTS);
     Entry known = slots[slot];
-    if (known != null && known.type == type && Arrays.equals(known.json, json)) {
+    if (known != null && known.type == type && known.json.equals(ByteBuffer.wrap(json))) {
       return type.cast(known.value);
     }
     T value = decode.get();
-    slots[slot] = new Entry(json, type, value);
+    slots[slot] = new Entry(ByteBuffer.wrap(json), type, value);
     return value;
   }
 }
