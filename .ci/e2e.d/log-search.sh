@@ -1,9 +1,11 @@
 # Log search on two nodes: deleted pods, results equal to grep's, and the isolation of namespaces.
 
+# The pod keeps running, because containerd can drop the last output of a container that exits at once.
 log_writer() { # NAMESPACE POD NODE: runs a pod that writes 2000 numbered lines
   "$kontiki" ctl -n "$1" run "$2" --image kontiki/kubia --image-pull-policy IfNotPresent --restart Never \
-    --overrides "{\"spec\":{\"nodeName\":\"$3\"}}" --command -- sh -c "seq 2000 | sed 's/^/$2 line /'" &&
-    "$kontiki" ctl -n "$1" wait "pod/$2" '--for=jsonpath={.status.phase}=Succeeded' --timeout 60s
+    --overrides "{\"spec\":{\"nodeName\":\"$3\"}}" --command -- \
+    sh -c "trap exit TERM; seq 2000 | sed 's/^/$2 line /'; tail -f /dev/null & wait" &&
+    within 60 says "^$2 line 2000$" "$kubectl" -n "$1" logs "$2" --tail 1
 }
 log_lines() { seq 2000 | sed "s/^/$1 line /"; }
 log_deleted_pod() {
