@@ -24,6 +24,8 @@ keep_logs() { # keep_logs NAME: copies the logs of a failed check, before they a
     mkdir -p "$kept"
     (cd "$work" && cp -r --parents "$log" "$kept")
     echo "      logs: $kept/$log"
+    # CI keeps only the output, so the latest warnings go there too.
+    grep -rhE '^[^ ]+ (WARN|ERROR) ' "$work/$log" | sort | tail -n 5 | cut -c 1-300 | sed 's/^/        /'
   done
 }
 

@@ -23,6 +23,8 @@ public final class RuntimeCallRecorder {
   private final Queue<Hold> holds = new ConcurrentLinkedQueue<>();
   private final Set<Call> failing = ConcurrentHashMap.newKeySet();
 
+  private final Set<String> failingMethods = ConcurrentHashMap.newKeySet();
+
   private record Call(String method, List<Object> arguments) {}
 
   /** Blocks matching calls until it is released. */
@@ -58,6 +60,12 @@ public final class RuntimeCallRecorder {
     return () -> failing.remove(call);
   }
 
+  /** Fails all calls of a method, until the result is run. */
+  public Runnable failAll(String method) {
+    failingMethods.add(method);
+    return () -> failingMethods.remove(method);
+  }
+
   /** Returns the arguments of each call of a method so far. */
   public List<List<Object>> of(String method) {
     return calls.stream().filter(call -> call.method.equals(method)).map(Call::arguments).toList();
@@ -77,7 +85,7 @@ public final class RuntimeCallRecorder {
 
   private Object call(Method method, Object[] arguments) throws Throwable {
     Call call = new Call(method.getName(), List.of(arguments));
-    boolean fails = failing.contains(call);
+    boolean fails = failing.contains(call) || failingMethods.contains(call.method);
     calls.add(call);
     if (fails) {
       throw new CriException(CriException.Reason.FAILED, "failed precondition");

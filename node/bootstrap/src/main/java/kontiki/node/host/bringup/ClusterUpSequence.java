@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -76,8 +77,11 @@ public final class ClusterUpSequence {
     boolean isNew = !Files.exists(layout.spec());
     spec.write(layout.spec());
     spec.write(HostClusters.LOCAL.activeSpec(spec.slot()));
+    Instant readySince = Instant.EPOCH;
     if (!isNew && !NodeBridgeNetwork.isComplete(spec)) {
       cleanUpLeftovers();
+      // The Nodes still have the status from before the restart.
+      readySince = Instant.now();
     }
     try (SupervisorProcess supervisor = SupervisorProcess.start(spec);
         ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -92,7 +96,7 @@ public final class ClusterUpSequence {
       ClusterCgroups.setCpuWeight(spec.slot());
       supervisor.begin();
       try {
-        new ReadinessWaiter(spec, certificates, printer).await(images);
+        new ReadinessWaiter(spec, certificates, printer, readySince).await(images);
       } catch (IOException failure) {
         notReady.handle(failure);
       }

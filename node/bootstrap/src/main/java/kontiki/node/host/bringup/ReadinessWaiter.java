@@ -3,6 +3,7 @@ package kontiki.node.host.bringup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -61,6 +62,7 @@ final class ReadinessWaiter {
   private final ClusterDataDirLayout layout;
   private final PkiDirectory pki;
   private final StepPrinter printer;
+  private final Instant readySince;
   private final Set<String> healthyComponents = new HashSet<>();
   private final Set<String> readyNodes = new HashSet<>();
   private final Map<String, Integer> restartsBefore = new HashMap<>();
@@ -71,7 +73,9 @@ final class ReadinessWaiter {
   private int supervisorMissed;
   private boolean apiServerResponded;
 
-  ReadinessWaiter(ClusterSpec spec, PkiDirectory pki, StepPrinter printer) {
+  /** A Ready condition counts only if its kubelet reported it at {@code readySince} or later. */
+  ReadinessWaiter(ClusterSpec spec, PkiDirectory pki, StepPrinter printer, Instant readySince) {
+    this.readySince = readySince;
     this.spec = spec;
     this.layout = spec.layout();
     this.pki = pki;
@@ -251,7 +255,7 @@ final class ReadinessWaiter {
     try {
       for (LocalNode localNode : spec.localNodes()) {
         String name = localNode.name();
-        if (!readyNodes.contains(name) && isReady(api, name)) {
+        if (!readyNodes.contains(name) && isReady(api.get("/api/v1/nodes/" + name), readySince)) {
           readyNodes.add(name);
           reportProgress("node " + name + " is Ready");
         }
@@ -264,12 +268,14 @@ final class ReadinessWaiter {
   }
 
   /** Reads the Node as JSON, because loading the model classes would slow the startup. */
-  private static boolean isReady(ApiClient api, String node) {
-    JsonObject status = Json.parseObject(api.get("/api/v1/nodes/" + node)).object("status");
+  static boolean isReady(byte[] node, Instant since) {
+    JsonObject status = Json.parseObject(node).object("status");
     return status != null
         && status.objects("conditions").stream()
-            .anyMatch(one ->
-                one.string("type", "").equals("Ready") && one.string("status", "").equals("True"));
+            .filter(one -> one.string("type", "").equals("Ready"))
+            .filter(one -> one.string("status", "").equals("True"))
+            .map(one -> Instant.parse(one.string("lastHeartbeatTime", "1970-01-01T00:00:00Z")))
+            .anyMatch(heartbeat -> heartbeat.getEpochSecond() >= since.getEpochSecond());
   }
 
   private boolean isComplete(List<ComponentReport> reports) {

@@ -58,6 +58,7 @@ public final class FakeRuntime implements CriRuntime {
   private boolean networkReady = true;
   private boolean reachable = true;
   private @Nullable CriException nextSandboxFailure;
+  private boolean failsSandboxes;
   private int exitCodeOfCommands;
   private long lastId;
   private int imageLists;
@@ -96,6 +97,11 @@ public final class FakeRuntime implements CriRuntime {
   /** Fails the next sandbox creation after its name is reserved, as a CNI plugin failure does. */
   public synchronized void failNextSandbox(String message) {
     nextSandboxFailure = new CriException(Reason.FAILED, message);
+  }
+
+  /** Fails every sandbox creation like {@link #failNextSandbox}, or stops doing so. */
+  public synchronized void failSandboxes(boolean fail) {
+    failsSandboxes = fail;
   }
 
   /** Makes status requests fail, as they do while the runtime restarts. */
@@ -150,6 +156,9 @@ public final class FakeRuntime implements CriRuntime {
             Reason.FAILED, "name \"" + name(config.getMetadata()) + "\" is reserved");
       }
     }
+    if (failsSandboxes) {
+      failNextSandbox("failed to setup network for sandbox");
+    }
     String id = newId();
     boolean ownNetwork =
         config.getLinux().getSecurityContext().getNamespaceOptions().getNetwork()
@@ -158,7 +167,8 @@ public final class FakeRuntime implements CriRuntime {
         new FakeSandbox(
             id,
             config,
-            nanos(),
+            // Like containerd 1.6, which sets the time only after the network setup.
+            nextSandboxFailure == null ? nanos() : 0,
             ownNetwork ? "10.244.%d.%d".formatted(lastId / 250 % 250, 2 + lastId % 250) : "");
     sandboxes.put(id, sandbox);
     CriException failure = nextSandboxFailure;

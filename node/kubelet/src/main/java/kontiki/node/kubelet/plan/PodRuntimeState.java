@@ -5,7 +5,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The sandboxes and containers that the container runtime has for one pod, newest first. */
+/**
+ * The sandboxes and containers that the container runtime has for one pod, newest first. The
+ * attempt number decides the order: the clock can be set back, and containerd 1.6 reports no
+ * creation time for a sandbox whose network setup failed.
+ */
 public record PodRuntimeState(List<SandboxInstance> sandboxes, List<ContainerInstance> containers) {
   public static final PodRuntimeState NONE = new PodRuntimeState(List.of(), List.of());
 
@@ -13,8 +17,8 @@ public record PodRuntimeState(List<SandboxInstance> sandboxes, List<ContainerIns
     sandboxes =
         sandboxes.stream()
             .sorted(
-                Comparator.comparing(SandboxInstance::createdAt)
-                    .thenComparing(SandboxInstance::attempt)
+                Comparator.comparing(SandboxInstance::attempt)
+                    .thenComparing(SandboxInstance::createdAt)
                     .reversed())
             .toList();
     containers =

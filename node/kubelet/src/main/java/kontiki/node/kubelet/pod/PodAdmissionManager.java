@@ -151,8 +151,11 @@ final class PodAdmissionManager {
 
   /** Throws UncheckedIOException unless the network is ready for an admitted pod's sandbox. */
   void requireNetwork(Pod pod) {
-    Optional<String> reason = admitHandler.networkError();
-    if (reason.isPresent() && !Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
+    if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
+      return;
+    }
+    Optional<String> reason = admitHandler.networkError().or(features::networkError);
+    if (reason.isPresent()) {
       String message = "network is not ready: " + reason.get();
       events.warning(pod, null, "NetworkNotReady", message);
       throw new UncheckedIOException(new IOException(message));

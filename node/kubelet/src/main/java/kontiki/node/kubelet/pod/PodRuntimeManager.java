@@ -55,6 +55,9 @@ record PodRuntimeManager(
     PodEventSink events) {
   private static final Logger LOG = LoggerFactory.getLogger(PodRuntimeManager.class);
 
+  /** Each sandbox that cannot be removed may hold a network namespace and an IP address. */
+  static final int MAX_UNREMOVABLE_SANDBOXES = 5;
+
   /** Thrown if a container could not be started. The reason is used in the container's status. */
   static final class StartFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -273,8 +276,24 @@ record PodRuntimeManager(
     }
   }
 
-  /** Removes all but the two newest instances of each container, and unused sandboxes. */
-  void removeOldInstances(Pod pod, PodRuntimeState runs) {
+  /** Removes what earlier attempts left behind, and throws CriException if too much remains. */
+  void removeFailedSandboxes(Pod pod, PodRuntimeState runs) {
+    if (removeOldInstances(pod, runs) >= MAX_UNREMOVABLE_SANDBOXES) {
+      String message =
+          "the container runtime cannot remove the pod's earlier sandboxes; the kubelet's log has"
+              + " the error";
+      events.warning(
+          pod, null, "FailedCreatePodSandBox", "Failed to create pod sandbox: " + message);
+      throw new CriException(CriException.Reason.FAILED, message);
+    }
+  }
+
+  /**
+   * Removes all but the two newest instances of each container, and unused sandboxes.
+   *
+   * @return the number of sandboxes that the runtime failed to remove
+   */
+  int removeOldInstances(Pod pod, PodRuntimeState runs) {
     SandboxInstance newest = runs.newestSandbox();
     List<ContainerInstance> retained = new ArrayList<>();
     runs.containers().stream()
@@ -286,15 +305,17 @@ record PodRuntimeManager(
         tryRemove(pod, run.id(), runtime::removeContainer);
       }
     }
+    int unremovable = 0;
     for (SandboxInstance sandbox : runs.sandboxes()) {
       boolean inUse =
           sandbox.equals(newest)
               || sandbox.ready()
               || retained.stream().anyMatch(run -> run.sandboxId().equals(sandbox.id()));
-      if (!inUse) {
-        tryRemove(pod, sandbox.id(), runtime::removePodSandbox);
+      if (!inUse && !tryRemove(pod, sandbox.id(), runtime::removePodSandbox)) {
+        unremovable++;
       }
     }
+    return unremovable;
   }
 
   static String name(Pod pod) {

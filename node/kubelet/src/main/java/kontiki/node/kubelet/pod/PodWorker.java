@@ -306,6 +306,7 @@ final class PodWorker implements AutoCloseable {
       if (!awaitStartSlot(pod)) {
         return true;
       }
+      services.executor().removeFailedSandboxes(pod, runs);
       files.prepare(pod, null);
       services
           .executor()

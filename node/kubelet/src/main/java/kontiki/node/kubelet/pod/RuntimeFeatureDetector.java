@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -72,6 +73,14 @@ record RuntimeFeatureDetector(CriRuntime runtime, Path root) {
     }
     int[] parts = IntStream.of(1, 2, 3).map(i -> Integer.parseInt(matcher.group(i))).toArray();
     return Arrays.compare(parts, minimum) >= 0;
+  }
+
+  /** Returns why the runtime cannot set up a pod's network, or empty if it can. */
+  Optional<String> networkError() {
+    return runtime.status(false).getStatus().getConditionsList().stream()
+        .filter(condition -> condition.getType().equals("NetworkReady") && !condition.getStatus())
+        .map(condition -> "container runtime network not ready: " + condition.getMessage())
+        .findFirst();
   }
 
   /** Returns whether the runtime handler supports recursive read-only mounts. */
