@@ -29,6 +29,7 @@ import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.orchestrator.apiserver.storage.EtcdStorage;
 import kontiki.orchestrator.apiserver.storage.KubeApiserverDataException;
 import kontiki.pki.transport.GrpcChannels;
+import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -149,7 +150,8 @@ public final class ApiServerCommand implements Callable<Integer> {
   static ApiServer start(ApiServerConfiguration configuration, Duration connectTimeout)
       throws IOException, InterruptedException {
     ApiServerConfiguration.Store store = configuration.store();
-    ManagedChannel channel = GrpcChannels.open(store.endpoints(), ApiServer.storeIdentity(store));
+    TlsIdentity identity = ApiServer.storeIdentity(store);
+    ManagedChannel channel = GrpcChannels.open(store.endpoints(), identity);
     if (!awaitConnection(channel, connectTimeout)) {
       ApiServerConfiguration.StoreTls tls = store.tls();
       LOG.warn(
@@ -157,7 +159,7 @@ public final class ApiServerCommand implements Callable<Integer> {
           store.endpoints(),
           tls == null ? "" : " and trusts " + tls.certificate());
     }
-    EtcdStorage storage = new EtcdStorage(channel);
+    EtcdStorage storage = new EtcdStorage(channel, store.endpoints(), identity);
     try {
       return ApiServer.start(configuration, storage);
     } catch (IOException | RuntimeException e) {

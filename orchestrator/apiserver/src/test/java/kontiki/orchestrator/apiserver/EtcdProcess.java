@@ -88,7 +88,7 @@ public final class EtcdProcess implements AutoCloseable {
             pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"),
             pki.key(CertificateSet.STORE_CLIENT, "apiserver"),
             pki.authority(CertificateSet.STORE_CLIENT));
-    return new EtcdStorage(GrpcChannels.open(endpoints, identity));
+    return new EtcdStorage(GrpcChannels.open(endpoints, identity), endpoints, identity);
   }
 
   /**

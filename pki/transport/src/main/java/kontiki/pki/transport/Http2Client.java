@@ -2,21 +2,15 @@ package kontiki.pki.transport;
 
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.handler.ssl.ApplicationProtocolNames;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
-import kontiki.pki.transport.internal.http.Http2ClientConnection;
 import kontiki.pki.transport.internal.http.Http2ClientStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A blocking HTTP/2 client for one server, on the event loops of this process. A request takes much
@@ -35,11 +29,7 @@ public final class Http2Client implements AutoCloseable {
   private final TlsIdentity identity;
   private final URI server;
   private final String hostAndPort;
-  private final Duration pingInterval;
-  private final List<Http2ClientConnection> connections = new ArrayList<>();
-  private @Nullable ReloadingSslContext contexts;
-  private @Nullable SslContext context;
-  private boolean closed;
+  private final Http2ConnectionPool connections;
 
   /** The start of a response. The caller must close the body, which cancels an unfinished one. */
   public record Response(int status, Headers headers, InputStream body) {}
@@ -65,7 +55,7 @@ public final class Http2Client implements AutoCloseable {
     this.identity = identity;
     this.server = server;
     this.hostAndPort = server.getHost() + (server.getPort() < 0 ? "" : ":" + server.getPort());
-    this.pingInterval = pingInterval;
+    this.connections = new Http2ConnectionPool(identity, server, pingInterval);
   }
 
   /**
@@ -91,7 +81,7 @@ public final class Http2Client implements AutoCloseable {
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        return reserveStream(deadline).send(head, body).awaitResponse(deadline);
+        return connections.reserveStream(deadline).send(head, body, deadline).awaitResponse();
       } catch (Http2ClientStream.RefusedException refused) {
         if (attempt == MAX_ATTEMPTS) {
           throw refused;
@@ -113,50 +103,9 @@ public final class Http2Client implements AutoCloseable {
     return target;
   }
 
-  private Http2ClientConnection reserveStream(long deadline)
-      throws IOException, InterruptedException {
-    for (boolean hasWaited = false; ; hasWaited = true) {
-      if (hasWaited && System.nanoTime() - deadline > 0) {
-        throw new HttpTimeoutException("the server accepts no more streams");
-      }
-      Http2ClientConnection connection = availableConnection();
-      connection.awaitConnected(deadline);
-      if (connection.tryReserveStream()) {
-        return connection;
-      }
-    }
-  }
-
-  private synchronized Http2ClientConnection availableConnection() throws IOException {
-    if (closed) {
-      throw new IOException("the client is closed");
-    }
-    if (contexts == null) {
-      contexts =
-          ReloadingSslContext.forClient(
-              identity,
-              List.of(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1));
-    }
-    SslContext latest = contexts.currentContext();
-    if (latest != context) {
-      context = latest;
-      connections.forEach(Http2ClientConnection::closeWhenIdle);
-    }
-    for (Http2ClientConnection connection : connections) {
-      if (connection.hasCapacity()) {
-        return connection;
-      }
-    }
-    connections.removeIf(Http2ClientConnection::isClosed);
-    connections.add(Http2ClientConnection.open(server, latest, pingInterval));
-    return connections.getLast();
-  }
-
   /** Aborts all requests in progress. */
   @Override
-  public synchronized void close() {
-    closed = true;
-    connections.forEach(Http2ClientConnection::abort);
-    connections.clear();
+  public void close() {
+    connections.close();
   }
 }

@@ -1,18 +1,25 @@
 package kontiki.orchestrator.apiserver.storage;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.KvWatch;
+import kontiki.kvstore.api.RequestId;
+import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.WatchListener;
 import kontiki.kvstore.api.pb.CompactionRequest;
 import kontiki.kvstore.api.pb.Compare;
@@ -28,6 +35,8 @@ import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
+import kontiki.pki.transport.TlsIdentity;
+import kontiki.pki.transport.UnaryGrpcClient;
 
 /**
  * Implements {@link Storage} on any etcd v3 server. Every write is one Txn that compares the
@@ -38,12 +47,20 @@ public final class EtcdStorage implements Storage {
   /** The number of keys that {@link #list} reads per call. */
   public static final int LIST_CHUNK = 2_000;
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
   private final KvClient client;
+  private final UnaryGrpcClient transactions;
   private final LeaseReusePool leases;
 
-  /** Takes ownership of the channel and shuts it down on close. */
-  public EtcdStorage(ManagedChannel channel) {
-    this.client = new KvClient(new RequestIdEtcdChannel(channel));
+  /**
+   * Takes ownership of the channel and shuts it down on close.
+   *
+   * @param channel a channel to the endpoints, with the same identity
+   */
+  public EtcdStorage(ManagedChannel channel, List<URI> endpoints, TlsIdentity identity) {
+    this.client = new KvClient(new RequestIdEtcdChannel(channel), TIMEOUT, RetryPolicy.DEFAULT);
+    this.transactions = new UnaryGrpcClient(endpoints, identity, KVGrpc.getTxnMethod(), TIMEOUT);
     this.leases = new LeaseReusePool(ttlSeconds -> client.leaseGrant(ttlSeconds, 0).getID());
   }
 
@@ -87,12 +104,23 @@ public final class EtcdStorage implements Storage {
             .addFailure(
                 RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(keyBytes)))
             .build();
-    TxnResponse response = call("write " + key, () -> client.txn(txn));
+    TxnResponse response = call("write " + key, () -> send(txn));
     if (response.getSucceeded()) {
       return new WriteResult.Written(response.getHeader().getRevision());
     }
     RangeResponse range = response.getResponses(0).getResponseRange();
     return new WriteResult.Conflict(range.getKvsCount() == 0 ? null : entry(range.getKvs(0)));
+  }
+
+  private TxnResponse send(TxnRequest txn) {
+    String requestId = CurrentRequestId.REQUEST_ID.orElse("");
+    Optional<ByteBuffer> response =
+        transactions.tryCall(txn.toByteArray(), RequestId.KEY, requestId);
+    try {
+      return response.isPresent() ? TxnResponse.parseFrom(response.get()) : client.txn(txn);
+    } catch (InvalidProtocolBufferException e) {
+      throw Status.INTERNAL.withDescription("invalid response").withCause(e).asRuntimeException();
+    }
   }
 
   @Override
@@ -218,6 +246,7 @@ public final class EtcdStorage implements Storage {
 
   @Override
   public void close() {
+    transactions.close();
     client.close();
   }
 

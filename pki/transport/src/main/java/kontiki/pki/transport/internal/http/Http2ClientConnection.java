@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLHandshakeException;
@@ -62,6 +63,8 @@ public final class Http2ClientConnection {
   private final Channel channel =
       new ReflectiveChannelFactory<>(EventLoops.clientChannel()).newChannel();
   private final ConnectionWriteQueue queue = new ConnectionWriteQueue(channel);
+
+  private final Http2ClientTimeouts timeouts = new Http2ClientTimeouts(channel, state, streamKey);
 
   /** Completes with the server's settings, which also show that it accepts the certificate. */
   private final CompletableFuture<Void> connected = new CompletableFuture<>();
@@ -173,16 +176,17 @@ public final class Http2ClientConnection {
     return !draining && reservedStreams < maxStreams;
   }
 
-  /**
-   * Reserves a stream for one call of {@link #send}, unless all are in use.
-   *
-   * @throws Http2ClientStream.RefusedException if the connection is closing
-   */
-  public synchronized boolean tryReserveStream() throws Http2ClientStream.RefusedException {
-    if (draining) {
-      throw new Http2ClientStream.RefusedException();
-    }
-    if (reservedStreams >= maxStreams) {
+  public boolean isConnected() {
+    return connected.state() == Future.State.SUCCESS;
+  }
+
+  public synchronized boolean isDraining() {
+    return draining;
+  }
+
+  /** Reserves a stream for one request, unless all are in use or the connection is closing. */
+  public synchronized boolean tryReserveStream() {
+    if (!hasCapacity()) {
       return false;
     }
     reservedStreams++;
@@ -219,6 +223,7 @@ public final class Http2ClientConnection {
       draining = true;
     }
     closeReason = describe(cause);
+    timeouts.cancel();
     connected.completeExceptionally(cause);
     // Close from the first handler: GOAWAY and close_notify would wait for a dead server.
     ChannelHandlerContext first = channel.pipeline().firstContext();
@@ -227,9 +232,17 @@ public final class Http2ClientConnection {
     }
   }
 
-  /** Sends a request on a reserved stream. */
-  public Http2ClientStream send(Http2Headers head, byte[] body) {
-    Http2ClientStream response = new Http2ClientStream(this);
+  /** Sends a request on a reserved stream. The response must start by a {@link System#nanoTime}. */
+  public Http2ClientStream send(Http2Headers head, byte[] body, long deadline) {
+    return send(head, body, new Http2ClientStream(this, deadline, false));
+  }
+
+  /** Like {@link #send}, but the response must end by the deadline. */
+  public Http2ClientStream sendUnary(Http2Headers head, byte[] body, long deadline) {
+    return send(head, body, new Http2ClientStream(this, deadline, true));
+  }
+
+  private Http2ClientStream send(Http2Headers head, byte[] body, Http2ClientStream response) {
     queue.add(() -> write(head, body, response));
     return response;
   }
@@ -253,6 +266,7 @@ public final class Http2ClientConnection {
     }
     response.id = id;
     stream.setProperty(streamKey, response);
+    timeouts.watch(response);
     if (written.cause() != null) {
       response.fail(new IOException(describe(written.cause()), written.cause()));
       stream.close();
@@ -364,8 +378,7 @@ public final class Http2ClientConnection {
     @Override
     public int onDataRead(
         ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean end) {
-      response(id).onData(data, end);
-      return padding;
+      return padding + response(id).onData(data, end);
     }
 
     @Override

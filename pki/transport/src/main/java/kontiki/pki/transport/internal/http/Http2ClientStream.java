@@ -1,5 +1,6 @@
 package kontiki.pki.transport.internal.http;
 
+import com.google.common.primitives.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -18,18 +19,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The response to one request. The event loop adds data, one other thread reads it, and any thread
- * may close it. At most {@link #WINDOW_BYTES} are buffered.
+ * may close it. At most {@link #WINDOW_BYTES} are buffered, unless the response is unary.
  */
 public final class Http2ClientStream extends InputStream {
   static final int WINDOW_BYTES = 1 << 20;
 
+  /** A {@link System#nanoTime}. */
+  final long deadline;
+
   private final Http2ClientConnection connection;
+  private final boolean isUnary;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Deque<byte[]> chunks = new ArrayDeque<>(2);
   private int chunkOffset;
   private int unacknowledgedBytes;
   private Http2Client.@Nullable Response response;
+  private int status;
+  private @Nullable Http2Headers lastHeaders;
   private boolean ended;
   private @Nullable IOException failure;
 
@@ -40,51 +47,68 @@ public final class Http2ClientStream extends InputStream {
   public static final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    RefusedException() {
+    public RefusedException() {
       super("the server refused the request: it is overloaded or shutting down");
     }
   }
 
-  Http2ClientStream(Http2ClientConnection connection) {
+  /** A complete response. The last headers are its trailers, if it has any. */
+  public record WholeResponse(int status, Http2Headers lastHeaders, byte[] body) {}
+
+  Http2ClientStream(Http2ClientConnection connection, long deadline, boolean isUnary) {
     this.connection = connection;
+    this.deadline = deadline;
+    this.isUnary = isUnary;
   }
 
-  /** Ignores informational responses and trailers. */
+  /** Ignores informational responses. */
   void onHeaders(Http2Headers head, boolean end) {
     lock.lock();
     try {
-      if (response == null) {
-        int status = Integer.parseInt(String.valueOf(head.status()));
+      if (lastHeaders == null) {
+        status = Integer.parseInt(String.valueOf(head.status()));
         if (status < 200) {
           return;
         }
-        Headers.Builder fields = Headers.builder();
-        for (Map.Entry<CharSequence, CharSequence> field : head) {
-          if (field.getKey().charAt(0) != ':') {
-            fields.add(field.getKey().toString(), field.getValue().toString());
-          }
-        }
-        response = new Http2Client.Response(status, fields.build(), this);
+        response = isUnary ? null : new Http2Client.Response(status, fields(head), this);
       }
-      ended = end;
-      changed.signal();
+      lastHeaders = head;
+      onFrame(end);
     } finally {
       lock.unlock();
     }
   }
 
-  void onData(ByteBuf data, boolean end) {
+  private static Headers fields(Http2Headers head) {
+    Headers.Builder fields = Headers.builder();
+    for (Map.Entry<CharSequence, CharSequence> field : head) {
+      if (field.getKey().charAt(0) != ':') {
+        fields.add(field.getKey().toString(), field.getValue().toString());
+      }
+    }
+    return fields.build();
+  }
+
+  /** Returns the number of bytes that count as read already. */
+  int onData(ByteBuf data, boolean end) {
     lock.lock();
     try {
-      if (response != null && failure == null) {
+      if (lastHeaders != null && failure == null) {
         if (data.isReadable()) {
           chunks.add(ByteBufUtil.getBytes(data));
         }
-        ended = end;
-        changed.signal();
+        onFrame(end);
       }
+      return isUnary ? data.readableBytes() : 0;
     } finally {
       lock.unlock();
+    }
+  }
+
+  private void onFrame(boolean end) {
+    ended = end && failure == null;
+    if (end || !isUnary) {
+      changed.signal();
     }
   }
 
@@ -111,27 +135,58 @@ public final class Http2ClientStream extends InputStream {
     }
   }
 
-  /** Waits for the headers until a {@link System#nanoTime}, and cancels the request otherwise. */
-  public Http2Client.Response awaitResponse(long deadline)
-      throws IOException, InterruptedException {
+  /** Returns whether the deadline still applies. */
+  boolean canTimeOut() {
+    lock.lock();
+    try {
+      return !isDone() && (isUnary || response == null);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void timeOut() {
+    fail(new HttpTimeoutException("request timed out"));
+    connection.cancel(this);
+  }
+
+  /** Waits for the headers. An interrupt cancels the request. */
+  public Http2Client.Response awaitResponse() throws IOException, InterruptedException {
     lock.lock();
     try {
       while (response == null) {
-        if (failure != null) {
-          throw failure;
-        }
-        long remaining = deadline - System.nanoTime();
-        if (remaining <= 0) {
-          throw new HttpTimeoutException("request timed out");
-        }
-        changed.awaitNanos(remaining);
+        awaitChange();
       }
       return response;
-    } catch (HttpTimeoutException | InterruptedException e) {
-      close();
-      throw e;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** Waits for the end of a unary response, of any size. An interrupt cancels the request. */
+  public WholeResponse awaitEnd() throws IOException, InterruptedException {
+    lock.lock();
+    try {
+      while (!ended) {
+        awaitChange();
+      }
+      byte[] body =
+          chunks.size() == 1 ? chunks.remove() : Bytes.concat(chunks.toArray(byte[][]::new));
+      return new WholeResponse(status, Objects.requireNonNull(lastHeaders), body);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void awaitChange() throws IOException, InterruptedException {
+    if (failure != null) {
+      throw failure;
+    }
+    try {
+      changed.await();
+    } catch (InterruptedException e) {
+      close();
+      throw e;
     }
   }
 
