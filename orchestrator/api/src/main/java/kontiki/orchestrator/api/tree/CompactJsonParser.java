@@ -20,11 +20,13 @@ final class CompactJsonParser {
   private static final int MAX_DIGITS = 18;
 
   private final byte[] in;
+  private final boolean emptiesArrays;
   private int position;
   private boolean unsupported;
 
-  private CompactJsonParser(byte[] document) {
+  private CompactJsonParser(byte[] document, boolean emptiesArrays) {
     this.in = document;
+    this.emptiesArrays = emptiesArrays;
   }
 
   /**
@@ -34,7 +36,12 @@ final class CompactJsonParser {
   record ParseResult(@Nullable Object value) {}
 
   static @Nullable ParseResult read(byte[] document, int depth) {
-    CompactJsonParser parser = new CompactJsonParser(document);
+    return read(document, depth, false);
+  }
+
+  /** With {@code emptiesArrays}, the items of arrays are skipped without being validated. */
+  static @Nullable ParseResult read(byte[] document, int depth, boolean emptiesArrays) {
+    CompactJsonParser parser = new CompactJsonParser(document, emptiesArrays);
     Object value = parser.value(depth);
     boolean atEnd =
         parser.position == document.length
@@ -50,7 +57,7 @@ final class CompactJsonParser {
   private @Nullable Object value(int depth) {
     return switch (peek()) {
       case '{' -> object(depth - 1);
-      case '[' -> array(depth - 1);
+      case '[' -> emptiesArrays ? skipArray() : array(depth - 1);
       case '"' -> text();
       case 't' -> literal("true", Boolean.TRUE);
       case 'f' -> literal("false", Boolean.FALSE);
@@ -138,6 +145,23 @@ final class CompactJsonParser {
       position++;
     }
     return null;
+  }
+
+  private @Nullable Object skipArray() {
+    int open = 0;
+    for (int i = position; i < in.length; i++) {
+      if (in[i] == '"') {
+        do {
+          i += in[i] == '\\' ? 2 : 1;
+        } while (i < in.length && in[i] != '"');
+      } else if (in[i] == '[') {
+        open++;
+      } else if (in[i] == ']' && --open == 0) {
+        position = i + 1;
+        return new JsonArray();
+      }
+    }
+    return fail();
   }
 
   /** Reads an object key, reusing the cached string if possible. */

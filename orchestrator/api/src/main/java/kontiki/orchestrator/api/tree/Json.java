@@ -45,6 +45,13 @@ public final class Json {
     return read == null ? JsonTreeParser.read(document, limits, duplicateField) : read.value();
   }
 
+  /** Parses valid JSON faster for a caller that reads no array: arrays may come back empty. */
+  public static JsonObject parseObjectOutsideArrays(byte[] document) {
+    CompactJsonParser.ParseResult read =
+        CompactJsonParser.read(document, JsonLimits.TRUSTED.depth(), true);
+    return read == null ? parseObject(document, JsonLimits.TRUSTED) : asObject(read.value());
+  }
+
   public static JsonObject parseObject(byte[] document) {
     return asObject(parse(document));
   }

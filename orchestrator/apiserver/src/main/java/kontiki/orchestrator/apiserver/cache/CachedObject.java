@@ -159,7 +159,7 @@ public final class CachedObject {
   private SelectorAttributes selectorAttributes() {
     SelectorAttributes cached = selectorAttributes;
     if (cached == null) {
-      JsonObject tree = tree();
+      JsonObject tree = Json.parseObjectOutsideArrays(json());
       JsonObject labels = tree.ensureObject("metadata").ensureObject("labels");
       Map<String, String> fields = new HashMap<>(index.fieldsOf(tree));
       fields.replaceAll((name, value) -> STRINGS.intern(value));

@@ -6,7 +6,10 @@ import kontiki.orchestrator.api.tree.JsonObject;
 /** Extracts the fields of a kind that field selectors can match. */
 @FunctionalInterface
 public interface SelectorFieldExtractor {
-  /** The result always contains metadata.name, and metadata.namespace if the object has one. */
+  /**
+   * The result always contains metadata.name, and metadata.namespace if the object has one. No
+   * selectable field is inside an array, so the object's arrays may have been emptied.
+   */
   Map<String, String> fieldsOf(JsonObject object);
 
   /**
