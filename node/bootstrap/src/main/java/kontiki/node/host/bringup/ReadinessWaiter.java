@@ -54,7 +54,7 @@ final class ReadinessWaiter {
 
   private static final long INTERVAL_MILLIS = 100;
   private static final int MAX_RESTARTS = 4;
-  private static final Duration NODE_CHECK_INTERVAL = Duration.ofMillis(200);
+
   private static final Duration SUPERVISOR_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final int SUPERVISOR_MISSED_LIMIT = 3;
 
@@ -67,7 +67,7 @@ final class ReadinessWaiter {
   private final Set<String> readyNodes = new HashSet<>();
   private final Map<String, Integer> restartsBefore = new HashMap<>();
   private long nextSupervisorCheck = System.nanoTime() + SUPERVISOR_CHECK_INTERVAL.toNanos();
-  private long nextNodeCheck = System.nanoTime();
+
   private long lastProgress = System.nanoTime();
   private Optional<ProcessIdentity> supervisor = Optional.empty();
   private int supervisorMissed;
@@ -248,14 +248,13 @@ final class ReadinessWaiter {
   }
 
   private void reportReadyNodes(ApiClient api) {
-    if (readyNodes.size() == spec.nodes() || System.nanoTime() < nextNodeCheck) {
-      return;
-    }
-    nextNodeCheck = System.nanoTime() + NODE_CHECK_INTERVAL.toNanos();
+
     try {
       for (LocalNode localNode : spec.localNodes()) {
         String name = localNode.name();
-        if (!readyNodes.contains(name) && isReady(api.get("/api/v1/nodes/" + name), readySince)) {
+        if (!readyNodes.contains(name)
+            && isReady(
+                api.get("/api/v1/nodes?fieldSelector=metadata.name%3D" + name), readySince)) {
           readyNodes.add(name);
           reportProgress("node " + name + " is Ready");
         }
@@ -267,9 +266,13 @@ final class ReadinessWaiter {
     }
   }
 
-  /** Reads the Node as JSON, because loading the model classes would slow the startup. */
-  static boolean isReady(byte[] node, Instant since) {
-    JsonObject status = Json.parseObject(node).object("status");
+  /**
+   * Reads a list with at most one Node as JSON. The model classes, which a 404 would load too,
+   * would slow the startup.
+   */
+  static boolean isReady(byte[] list, Instant since) {
+    List<JsonObject> nodes = Json.parseObject(list).objects("items");
+    JsonObject status = nodes.isEmpty() ? null : nodes.getFirst().object("status");
     return status != null
         && status.objects("conditions").stream()
             .filter(one -> one.string("type", "").equals("Ready"))

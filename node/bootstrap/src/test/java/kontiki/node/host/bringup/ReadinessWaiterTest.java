@@ -19,7 +19,8 @@ class ReadinessWaiterTest {
       String status, String heartbeat, boolean expected) {
     String node =
         """
-        {"status": {"conditions": [{"type": "Ready", "status": "%s", "lastHeartbeatTime": "%s"}]}}
+        {"items": [{"status": {"conditions": [
+          {"type": "Ready", "status": "%s", "lastHeartbeatTime": "%s"}]}}]}
         """
             .formatted(status, heartbeat);
     Instant restart = Instant.parse("2026-01-01T10:00:00.700Z");

@@ -30,6 +30,7 @@ import kontiki.node.proxy.network.PodNetworkModeWatcher;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.internal.x509.RsaKeys;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -168,6 +169,9 @@ public final class UpCommand extends HostCommand {
     if (existing.isPresent()) {
       checkMatchesExisting(existing.get());
       ipFamily.check(existing.get());
+    } else {
+      // For the service account key and the admin's certificate.
+      RsaKeys.prepare(2);
     }
     ClusterSpec cluster =
         components.applyTo(

@@ -14,16 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import kontiki.node.host.Main;
-import kontiki.node.host.bringup.ClusterUpSequence;
-import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.machine.ContainerdSetup;
@@ -39,10 +35,10 @@ import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.supervise.SupervisedComponent;
 import kontiki.node.host.supervise.Supervisor;
 import kontiki.node.host.supervise.SupervisorStateFile;
-import kontiki.node.proxy.SampleNftRules;
 import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -72,11 +68,21 @@ public final class AotTrainCommand implements Callable<Integer> {
       names = "--into",
       required = true,
       paramLabel = "DIR",
-      description = "Output directory for control-plane.aot, node.aot, etcd.aot and kv.aot.")
+      description = "Output directory for the caches.")
   private Path outputDirectory = Path.of("");
+
+  @Option(
+      names = "--up",
+      paramLabel = "DIR",
+      description = "Only act like 'up', with the training cluster that runs in this directory.")
+  private @Nullable Path runningCluster;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (runningCluster != null) {
+      UpAotTraining.run(new ClusterDataDirLayout(runningCluster));
+      return 0;
+    }
     long links = Files.readAllLines(Path.of("/proc/self/net/dev")).size() - HEADER_LINES;
     if (links != 1 || !DirectoryTrees.isEmpty(Path.of("/sys/fs/cgroup"))) {
       throw new IOException(
@@ -102,22 +108,11 @@ public final class AotTrainCommand implements Callable<Integer> {
   }
 
   private void train(Path directory) throws IOException, InterruptedException {
-    ClusterSpec spec =
-        new ClusterSpec(
-            UUID.randomUUID().toString(),
-            ClusterSpec.localMachineId(),
-            directory,
-            1,
-            1,
-            ProcessMode.SHARED,
-            Optional.empty());
+    ClusterSpec spec = UpAotTraining.prepareCluster(directory);
     ClusterDataDirLayout layout = spec.layout();
     String node = ClusterSlot.DEFAULT.nodeName(1);
-    Files.createDirectories(layout.temporary());
     Files.createDirectories(layout.cniConfiguration(node));
-    spec.write(layout.spec());
-    StepPrinter silentTimeline = new StepPrinter(new PrintWriter(Writer.nullWriter()));
-    PkiDirectory pki = new ClusterUpSequence(spec, silentTimeline).prepareCredentials();
+    PkiDirectory pki = PkiDirectory.open(layout.pki());
     ProcessTopology topology = new ProcessTopology(spec, pki);
     List<ProcessSpec> processes =
         topology.processes().stream()
@@ -196,25 +191,18 @@ public final class AotTrainCommand implements Callable<Integer> {
     run("ctl", "describe", "deployment", "train", admin);
     run("ctl", "delete", "-f", manifest.toString(), "--wait=false", admin);
     run("--help");
-    // The parts of 'up' that the training cluster does not use.
-    run("up", "--help");
-    var _ = SampleNftRules.nftScript();
-    recordKv(directory);
+    record("kv.aot", "kv", "get", "train/0", "--data-dir=" + directory);
+    record("up.aot", "train", "--into=" + outputDirectory, "--up=" + directory);
   }
 
-  /** Records the {@code kv} command in a separate process, which has a short class path. */
-  private void recordKv(Path directory) throws IOException, InterruptedException {
-    ProcessBuilder command =
-        new ProcessBuilder(
-            System.getenv(ComponentLauncher.SCRIPT_VARIABLE),
-            "kv",
-            "get",
-            "train/0",
-            "--data-dir=" + directory);
+  /** Records a command that has its own cache, in a separate process. */
+  private void record(String cache, String... arguments) throws IOException, InterruptedException {
+    ProcessBuilder command = new ProcessBuilder(System.getenv(ComponentLauncher.SCRIPT_VARIABLE));
+    command.command().addAll(List.of(arguments));
     Map<String, String> environment = command.environment();
     environment.put(
         ComponentLauncher.JVM_OPTIONS_VARIABLE,
-        aotCacheOption("kv.aot") + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m");
+        aotCacheOption(cache) + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m");
     int code =
         command
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -222,7 +210,7 @@ public final class AotTrainCommand implements Callable<Integer> {
             .start()
             .waitFor();
     if (code != 0) {
-      throw new IOException("cannot record the kv command: exit code " + code);
+      throw new IOException("cannot record " + cache + ": exit code " + code);
     }
   }
 

@@ -5,7 +5,6 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -33,6 +32,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509CRLHolder;
 import org.bouncycastle.cert.X509v2CRLBuilder;
@@ -83,7 +83,7 @@ public final class CertificateAuthority {
               name,
               newSerial(),
               notBefore(now, CA_VALIDITY),
-              Date.from(now.plus(CA_VALIDITY)),
+              X509Times.of(now.plus(CA_VALIDITY)),
               name,
               keys.getPublic());
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
@@ -179,24 +179,18 @@ public final class CertificateAuthority {
   }
 
   public static KeyPair newRsaKeys() {
-    try {
-      KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-      generator.initialize(2048, RANDOM);
-      return generator.generateKeyPair();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("RSA is not available in this JDK", e);
-    }
+    return RsaKeys.newKeys();
   }
 
   /** Caps the expiry at the CA's, because a chain is valid only while all its certificates are. */
-  private Date notAfter(Instant now, Duration validity) {
+  private Time notAfter(Instant now, Duration validity) {
     Instant end = now.plus(validity);
     Instant caExpiry = certificate.getNotAfter().toInstant();
-    return Date.from(end.isBefore(caExpiry) ? end : caExpiry);
+    return X509Times.of(end.isBefore(caExpiry) ? end : caExpiry);
   }
 
-  private static Date notBefore(Instant now, Duration validity) {
-    return Date.from(now.minus(skew(validity)));
+  private static Time notBefore(Instant now, Duration validity) {
+    return X509Times.of(now.minus(skew(validity)));
   }
 
   private static Duration skew(Duration validity) {
