@@ -22,6 +22,7 @@ final class PodSyncBackoff {
 
   private static final Duration INITIAL_DELAY = Duration.ofMillis(250);
   private static final Duration MAX_DELAY = Duration.ofSeconds(30);
+  private static final Duration MAX_SHORT_DELAY = Duration.ofSeconds(4);
 
   private final Set<String> held = new HashSet<>();
   private @Nullable PodSpec spec;
@@ -46,6 +47,13 @@ final class PodSyncBackoff {
     until = now.plus(delay);
     nextDelay = Collections.min(List.of(delay.multipliedBy(2), MAX_DELAY));
     return delay;
+  }
+
+  /**
+   * Keeps the next backoff short, for a condition that is cheap to check and not the pod's fault.
+   */
+  void shorten() {
+    nextDelay = Collections.min(List.of(nextDelay, MAX_SHORT_DELAY));
   }
 
   /** Resets the backoff to its initial delay. */

@@ -2,6 +2,7 @@ package kontiki.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
@@ -299,10 +300,19 @@ final class PodWorker implements AutoCloseable {
     return earliest(actions.requeueAt(), now.plus(KubeletConfig.RESYNC_PERIOD));
   }
 
+  private void requireNetwork(Pod pod) {
+    try {
+      services.admissions().requireNetwork(pod);
+    } catch (UncheckedIOException notReady) {
+      backoff.shorten();
+      throw notReady;
+    }
+  }
+
   /** Creates the sandbox or starts containers. Returns whether to sync again immediately. */
   private boolean execute(Pod pod, PodRuntimeState runs, PodActions actions, String podIp) {
     if (actions.sandboxAttempt() != null) {
-      services.admissions().requireNetwork(pod);
+      requireNetwork(pod);
       if (!awaitStartSlot(pod)) {
         return true;
       }

@@ -6,10 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.PodSandboxFilter;
@@ -21,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests exited containers that the runtime refuses to remove. */
 class ContainerRemovalFailureTest {
   @TempDir private Path directory;
-  private final AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+  private final BackoffClock clock = new BackoffClock();
 
   private static String containerId(Pod pod) {
     return pod.getStatus()
@@ -37,30 +34,20 @@ class ContainerRemovalFailureTest {
         .toList();
   }
 
-  /** Advances the clock past any back-off until the condition holds. */
-  private void advanceUntil(String what, BooleanSupplier condition) {
-    KubeletUnderTest.await(
-        () -> "never " + what,
-        () -> {
-          now.set(now.get().plusSeconds(5));
-          return condition.getAsBoolean();
-        });
-  }
-
   @Test
   void podIsDeletedAndItsContainerIsRemovedLater() throws IOException {
-    try (FakeNode node = FakeNode.startWith(now::get, directory)) {
+    try (FakeNode node = FakeNode.startWith(clock, directory)) {
       String id = containerId(node.ready("a", FakeNode.container().build()));
       Runnable deleteTask = node.calls().fail("removeContainer", id);
 
       node.kubelet().delete("a");
-      advanceUntil("deleted", () -> node.kubelet().pods().find("a").isEmpty());
+      clock.advanceUntil("deleted", () -> node.kubelet().pods().find("a").isEmpty());
       int attempts = node.calls().of("removeContainer", id).size();
-      advanceUntil("retried", () -> node.calls().of("removeContainer", id).size() > attempts);
+      clock.advanceUntil("retried", () -> node.calls().of("removeContainer", id).size() > attempts);
       assertThat(containerIds(node)).containsExactly(id);
 
       deleteTask.run();
-      advanceUntil(
+      clock.advanceUntil(
           "removed",
           () -> node.runtime().listPodSandboxes(PodSandboxFilter.getDefaultInstance()).isEmpty());
       assertThat(containerIds(node)).isEmpty();
@@ -70,7 +57,7 @@ class ContainerRemovalFailureTest {
   /** Makes the pod's container exit, and returns the ID of its replacement. */
   private String restart(FakeNode node, String id) {
     // A container that has run for this long restarts without a back-off.
-    now.set(now.get().plus(Duration.ofMinutes(11)));
+    clock.advance(Duration.ofMinutes(11));
     node.runtime().exit(id, 1);
     return containerId(
         node.kubelet()
@@ -82,7 +69,7 @@ class ContainerRemovalFailureTest {
 
   @Test
   void olderContainersAreStillRemoved() throws IOException {
-    try (FakeNode node = FakeNode.startWith(now::get, directory)) {
+    try (FakeNode node = FakeNode.startWith(clock, directory)) {
       String first = containerId(node.ready("a", FakeNode.container().build()));
       Runnable deleteFirstTask = node.calls().fail("removeContainer", first);
       String second = restart(node, first);
