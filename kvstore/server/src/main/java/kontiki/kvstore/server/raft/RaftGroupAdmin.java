@@ -108,7 +108,7 @@ public final class RaftGroupAdmin {
                 .setServersInNewConf(peers(voters))
                 .setListenersInNewConf(peers(learners))
                 .build());
-    return RaftNode.reply(() -> server.setConfigurationAsync(request))
+    return LocalRaftClient.reply(() -> server.setConfigurationAsync(request))
         .thenAccept(RaftGroupAdmin::requireSuccess);
   }
 
@@ -122,7 +122,7 @@ public final class RaftGroupAdmin {
             calls.incrementAndGet(),
             RaftMember.peerId(member),
             timeout.toMillis());
-    return RaftNode.reply(() -> server.transferLeadershipAsync(request))
+    return LocalRaftClient.reply(() -> server.transferLeadershipAsync(request))
         .thenAccept(RaftGroupAdmin::requireSuccess);
   }
 

@@ -4,12 +4,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.server.peer.FollowerCommitNotifier;
@@ -32,14 +30,9 @@ import kontiki.kvstore.server.raft.storage.CorruptionErrors;
 import kontiki.kvstore.server.raft.storage.LogWatermark;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
 import kontiki.pki.transport.internal.metrics.Histogram;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -60,21 +53,18 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     ExitUtils.disableSystemExit();
   }
 
-  private static final Duration SNAPSHOT_REQUEST_TIMEOUT = Duration.ofSeconds(10);
-
   /** A follower that is at most this many entries behind counts as caught up. */
   private static final long MAX_CAUGHT_UP_LAG = 100;
 
   private final RaftNodeConfig setup;
   private final RaftGroupIds groupIds;
   private final RaftGroup group;
-  private final ClientId clientId = ClientId.randomId();
-  private final AtomicLong calls = new AtomicLong();
   private final EmptyMemberJoinCheck newMemberGate;
   private final Proposer proposer;
   private final ReadIndex reads;
   private final StoreStateMachine stateMachine;
   private final RaftServer server;
+  private final LocalRaftClient local;
   private final FollowerCommitNotifier commits = new FollowerCommitNotifier();
   private final PeerConnectionPool connections;
   private final PeerClient peerClient;
@@ -160,6 +150,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
             .setParameters(PeerRpc.parameters(network))
             .setOption(first ? RaftStorage.StartupOption.FORMAT : RaftStorage.StartupOption.RECOVER)
             .build();
+    this.local = new LocalRaftClient(server, group.getGroupId());
     this.members =
         new RaftGroupAdmin(setup.ids().memberId(), group.getGroupId(), server, peerClient);
     this.failover =
@@ -304,16 +295,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     TermIndex flushed = stateMachine.flush();
     snapshotMetrics.recordFlush(System.nanoTime() - startNanos);
     LOG.debug("storage engine flushed index={}", flushed.getIndex());
-    SnapshotManagementRequest request =
-        SnapshotManagementRequest.newCreate(
-            clientId,
-            self(),
-            group.getGroupId(),
-            calls.incrementAndGet(),
-            SNAPSHOT_REQUEST_TIMEOUT.toMillis(),
-            1);
-    return reply(() -> server.snapshotManagementAsync(request))
-        .handle((reply, failure) -> failure == null && reply.isSuccess());
+    return local.takeSnapshot();
   }
 
   @Override
@@ -373,30 +355,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
 
   /** Appends an entry to the local log if this member is the leader in the given term. */
   CompletableFuture<ProposalResult> append(byte[] entry, long term) {
-    DivisionInfo info = info();
-    if (!info.isLeader() || !info.isLeaderReady() || info.getCurrentTerm() != term) {
-      return CompletableFuture.completedFuture(ProposalResult.NOT_PROPOSED);
-    }
-    ProposalMessage message = new ProposalMessage(entry);
-    RaftClientRequest request =
-        RaftClientRequest.newBuilder()
-            .setClientId(clientId)
-            .setServerId(self())
-            .setGroupId(group.getGroupId())
-            .setCallId(calls.incrementAndGet())
-            .setMessage(message)
-            .setType(RaftClientRequest.writeRequestType())
-            .build();
-    // Submit to the division directly. The server would hand the request to another thread and
-    // wait.
-    return reply(
-            () -> ((RaftClientAsynchronousProtocol) division()).submitClientRequestAsync(request))
-        .handle((reply, failure) -> {
-          if (failure == null && reply.isSuccess()) {
-            return ProposalResult.COMMITTED;
-          }
-          return message.mayBeInLog() ? ProposalResult.UNKNOWN : ProposalResult.NOT_PROPOSED;
-        });
+    return local.append(division(), entry, term);
   }
 
   /**
@@ -431,19 +390,5 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
           new CheckpointFetcher(peerClient::request, leader, others), files.newIncoming());
       return files.incomingPosition();
     });
-  }
-
-  @FunctionalInterface
-  interface Request {
-    CompletableFuture<RaftClientReply> send() throws IOException;
-  }
-
-  /** Sends a request and converts a synchronous failure into a failed future. */
-  static CompletableFuture<RaftClientReply> reply(Request request) {
-    try {
-      return request.send();
-    } catch (IOException | RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
   }
 }
