@@ -1,5 +1,6 @@
 package kontiki.pki.transport;
 
+import com.google.common.base.CharMatcher;
 import io.grpc.InternalStatus;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -35,6 +36,7 @@ public final class UnaryGrpcClient implements AutoCloseable {
   /** The compression flag and the length that precede a message. */
   private static final int PREFIX_BYTES = 5;
 
+  private static final CharMatcher PRINTABLE = CharMatcher.inRange(' ', '~');
   private static final AsciiString POST = AsciiString.cached("POST");
   private static final AsciiString HTTPS = AsciiString.cached("https");
   private static final AsciiString GRPC_STATUS = AsciiString.cached("grpc-status");
@@ -78,9 +80,14 @@ public final class UnaryGrpcClient implements AutoCloseable {
    * Returns the response message, or empty if no server has processed the request.
    *
    * @param header the name of an extra header, which is sent unless {@code value} is empty
+   * @throws IllegalArgumentException if {@code value} is not printable ASCII
    * @throws StatusRuntimeException if the call failed; the server may have processed it
    */
   public Optional<ByteBuffer> tryCall(byte[] message, Metadata.Key<String> header, String value) {
+    if (!PRINTABLE.matchesAllOf(value)) {
+      throw new IllegalArgumentException(
+          "the header " + header.name() + " must be printable ASCII");
+    }
     int first = next.getAndIncrement();
     for (int i = 0; i < endpoints.size(); i++) {
       Endpoint endpoint = endpoints.get(Math.floorMod(first + i, endpoints.size()));

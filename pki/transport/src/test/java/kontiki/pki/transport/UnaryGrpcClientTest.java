@@ -1,6 +1,7 @@
 package kontiki.pki.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.CallOptions;
@@ -108,6 +109,18 @@ class UnaryGrpcClientTest {
         assertThat(failure(client, MESSAGE)).hasMessage(expected.getMessage());
       } finally {
         channel.shutdownNow();
+      }
+    }
+  }
+
+  @Test
+  void rejectsAHeaderValueThatIsNotPrintableAscii() throws IOException {
+    try (TlsServer server = serve();
+        UnaryGrpcClient client = connect(EchoService.UNARY, TIMEOUT, server)) {
+      for (String value : List.of("a\r\nb: c", "\0", "é")) {
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> client.tryCall(MESSAGE, HEADER, value))
+            .withMessage("the header x-id must be printable ASCII");
       }
     }
   }
