@@ -82,7 +82,8 @@ class DurabilityTest {
     List<CheckerVerdict> verdicts;
     long acknowledged;
     try (ProcessCluster cluster =
-        ProcessCluster.start(directory, StoreMemberMain.command(), MEMBERS, Set.of(faults))) {
+        ProcessCluster.start(
+            directory, StoreMemberMain.command(directory), MEMBERS, Set.of(faults))) {
       RegisterWorkload workload = new RegisterWorkload(ChaosWorkloadSettings.DEFAULT, plan.seed());
       verdicts = new ChaosRun(plan, new PrintWriter(output)).run(cluster, workload);
       acknowledged = workload.progress().ok();

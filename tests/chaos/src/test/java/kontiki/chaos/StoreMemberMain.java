@@ -19,14 +19,16 @@ public final class StoreMemberMain {
   /**
    * Returns the command that starts a member; append etcd's flags to it.
    *
+   * @param temporary where a killed member leaves RocksDB's native library
    * @param first directories whose classes override the store's own
    */
-  public static List<String> command(Path... first) {
+  public static List<String> command(Path temporary, Path... first) {
     String own =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     return List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-Xmx256m",
+        "-Djava.io.tmpdir=" + temporary,
         "-XX:+UseSerialGC",
         "-XX:TieredStopAtLevel=1",
         "-Djdk.virtualThreadScheduler.parallelism=32",

@@ -38,7 +38,7 @@ class BrokenDiskTest {
     assumeTrue(refusal.isEmpty(), () -> "no disk can be made to fail here: " + refusal);
     try (ProcessCluster cluster =
         ProcessCluster.start(
-            directory, StoreMemberMain.command(), 1, Set.of(FaultKind.DISK_ERROR))) {
+            directory, StoreMemberMain.command(directory), 1, Set.of(FaultKind.DISK_ERROR))) {
       cluster.awaitReady(TIMEOUT);
       try (KvClient client = client(cluster)) {
         assertThat(client.put(KEY, STORED).hasHeader()).isTrue();

@@ -55,7 +55,7 @@ class MutantTest {
             .trial()
             .run(
                 directory.resolve("cluster"),
-                StoreMemberMain.command(classes),
+                StoreMemberMain.command(directory, classes),
                 SEED,
                 mutant::isCaught,
                 System.out);
@@ -72,7 +72,7 @@ class MutantTest {
             .trial()
             .run(
                 directory.resolve("cluster"),
-                StoreMemberMain.command(),
+                StoreMemberMain.command(directory),
                 SEED,
                 found -> !found.isEmpty(),
                 System.out);

@@ -38,7 +38,10 @@ final class ComponentProcess implements AutoCloseable {
    */
   static ComponentProcess start(Path directory, String levels, List<String> arguments)
       throws IOException {
-    return launch(directory, arguments.getFirst(), levels, command(arguments));
+    List<String> command = command(arguments);
+    // A killed process leaves RocksDB's native library in its temporary directory.
+    command.add(1, "-Djava.io.tmpdir=" + directory);
+    return launch(directory, arguments.getFirst(), levels, command);
   }
 
   /** Returns the command line that runs Kontiki with these arguments. */
