@@ -25,17 +25,24 @@ public final class CtlConnectionOptions {
 
   /** Returns the namespace for objects that do not specify one. */
   public String namespace(KubeConfig config) {
-    return namespace == null ? config.namespace() : namespace;
+    return namespace == null || namespace.isEmpty() ? config.namespace() : namespace;
   }
 
   /** Returns whether the namespace was given by a flag rather than by the context. */
   public boolean hasExplicitNamespace() {
-    return namespace != null;
+    return namespace != null && !namespace.isEmpty();
+  }
+
+  /** Rejects {@code -n ""}, which would make a deletion fall back to the context's namespace. */
+  public void rejectEmptyNamespace() {
+    if ("".equals(namespace)) {
+      throw new IllegalArgumentException("--namespace is empty: specify one, or omit the flag");
+    }
   }
 
   /** Sets the namespace of a new object if the flag was given, as kubectl does. */
   public void setNamespace(JsonObject object) {
-    if (namespace != null) {
+    if (hasExplicitNamespace()) {
       object.ensureObject("metadata").put("namespace", namespace);
     }
   }

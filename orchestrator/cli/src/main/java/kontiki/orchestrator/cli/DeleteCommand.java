@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -46,7 +48,7 @@ final class DeleteCommand extends AbstractCtlCommand {
   @Option(
       names = {"-l", "--selector"},
       paramLabel = "LABELS",
-      description = "Delete the objects that match this label selector.")
+      description = "Delete only the objects that match this label selector, also with -f.")
   private @Nullable String selector;
 
   @Option(names = "--all", description = "Delete all objects of the type in the namespace.")
@@ -71,8 +73,10 @@ final class DeleteCommand extends AbstractCtlCommand {
       description = "Wait until the objects are gone (default: true).")
   private boolean wait;
 
-  @Option(names = "--ignore-not-found", description = "Treat a missing object as success.")
-  private boolean ignoreNotFound;
+  @Option(
+      names = "--ignore-not-found",
+      description = "Treat a missing object as success (default with -l and --all).")
+  private @Nullable Boolean ignoreNotFound;
 
   /** One object to delete. */
   private record ObjectRef(ResourceDiscovery.Resource resource, String namespace, String name) {
@@ -83,38 +87,59 @@ final class DeleteCommand extends AbstractCtlCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (force && gracePeriodSeconds != null && gracePeriodSeconds > 0) {
-      throw new IllegalArgumentException(
-          "--force and --grace-period greater than 0 cannot be specified together");
-    }
-    if (force && !write.isDryRun()) {
+    List<JsonObject> documents = files.read();
+    validate(!documents.isEmpty());
+    if ((force || Objects.equals(gracePeriodSeconds, 0)) && !write.isDryRun()) {
       err()
           .println(
               "Warning: a forced deletion does not wait for containers; they may keep running.");
     }
     try (CtlApiConnection session = cluster.open()) {
-      Map<ObjectRef, String> deletedUids = new LinkedHashMap<>();
-      boolean missing = false;
-      for (ObjectRef ref : resolveObjects(session)) {
-        try {
-          deletedUids.put(ref, delete(session, ref));
-        } catch (ApiException e) {
-          if (!e.isNotFound()) {
-            throw e;
-          }
-          missing = !ignoreNotFound;
-          if (missing) {
-            err().println("error: " + e.getMessage());
-          }
-        }
+      List<ObjectRef> refs =
+          documents.isEmpty() ? fromArguments(session) : fromFiles(session, documents);
+      if (refs.isEmpty() && exitCode() == 0) {
+        out().println("No resources found");
       }
+      Map<ObjectRef, String> deletedUids = new LinkedHashMap<>();
+      // An object that a selector has found may go away with its owner.
+      boolean mayBeMissing = Objects.requireNonNullElse(ignoreNotFound, all || selector != null);
+      forEach(
+          refs,
+          ref -> {
+            try {
+              deletedUids.put(ref, delete(session, ref));
+            } catch (ApiException e) {
+              if (!e.isNotFound() || !mayBeMissing) {
+                throw e;
+              }
+            }
+          });
       out().flush();
       if (wait && !write.isDryRun()) {
         for (Map.Entry<ObjectRef, String> each : deletedUids.entrySet()) {
           awaitDeletion(session, each.getKey(), each.getValue());
         }
       }
-      return missing ? 1 : 0;
+      return exitCode();
+    }
+  }
+
+  /** Rejects every combination in which a part of the command line would not limit the deletion. */
+  private void validate(boolean hasFiles) {
+    cluster.rejectEmptyNamespace();
+    if (hasFiles != arguments.isEmpty()) {
+      throw new IllegalArgumentException(
+          "specify what to delete with one of TYPE NAME, TYPE/NAME and -f FILE");
+    }
+    if (selector != null && selector.isBlank()) {
+      throw new IllegalArgumentException("--selector is empty: specify labels, such as app=web");
+    }
+    if (all && selector != null) {
+      throw new IllegalArgumentException("cannot set --all and --selector at the same time");
+    }
+    if (force && gracePeriodSeconds != null && gracePeriodSeconds > 0) {
+      throw new IllegalArgumentException(
+          "--force and --grace-period greater than 0 cannot be specified together");
     }
   }
 
@@ -138,40 +163,46 @@ final class DeleteCommand extends AbstractCtlCommand {
         .string("uid", "");
   }
 
-  private List<ObjectRef> resolveObjects(CtlApiConnection session) throws IOException {
-    List<ObjectRef> out = new ArrayList<>();
-    for (JsonObject document : files.read()) {
-      ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
-      out.add(
-          new ObjectRef(
-              resource,
-              ManifestReader.namespace(session, document, resource, cluster.hasExplicitNamespace()),
-              ManifestReader.name(document)));
-    }
-    if (arguments.isEmpty()) {
-      if (out.isEmpty()) {
-        throw new IllegalArgumentException(
-            "specify what to delete: TYPE NAME, TYPE/NAME or -f FILE");
-      }
-      return out;
-    }
-    for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
-      if (target.name().isPresent()) {
-        out.add(new ObjectRef(target.resource(), session.namespace(), target.name().get()));
-      } else if (selector != null || all) {
-        out.addAll(selected(session, target.resource()));
-      } else {
-        throw new IllegalArgumentException(
-            "specify the names of the objects to delete, or select them with -l LABELS or --all");
-      }
-    }
-    return out;
+  private List<ObjectRef> fromFiles(CtlApiConnection session, List<JsonObject> documents)
+      throws InterruptedException {
+    LabelSelector labels = LabelSelector.parse(Objects.requireNonNullElse(selector, ""));
+    List<ObjectRef> refs = new ArrayList<>();
+    forEach(
+        documents,
+        document -> {
+          ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
+          if (labels.matches(document.objectAt("metadata", "labels"))) {
+            String namespace =
+                ManifestReader.namespace(
+                    session, document, resource, cluster.hasExplicitNamespace());
+            refs.add(new ObjectRef(resource, namespace, ManifestReader.name(document)));
+          }
+        });
+    return refs;
   }
 
-  private List<ObjectRef> selected(CtlApiConnection session, ResourceDiscovery.Resource resource) {
-    return CtlFetchedObject.list(session, resource, session.namespace(), selector).stream()
-        .map(item -> new ObjectRef(resource, session.namespace(), item.name()))
-        .toList();
+  private List<ObjectRef> fromArguments(CtlApiConnection session) throws InterruptedException {
+    boolean selects = all || selector != null;
+    List<ResourceArgument> targets =
+        ResourceArgument.parse(session.discovery(), arguments, selects);
+    if (!selects && targets.getFirst().name().isEmpty()) {
+      throw new IllegalArgumentException(
+          "specify the names of the objects to delete, or select them with -l LABELS or --all");
+    }
+    List<ObjectRef> refs = new ArrayList<>();
+    forEach(
+        targets,
+        target -> {
+          List<String> names =
+              selects
+                  ? CtlFetchedObject.find(session, target, session.namespace(), selector).stream()
+                      .map(CtlFetchedObject::name)
+                      .toList()
+                  : List.of(target.requireName());
+          names.forEach(
+              name -> refs.add(new ObjectRef(target.resource(), session.namespace(), name)));
+        });
+    return refs;
   }
 
   private JsonObject options() {

@@ -7,7 +7,6 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ManifestReader;
-import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectDescriber;
 import org.jspecify.annotations.Nullable;
@@ -40,21 +39,19 @@ final class DescribeCommand extends AbstractCtlCommand {
   private @Nullable String selector;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     try (CtlApiConnection session = cluster.open()) {
       String separator = "";
-      for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
-        for (CtlFetchedObject found : CtlFetchedObject.find(session, target, selector)) {
-          JsonObject object = found.json();
-          out()
-              .print(
-                  separator
-                      + ObjectDescriber.describe(object, events(session, object), Instant.now()));
-          out().flush();
-          separator = "\n\n";
-        }
+      for (CtlFetchedObject found : find(session, arguments, selector)) {
+        JsonObject object = found.json();
+        out()
+            .print(
+                separator
+                    + ObjectDescriber.describe(object, events(session, object), Instant.now()));
+        out().flush();
+        separator = "\n\n";
       }
-      return 0;
+      return exitCode();
     }
   }
 

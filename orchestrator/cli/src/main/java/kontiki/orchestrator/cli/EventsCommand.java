@@ -123,8 +123,7 @@ final class EventsCommand extends AbstractCtlCommand {
       String namespace = allNamespaces ? "" : session.namespace();
       String selector = "";
       if (object != null) {
-        ResourceArgument target =
-            ResourceArgument.parse(session.discovery(), List.of(object)).getFirst();
+        ResourceArgument target = ResourceArgument.one(session.discovery(), List.of(object));
         parameters.put("kind", target.resource().kind());
         parameters.put("name", target.requireName());
         selector = "involvedObject.kind=" + target.resource().kind();

@@ -103,7 +103,7 @@ final class TopCommand {
     /** Returns the items of a collection that match NAME or the selector. */
     List<JsonObject> read(CtlApiConnection session, String collection) {
       if (name != null) {
-        return List.of(session.get(collection + "/" + CtlApiConnection.urlEncode(name)));
+        return List.of(session.get(collection + "/" + ResourceDiscovery.segment("name", name)));
       }
       String query =
           selector == null ? "" : "?labelSelector=" + CtlApiConnection.urlEncode(selector);
@@ -120,7 +120,8 @@ final class TopCommand {
 
     /** Prints the usage history of the items that match NAME or the selector. */
     int printHistory(CtlApiConnection session, String collection, boolean withNamespace) {
-      String path = name == null ? collection : collection + "/" + CtlApiConnection.urlEncode(name);
+      String path =
+          name == null ? collection : collection + "/" + ResourceDiscovery.segment("name", name);
       String labels =
           selector == null ? "" : "&labelSelector=" + CtlApiConnection.urlEncode(selector);
       JsonObject response = session.get(path + "?history=true" + labels);

@@ -39,7 +39,7 @@ final class TreeCommand extends AbstractCtlCommand {
       throw new IllegalArgumentException("--output must be json: " + output);
     }
     try (CtlApiConnection session = cluster.open()) {
-      ResourceArgument target = ResourceArgument.parse(session.discovery(), arguments).getFirst();
+      ResourceArgument target = ResourceArgument.one(session.discovery(), arguments);
       JsonObject object =
           session.get(target.resource().path(session.namespace(), target.requireName()));
       String namespace = object.stringAt("metadata", "namespace");

@@ -3,6 +3,7 @@ package kontiki.orchestrator.client;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,11 @@ public record ApiRequest(
   /** The default time to wait for the response headers. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
+  /**
+   * A path with an empty or relative segment, which servers resolve to a collection or a parent.
+   */
+  private static final Pattern UNNAMED = Pattern.compile("[^?]*/\\.{0,2}(/|\\?|$)");
+
   /** Not compact, because javac would omit the body's annotation from the class file. */
   public ApiRequest(
       String method,
@@ -32,6 +38,9 @@ public record ApiRequest(
       Duration timeout) {
     if (!path.startsWith("/")) {
       throw new IllegalArgumentException("a request path must start with a slash: " + path);
+    }
+    if (method.equals("DELETE") && UNNAMED.matcher(path).lookingAt()) {
+      throw new IllegalArgumentException("cannot delete " + path + ": a name in it is missing");
     }
     this.method = method;
     this.path = path;

@@ -28,23 +28,18 @@ public record CtlFetchedObject(ResourceDiscovery.Resource resource, JsonObject j
         .toList();
   }
 
-  /** Gets the objects specified by {@code TYPE [NAME...]} or {@code TYPE/NAME...}. */
+  /** Gets the named object, or lists the objects of the type that match the label selector. */
   public static List<CtlFetchedObject> find(
-      CtlApiConnection session, List<String> arguments, @Nullable String selector) {
-    return ResourceArgument.parse(session.discovery(), arguments).stream()
-        .flatMap(target -> find(session, target, selector).stream())
-        .toList();
-  }
-
-  public static List<CtlFetchedObject> find(
-      CtlApiConnection session, ResourceArgument target, @Nullable String selector) {
-    if (target.name().isEmpty()) {
-      return list(session, target.resource(), session.namespace(), selector);
-    }
-    if (selector != null) {
-      throw new IllegalArgumentException("name cannot be provided when a selector is specified");
-    }
-    return List.of(get(session, target.resource(), target.name().get()));
+      CtlApiConnection session,
+      ResourceArgument target,
+      String namespace,
+      @Nullable String selector) {
+    ResourceDiscovery.Resource resource = target.resource();
+    return target.name().isEmpty()
+        ? list(session, resource, namespace, selector)
+        : List.of(
+            new CtlFetchedObject(
+                resource, session.get(resource.path(namespace, target.requireName()))));
   }
 
   public String kind() {

@@ -30,6 +30,10 @@ public final class ManifestReader {
   public static List<JsonObject> read(List<String> names, boolean recursive) throws IOException {
     List<JsonObject> out = new ArrayList<>();
     for (String name : names) {
+      if (name.isEmpty()) {
+        // An empty path would be the current directory.
+        throw new IOException("a file name is empty: specify a file, a directory or -");
+      }
       if (name.equals("-")) {
         try (InputStream input = System.in) {
           addAll(out, "standard input", input.readAllBytes());

@@ -1,8 +1,8 @@
 package kontiki.orchestrator.cli.client;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A resource type and optional name from the command line: {@code pods}, {@code pod NAME...} or
@@ -18,38 +18,60 @@ public record ResourceArgument(ResourceDiscovery.Resource resource, Optional<Str
    * @throws IllegalArgumentException if a resource type is unknown, or the two forms are mixed
    */
   public static List<ResourceArgument> parse(ResourceDiscovery discovery, List<String> arguments) {
-    List<ResourceArgument> targets = new ArrayList<>();
-    if (arguments.getFirst().contains("/")) {
-      for (String argument : arguments) {
-        int slash = argument.indexOf('/');
-        if (slash < 0) {
-          throw new IllegalArgumentException(
-              "missing name after \"" + argument + "\": use TYPE/NAME for every object");
-        }
-        targets.add(
-            new ResourceArgument(
-                discovery.resolve(argument.substring(0, slash)).getFirst(),
-                Optional.of(argument.substring(slash + 1))));
-      }
-      return targets;
+    if (arguments.stream().anyMatch(argument -> argument.contains("/"))) {
+      return arguments.stream().map(argument -> typeAndName(discovery, argument)).toList();
     }
+    Stream<String> types = Stream.of(arguments.getFirst().split(",", -1)).distinct();
     List<String> names = arguments.subList(1, arguments.size());
-    for (String kind : arguments.getFirst().split(",", -1)) {
-      for (ResourceDiscovery.Resource resource : discovery.resolve(kind)) {
-        if (names.isEmpty()) {
-          targets.add(new ResourceArgument(resource, Optional.empty()));
-        }
-        for (String name : names) {
-          targets.add(new ResourceArgument(resource, Optional.of(name)));
-        }
-      }
+    if (names.isEmpty()) {
+      return types
+          .flatMap(type -> discovery.resolve(type).stream())
+          .distinct()
+          .map(resource -> new ResourceArgument(resource, Optional.empty()))
+          .toList();
+    }
+    return types
+        .map(discovery::type)
+        .flatMap(type -> names.stream().map(name -> new ResourceArgument(type, Optional.of(name))))
+        .toList();
+  }
+
+  /** Like {@link #parse(ResourceDiscovery, List)}, but rejects names if a selector is given. */
+  public static List<ResourceArgument> parse(
+      ResourceDiscovery discovery, List<String> arguments, boolean hasSelector) {
+    List<ResourceArgument> targets = parse(discovery, arguments);
+    if (hasSelector && targets.getFirst().name().isPresent()) {
+      throw new IllegalArgumentException("name cannot be provided when a selector is specified");
     }
     return targets;
   }
 
-  /** Returns the name, or throws IllegalArgumentException if the argument is only a type. */
+  /** Parses {@code TYPE NAME} or {@code TYPE/NAME}, for a command that takes one object. */
+  public static ResourceArgument one(ResourceDiscovery discovery, List<String> arguments) {
+    List<ResourceArgument> targets = parse(discovery, arguments);
+    if (targets.size() > 1) {
+      throw oneObjectRequired();
+    }
+    return targets.getFirst();
+  }
+
+  private static ResourceArgument typeAndName(ResourceDiscovery discovery, String argument) {
+    String[] parts = argument.split("/", -1);
+    if (parts.length != 2 || parts[0].isEmpty() || parts[1].isEmpty()) {
+      throw new IllegalArgumentException(
+          "\"" + argument + "\" is not TYPE/NAME: use TYPE NAME..., or TYPE/NAME for every object");
+    }
+    return new ResourceArgument(discovery.type(parts[0]), Optional.of(parts[1]));
+  }
+
+  /** Returns the name, or throws IllegalArgumentException if it is missing or invalid. */
   public String requireName() {
-    return name.orElseThrow(
-        () -> new IllegalArgumentException("specify one object, such as deployment/web"));
+    String given = name.orElseThrow(ResourceArgument::oneObjectRequired);
+    var _ = ResourceDiscovery.segment("resource name", given);
+    return given;
+  }
+
+  private static IllegalArgumentException oneObjectRequired() {
+    return new IllegalArgumentException("specify one object, such as deployment/web");
   }
 }

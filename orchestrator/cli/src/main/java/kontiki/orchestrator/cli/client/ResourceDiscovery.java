@@ -1,11 +1,13 @@
 package kontiki.orchestrator.cli.client;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -57,12 +59,19 @@ public final class ResourceDiscovery {
     public String path(String namespace) {
       String root = group.isEmpty() ? "/api/" + version : "/apis/" + group + "/" + version;
       return namespaced && !namespace.isEmpty()
-          ? root + "/namespaces/" + CtlApiConnection.urlEncode(namespace) + "/" + plural
+          ? root + "/namespaces/" + segment("namespace", namespace) + "/" + plural
           : root + "/" + plural;
     }
 
+    /**
+     * Returns the path of one object, or throws IllegalArgumentException if it would not be one.
+     */
     public String path(String namespace, String name) {
-      return path(namespace) + "/" + CtlApiConnection.urlEncode(name);
+      if (namespaced && namespace.isEmpty()) {
+        throw new IllegalArgumentException(
+            "a resource cannot be retrieved by name across all namespaces");
+      }
+      return path(namespace) + "/" + segment("resource name", name);
     }
 
     /** Returns a new object of this kind with only a name. */
@@ -77,12 +86,26 @@ public final class ResourceDiscovery {
       return out;
     }
 
-    private boolean matchesName(String word) {
-      return word.equals(plural)
-          || word.equals(singular)
-          || word.equals(kind.toLowerCase(Locale.ROOT))
-          || shortNames.contains(word);
+    private boolean hasName(String word) {
+      return !word.isEmpty()
+          && (word.equals(plural) || word.equals(singular) || word.equalsIgnoreCase(kind));
     }
+  }
+
+  /** Encodes a name for a path. Rejects one that would lead to a collection or a parent. */
+  public static String segment(String what, String name) {
+    if (name.isEmpty()) {
+      throw new IllegalArgumentException(what + " may not be empty");
+    }
+    if (name.equals(".") || name.equals("..") || name.contains("/") || name.contains("%")) {
+      throw new IllegalArgumentException(
+          "invalid "
+              + what
+              + " \""
+              + name
+              + "\": it may not be '.' or '..', or contain '/' or '%'");
+    }
+    return CtlApiConnection.urlEncode(name);
   }
 
   private final List<Resource> resources;
@@ -140,28 +163,45 @@ public final class ResourceDiscovery {
   }
 
   /**
-   * Resolves a plural, singular, kind or short name with an optional {@code .group} suffix, or a
-   * category such as {@code all}.
+   * Resolves a type, or a category such as {@code all}.
    *
    * @throws IllegalArgumentException if the server has no such resource type
    */
   public List<Resource> resolve(String word) {
     String lower = word.toLowerCase(Locale.ROOT);
-    int dot = lower.indexOf('.');
-    String name = dot < 0 ? lower : lower.substring(0, dot);
-    String group = dot < 0 ? "" : lower.substring(dot + 1);
-    for (Resource one : resources) {
-      if (one.matchesName(name) && (dot < 0 || one.group().equals(group))) {
-        return List.of(one);
-      }
-    }
     List<Resource> category =
-        resources.stream().filter(one -> one.categories().contains(lower)).toList();
-    if (category.isEmpty()) {
-      throw new IllegalArgumentException(
-          "the server doesn't have a resource type \"" + word + "\"");
-    }
-    return category;
+        listableResources().stream().filter(one -> one.categories().contains(lower)).toList();
+    return category.isEmpty() || find(lower).isPresent() ? List.of(type(word)) : category;
+  }
+
+  /**
+   * Resolves a plural, singular, kind or short name, with an optional {@code .group} or {@code
+   * .version.group} suffix.
+   *
+   * @throws IllegalArgumentException if the server has no such resource type
+   */
+  public Resource type(String word) {
+    return find(word.toLowerCase(Locale.ROOT))
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the server doesn't have a resource type \"" + word + "\""));
+  }
+
+  /** A full name wins over another resource's short name, and a full group over a prefix. */
+  private Optional<Resource> find(String word) {
+    String[] parts = word.split("\\.", 2);
+    String suffix = parts.length > 1 ? parts[1] : "";
+    Predicate<Resource> exactGroup =
+        one ->
+            parts.length == 1
+                || suffix.equals(one.group())
+                || suffix.equals(one.version() + "." + one.group());
+    return resources.stream()
+        .filter(one -> one.hasName(parts[0]) || one.shortNames().contains(parts[0]))
+        .filter(exactGroup.or(one -> one.group().startsWith(suffix)))
+        .min(
+            Comparator.comparing((Resource one) -> !exactGroup.test(one))
+                .thenComparing(one -> !one.hasName(parts[0])));
   }
 
   /** Returns every resource that supports list, in its preferred version. */

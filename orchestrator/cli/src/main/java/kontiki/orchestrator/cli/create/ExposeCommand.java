@@ -101,18 +101,20 @@ public final class ExposeCommand extends AbstractCtlCommand {
   private @Nullable String overrides;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     if (arguments.size() == 1 && !arguments.getFirst().contains("/")) {
       throw new IllegalArgumentException("specify what to expose: TYPE NAME or TYPE/NAME");
     }
     try (CtlApiConnection session = cluster.open()) {
-      for (CtlFetchedObject source : CtlFetchedObject.find(session, arguments, null)) {
-        JsonObject service = ArgumentParser.override(service(source), overrides);
-        cluster.setNamespace(service);
-        String collection = ResourceDiscovery.SERVICES.path(session.namespace());
-        write.report(write.create(session, collection, service), "exposed");
-      }
-      return 0;
+      forEach(
+          find(session, arguments, null),
+          source -> {
+            JsonObject service = ArgumentParser.override(service(source), overrides);
+            cluster.setNamespace(service);
+            String collection = ResourceDiscovery.SERVICES.path(session.namespace());
+            write.report(write.create(session, collection, service), "exposed");
+          });
+      return exitCode();
     }
   }
 

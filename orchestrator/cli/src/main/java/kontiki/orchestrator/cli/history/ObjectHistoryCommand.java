@@ -63,7 +63,7 @@ public final class ObjectHistoryCommand extends AbstractCtlCommand {
     try (CtlApiConnection session = cluster.open()) {
       PastObjectVersionReader versions =
           new PastObjectVersionReader(
-              session, ResourceArgument.parse(session.discovery(), arguments).getFirst());
+              session, ResourceArgument.one(session.discovery(), arguments));
       List<Entry> entries = new ArrayList<>();
       String footer = collectEntries(versions, entries);
       if (output == null) {

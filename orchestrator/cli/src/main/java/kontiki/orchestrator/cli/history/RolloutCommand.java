@@ -69,21 +69,23 @@ public final class RolloutCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
       try (CtlApiConnection session = cluster.open()) {
-        List<CtlFetchedObject> workloads = CtlFetchedObject.find(session, arguments, selector);
-        if (workloads.isEmpty()) {
+        List<CtlFetchedObject> workloads = find(session, arguments, selector);
+        if (workloads.isEmpty() && exitCode() == 0) {
           err().println("No resources found in " + session.namespace() + " namespace.");
         }
-        for (CtlFetchedObject workload : workloads) {
-          if (!KINDS.contains(workload.kind())) {
-            throw new IllegalArgumentException(
-                "rollout is not supported for kind "
-                    + workload.kind()
-                    + "; supported kinds: "
-                    + String.join(", ", KINDS));
-          }
-          run(session, workload);
-        }
-        return 0;
+        forEach(
+            workloads,
+            workload -> {
+              if (!KINDS.contains(workload.kind())) {
+                throw new IllegalArgumentException(
+                    "rollout is not supported for kind "
+                        + workload.kind()
+                        + "; supported kinds: "
+                        + String.join(", ", KINDS));
+              }
+              run(session, workload);
+            });
+        return exitCode();
       }
     }
 

@@ -52,7 +52,7 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
       throw new IllegalArgumentException("--output must be json: " + output);
     }
     try (CtlApiConnection session = cluster.open()) {
-      ResourceArgument target = ResourceArgument.parse(session.discovery(), arguments).getFirst();
+      ResourceArgument target = ResourceArgument.one(session.discovery(), arguments);
       PastObjectVersionReader versions = new PastObjectVersionReader(session, target);
       JsonObject desired = versions.objectToRestore(revision);
       Optional<JsonObject> current = versions.current();

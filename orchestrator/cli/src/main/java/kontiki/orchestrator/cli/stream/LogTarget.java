@@ -27,8 +27,7 @@ public record LogTarget(ResourceDiscovery.Resource resource, String namespace, S
     }
     return parts.length == 1 || parts[0].equals("pod")
         ? new LogTarget(ResourceDiscovery.PODS, session.namespace(), name)
-        : new LogTarget(
-            session.discovery().resolve(parts[0]).getFirst(), session.namespace(), name);
+        : new LogTarget(session.discovery().type(parts[0]), session.namespace(), name);
   }
 
   boolean isPod() {

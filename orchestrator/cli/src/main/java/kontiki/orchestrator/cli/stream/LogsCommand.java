@@ -167,6 +167,7 @@ public final class LogsCommand extends AbstractCtlCommand {
             "a search includes previous containers; omit --previous");
       }
       if (search.purge) {
+        cluster.rejectEmptyNamespace();
         withSince(query()).requireWholeLogs();
       } else if (searches) {
         var _ = withSince(query());

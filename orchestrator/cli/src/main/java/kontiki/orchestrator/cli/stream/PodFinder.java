@@ -25,7 +25,7 @@ public final class PodFinder {
     String[] parts = target.split("/", 2);
     return parts.length == 1
         ? CtlFetchedObject.get(session, ResourceDiscovery.PODS, target)
-        : CtlFetchedObject.get(session, session.discovery().resolve(parts[0]).getFirst(), parts[1]);
+        : CtlFetchedObject.get(session, session.discovery().type(parts[0]), parts[1]);
   }
 
   /** Returns the object if it is a pod, or else one of its pods, preferring ready, newer ones. */
