@@ -19,6 +19,7 @@ import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
+import kontiki.node.host.registry.RegistrySettingsStore;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.TestApiServer;
@@ -104,6 +105,42 @@ class ReleasedClusterTest {
       assertThat(Pem.matches(ca, key)).as("the key of the %s CA", set).isTrue();
     }
     serve(spec, ReleasedClusterTest::assertObjectsOfDe3bd7f8);
+  }
+
+  @Test
+  void opensDataDirectoryOf3c69692d() throws Throwable {
+    ClusterSpec spec = unpackDataDirectory("3c69692d");
+    assertThat(new RegistrySettingsStore(spec.layout()).effective().mirrors())
+        .containsExactly("https://mirror.example");
+    serve(
+        spec,
+        api -> {
+          assertObjectsOf3c69692d(api);
+          List<JsonObject> pvcs = api.get("/api/v1/persistentvolumeclaims").ok().objects("items");
+          assertThat(pvcs)
+              .map(pvc -> spec.layout().volumes("kn1").resolve(pvc.stringAt("spec", "volumeName")))
+              .hasSize(2)
+              .allSatisfy(volume -> assertThat(volume.resolve("file")).hasContent("kept"));
+        });
+  }
+
+  @Test
+  void restoresBackupOf3c69692d() throws Throwable {
+    ClusterBackup.Content content =
+        ClusterBackup.read(
+            RELEASED.resolve("3c69692d/cluster.backup"), "released".toCharArray(), directory);
+    ClusterSpec spec = relocate(content.spec());
+    ClusterBackup.unpack(content, spec, ReleasedClusterTest::restoreSnapshot);
+    serve(spec, ReleasedClusterTest::assertObjectsOf3c69692d);
+  }
+
+  private static void assertObjectsOf3c69692d(TestClient api)
+      throws IOException, InterruptedException {
+    assertSecret(api);
+    assertThat(get(api, "/apis/example.com/v1", "notes/n").toString())
+        .contains("\"text\":\"kept\"");
+    assertThat(get(api, "/apis/apps/v1", "statefulsets/db").integerAt("spec", "replicas")).isOne();
+    api.get("/apis/apps/v1/namespaces/stack/deployments/app").ok();
   }
 
   private static void assertObjectsOfDe3bd7f8(TestClient api)

@@ -60,6 +60,30 @@ class LogSearchServiceTest {
     }
   }
 
+  @Test
+  void readsArchiveOfEarlierRelease() throws Exception {
+    Path archive =
+        Path.of(System.getProperty("kontiki.root"), "tests/released/3c69692d/cluster.tar.gz");
+    Process tar =
+        new ProcessBuilder(
+                "tar",
+                "xzf",
+                archive.toString(),
+                "-C",
+                directory.toString(),
+                "--wildcards",
+                "--transform=s,.*/kubelet/,,",
+                "*/log-archive")
+            .start();
+    assertThat(tar.waitFor()).isZero();
+    node.clock()
+        .advance(Duration.between(node.clock().instant(), Instant.parse("2026-12-30T00:00:00Z")));
+    node.restart();
+    service = new LogSearchService(node.manager(), node.clock());
+
+    assertThat(messages(search(LogScope.ALL, "pod", "once"))).containsExactly("the-retained-line");
+  }
+
   private static NodeLogRequest request(LogScope scope, String... parameters) {
     Map<String, List<String>> query = new HashMap<>();
     for (int i = 0; i < parameters.length; i += 2) {

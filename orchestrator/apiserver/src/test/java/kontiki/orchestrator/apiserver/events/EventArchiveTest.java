@@ -94,6 +94,36 @@ class EventArchiveTest {
   }
 
   @Test
+  void readsArchiveOfEarlierRelease() throws Exception {
+    Path archive =
+        Path.of(System.getProperty("kontiki.root"), "tests/released/3c69692d/cluster.tar.gz");
+    Process tar =
+        new ProcessBuilder(
+                "tar",
+                "xzf",
+                archive.toString(),
+                "-C",
+                directory.toString(),
+                "--wildcards",
+                "--transform=s,.*events/,,",
+                "*events/v1")
+            .start();
+    assertThat(tar.waitFor()).isZero();
+    Duration forever = Duration.ofDays(36_500);
+    try (EventArchive opened =
+        EventArchive.open(new EventArchiveSettings(directory, 1 << 20, forever))) {
+      EventArchiveSearch search =
+          new EventArchiveSearch(
+              new EventQuery(Map.of("kind", "StatefulSet", "name", "db")),
+              forever,
+              InstantSource.fixed(Instant.parse("2026-12-30T00:00:00Z")));
+      assertThat(Json.parseObject(search.run(opened.files(LogScope.ALL))).objects("items"))
+          .extracting(event -> event.string("reason"))
+          .contains("SuccessfulCreate");
+    }
+  }
+
+  @Test
   void aFloodDisplacesOnlyItsOwnOldestEvents() throws IOException {
     try (EventArchive archive = open(1 << 20)) {
       append(archive, SHOP, "a", "quiet");
