@@ -3,6 +3,7 @@ package kontiki.orchestrator.cli;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -66,6 +68,22 @@ public abstract class AbstractCtlCommand implements Callable<Integer> {
   /** Returns 1 if an action of {@link #forEach} has failed, or else 0. */
   protected final int exitCode() {
     return failed ? 1 : 0;
+  }
+
+  /**
+   * For a command that deletes or overwrites. Other commands use the context's namespace for {@code
+   * -n ""}, and the last value of a repeated flag, which may not be what the user meant.
+   */
+  protected final void rejectAmbiguousFlags() {
+    for (OptionSpec flag : spec.commandLine().getParseResult().matchedOptions()) {
+      List<String> values = flag.originalStringValues();
+      if (flag.longestName().equals("--namespace") && values.contains("")) {
+        throw usageError("--namespace is empty: specify one, or omit the flag");
+      }
+      if (!flag.isMultiValue() && Set.copyOf(values).size() > 1) {
+        throw usageError(flag.longestName() + " has conflicting values: specify it only once");
+      }
+    }
   }
 
   protected final ParameterException usageError(String message) {

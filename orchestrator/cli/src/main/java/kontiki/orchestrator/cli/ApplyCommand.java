@@ -3,18 +3,23 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
+import kontiki.orchestrator.api.internal.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.output.ObjectPrinter;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.PatchType;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
  * {@code kontiki ctl apply}: applies manifests with server-side apply (KEP-555), which preserves
- * fields owned by other managers and reports conflicts.
+ * fields owned by other managers and reports conflicts. It can alternate with {@code kubectl apply}
+ * on one object.
  */
 @Command(
     name = "apply",
@@ -28,6 +33,9 @@ import picocli.CommandLine.Option;
       "  kontiki ctl apply -R -f manifests/ --dry-run=server"
     })
 final class ApplyCommand extends AbstractCtlCommand {
+  private static final String DEFAULT_MANAGER = "kontiki";
+  private static final int MAX_TAKEOVER_ATTEMPTS = 5;
+
   @Mixin private final FilenameOptions files = new FilenameOptions();
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
@@ -40,37 +48,54 @@ final class ApplyCommand extends AbstractCtlCommand {
       names = "--field-manager",
       paramLabel = "NAME",
       description = "The field manager name (default: kontiki).")
-  private String manager = "kontiki";
+  private String manager = DEFAULT_MANAGER;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     List<JsonObject> documents = files.readRequired();
     try (CtlApiConnection session = cluster.open()) {
       List<JsonObject> results = new ArrayList<>();
-      for (JsonObject document : documents) {
-        results.add(apply(session, document));
+      forEach(documents, document -> results.add(apply(session, document)));
+      if (write.printsObjects() && exitCode() == 0) {
+        write.printAll(results);
       }
-      write.printAll(results);
-      return 0;
+      return exitCode();
     }
   }
 
   private JsonObject apply(CtlApiConnection session, JsonObject document) {
     ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
-    String namespace =
-        ManifestReader.namespace(session, document, resource, cluster.hasExplicitNamespace());
+    String namespace = cluster.resolveNamespace(session, document, resource);
     String name = ManifestReader.name(document);
     if (name.isEmpty()) {
       throw new IllegalArgumentException("metadata.name is required to apply an object");
     }
     String path = resource.path(namespace, name);
     JsonObject before = session.find(path).orElse(null);
+    // Another manager's manifest may have only a part of the object.
+    boolean likeKubectl = manager.equals(DEFAULT_MANAGER);
+    if (likeKubectl) {
+      // The next 'kubectl apply' learns from this annotation which fields to remove.
+      document.ensureObject("metadata").ensureObject("annotations");
+      LastAppliedAnnotation.update(document, document);
+    }
     JsonObject after = document;
     if (!write.isClientDryRun()) {
-      String query = write.query(manager) + "&fieldValidation=Strict&force=" + force;
-      after = session.send("PATCH", path + query, "application/apply-patch+yaml", document);
-    } else if (resource.namespaced()) {
-      document.ensureObject("metadata").put("namespace", namespace);
+      String as = likeKubectl && before != null ? takeOver(session, path, before) : manager;
+      String query = write.query(as) + "&fieldValidation=Strict&force=" + force;
+      try {
+        after = session.send("PATCH", path + query, PatchType.APPLY.contentType(), document);
+      } catch (ApiException e) {
+        if (!e.isConflict() || force || document.stringAt("metadata", "resourceVersion") != null) {
+          throw e;
+        }
+        throw new IllegalStateException(
+            ObjectPrinter.name(document)
+                + ": "
+                + e.getMessage()
+                + "\nTo overwrite these fields, add --force-conflicts.",
+            e);
+      }
     }
     if (!write.printsObjects()) {
       write.report(
@@ -80,12 +105,40 @@ final class ApplyCommand extends AbstractCtlCommand {
     return after;
   }
 
-  /** A dry run does not change the resourceVersion, so it compares the content instead. */
-  private boolean isUnchanged(JsonObject before, JsonObject after) {
-    return write.isDryRun()
-        ? before.equals(after)
-        : Objects.equals(
-            before.stringAt("metadata", "resourceVersion"),
-            after.stringAt("metadata", "resourceVersion"));
+  /**
+   * Takes over the fields that kubectl has applied, and returns the manager to apply as. A dry run
+   * may not change their owner. It applies as kubectl, which has no conflict with these fields.
+   */
+  private String takeOver(CtlApiConnection session, String path, JsonObject live) {
+    JsonObject current = live;
+    for (int attempt = 1; ; attempt++) {
+      Optional<JsonObject> patch = KubectlFieldOwnership.transferPatch(current, manager);
+      if (patch.isEmpty() || write.isDryRun()) {
+        return patch.isEmpty() ? manager : KubectlFieldOwnership.SERVER_SIDE;
+      }
+      try {
+        session.send(
+            "PATCH", path + write.query(manager), PatchType.MERGE.contentType(), patch.get());
+        return manager;
+      } catch (ApiException e) {
+        if (!e.isConflict() || attempt == MAX_TAKEOVER_ATTEMPTS) {
+          throw e;
+        }
+      }
+      current = session.get(path);
+    }
+  }
+
+  /** Ignores what changes with the owner of a field, and the status that controllers write. */
+  private static boolean isUnchanged(JsonObject before, JsonObject after) {
+    return content(before).equals(content(after));
+  }
+
+  private static JsonObject content(JsonObject object) {
+    JsonObject copy = object.deepCopy();
+    copy.remove("status");
+    copy.ensureObject("metadata").remove("managedFields");
+    copy.ensureObject("metadata").remove("resourceVersion");
+    return copy;
   }
 }

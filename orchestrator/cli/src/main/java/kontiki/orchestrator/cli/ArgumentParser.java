@@ -1,7 +1,9 @@
 package kontiki.orchestrator.cli;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.patch.MergePatch;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -9,31 +11,47 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.TypeConversionException;
 
 /** Parses the argument forms that several commands share. */
 public final class ArgumentParser {
   private ArgumentParser() {}
 
   /**
-   * Returns the arguments after {@code --}, exactly as typed. Picocli would replace an argument
-   * such as {@code @body.json} with the content of that file.
+   * Returns the arguments after {@code --}.
    *
-   * @param positional all positional arguments of the command
-   * @param names how many of them must come before {@code --}
+   * @param positional all positional arguments of the command; one must come before {@code --}
    */
-  public static List<String> command(CommandSpec spec, List<String> positional, int names) {
-    ParseResult parsed = spec.root().commandLine().getParseResult();
-    if (positional.size() - afterDashes(parsed.expandedArgs()).size() != names) {
+  public static List<String> command(CommandSpec spec, List<String> positional) {
+    List<String> all = spec.root().commandLine().getParseResult().originalArgs();
+    int dashes = all.indexOf("--");
+    if (positional.size() != (dashes < 0 ? 1 : all.size() - dashes)) {
       throw new ParameterException(
           spec.commandLine(), "expected one name, and '--' before the container's command");
     }
-    return afterDashes(parsed.originalArgs());
+    return positional.subList(1, positional.size());
   }
 
-  private static List<String> afterDashes(List<String> arguments) {
-    int dashes = arguments.indexOf("--");
-    return dashes < 0 ? List.of() : arguments.subList(dashes + 1, arguments.size());
+  /** Parses a boolean flag's value. Accepts kubectl's forms, and rejects an empty value. */
+  static boolean bool(String text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
+      case "true", "t", "1" -> true;
+      case "false", "f", "0" -> false;
+      default -> throw new TypeConversionException("'" + text + "' is not true or false");
+    };
+  }
+
+  /** Parses the values of a flag such as {@code --labels a=b,c=d}. An empty value adds none. */
+  public static JsonObject labels(String flag, List<String> values) {
+    List<String> texts =
+        values.stream()
+            .filter(value -> !value.isEmpty())
+            .flatMap(value -> Stream.of(value.split(",", -1)))
+            .toList();
+    if (texts.stream().anyMatch(text -> text.indexOf('=') != text.lastIndexOf('='))) {
+      throw new IllegalArgumentException("each value of " + flag + " must be KEY=VALUE");
+    }
+    return pairs(flag, texts);
   }
 
   /** Splits {@code KEY=VALUE}. The error omits the text, because it may be a secret. */

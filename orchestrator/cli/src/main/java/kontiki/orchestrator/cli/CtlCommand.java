@@ -102,7 +102,12 @@ public final class CtlCommand implements Runnable {
   void addSubcommands(CommandSpec commandSpec) {
     spec = commandSpec;
     subcommands.forEach(subcommand ->
-        commandSpec.addSubcommand(subcommand.name(), new CommandLine(subcommand.type())));
+        commandSpec.addSubcommand(
+            subcommand.name(),
+            new CommandLine(subcommand.type())
+                .setOverwrittenOptionsAllowed(true)
+                .registerConverter(boolean.class, ArgumentParser::bool)
+                .registerConverter(Boolean.class, ArgumentParser::bool)));
   }
 
   @Override

@@ -3,6 +3,7 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.KubeConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -33,18 +34,38 @@ public final class CtlConnectionOptions {
     return namespace != null && !namespace.isEmpty();
   }
 
-  /** Rejects {@code -n ""}, which would make a deletion fall back to the context's namespace. */
-  public void rejectEmptyNamespace() {
-    if ("".equals(namespace)) {
-      throw new IllegalArgumentException("--namespace is empty: specify one, or omit the flag");
-    }
-  }
-
   /** Sets the namespace of a new object if the flag was given, as kubectl does. */
   public void setNamespace(JsonObject object) {
     if (hasExplicitNamespace()) {
       object.ensureObject("metadata").put("namespace", namespace);
     }
+  }
+
+  /**
+   * Sets a manifest's namespace to the session's if it has none, and returns it. Removes the
+   * namespace of a cluster-scoped object.
+   *
+   * @throws IllegalArgumentException if it conflicts with the {@code --namespace} flag
+   */
+  public String resolveNamespace(
+      CtlApiConnection session, JsonObject document, ResourceDiscovery.Resource resource) {
+    JsonObject metadata = document.ensureObject("metadata");
+    if (!resource.namespaced()) {
+      metadata.remove("namespace");
+      return "";
+    }
+    String own = metadata.string("namespace", "");
+    if (own.isEmpty()) {
+      metadata.put("namespace", session.namespace());
+      return session.namespace();
+    }
+    if (hasExplicitNamespace() && !own.equals(session.namespace())) {
+      throw new IllegalArgumentException(
+          ("the namespace from the provided object \"%s\" does not match the namespace \"%s\"."
+                  + " You must pass '--namespace=%s' to perform this operation.")
+              .formatted(own, session.namespace(), own));
+    }
+    return own;
   }
 
   /**

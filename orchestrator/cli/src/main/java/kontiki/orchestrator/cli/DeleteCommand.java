@@ -70,6 +70,7 @@ final class DeleteCommand extends AbstractCtlCommand {
       arity = "0..1",
       defaultValue = "true",
       fallbackValue = "true",
+      preprocessor = OptionalValuePreprocessor.class,
       description = "Wait until the objects are gone (default: true).")
   private boolean wait;
 
@@ -126,7 +127,7 @@ final class DeleteCommand extends AbstractCtlCommand {
 
   /** Rejects every combination in which a part of the command line would not limit the deletion. */
   private void validate(boolean hasFiles) {
-    cluster.rejectEmptyNamespace();
+    rejectAmbiguousFlags();
     if (hasFiles != arguments.isEmpty()) {
       throw new IllegalArgumentException(
           "specify what to delete with one of TYPE NAME, TYPE/NAME and -f FILE");
@@ -145,14 +146,16 @@ final class DeleteCommand extends AbstractCtlCommand {
 
   /** Deletes an object and returns its UID, or an empty string if the server reports none. */
   private String delete(CtlApiConnection session, ObjectRef ref) {
-    JsonObject object =
-        write.isClientDryRun() || write.printsObjects() ? session.get(ref.path()) : null;
+    String path = ref.path();
+    JsonObject object = write.printsObjects() ? session.get(path) : null;
     JsonObject response =
         write.isClientDryRun()
             ? new JsonObject()
-            : session.send("DELETE", ref.path(), CtlApiConnection.JSON, options());
-    if (object != null && write.printsObjects()) {
+            : session.send("DELETE", path, CtlApiConnection.JSON, options());
+    if (object != null) {
       write.report(object, "deleted");
+    } else if (write.printsNames()) {
+      write.report(ref.resource().newObject(ref.name()), "deleted");
     } else {
       String outcome = (force ? "force deleted" : "deleted") + write.dryRunSuffix();
       out().println(ref.resource().qualified() + " \"" + ref.name() + "\" " + outcome);
@@ -172,9 +175,7 @@ final class DeleteCommand extends AbstractCtlCommand {
         document -> {
           ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
           if (labels.matches(document.objectAt("metadata", "labels"))) {
-            String namespace =
-                ManifestReader.namespace(
-                    session, document, resource, cluster.hasExplicitNamespace());
+            String namespace = cluster.resolveNamespace(session, document, resource);
             refs.add(new ObjectRef(resource, namespace, ManifestReader.name(document)));
           }
         });

@@ -7,6 +7,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectDescriber;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ final class DescribeCommand extends AbstractCtlCommand {
 
   @Option(
       names = {"-l", "--selector"},
+      converter = EmptyAsAbsent.class,
       paramLabel = "LABELS",
       description = "Filter by label, for example app=web,tier!=test.")
   private @Nullable String selector;
@@ -42,7 +44,14 @@ final class DescribeCommand extends AbstractCtlCommand {
   public Integer call() throws IOException, InterruptedException {
     try (CtlApiConnection session = cluster.open()) {
       String separator = "";
-      for (CtlFetchedObject found : find(session, arguments, selector)) {
+      List<CtlFetchedObject> objects = findByPrefix(session);
+      if (objects.isEmpty()) {
+        objects = find(session, arguments, selector);
+      }
+      if (objects.isEmpty() && exitCode() == 0) {
+        err().println("No resources found in " + session.namespace() + " namespace.");
+      }
+      for (CtlFetchedObject found : objects) {
         JsonObject object = found.json();
         out()
             .print(
@@ -53,6 +62,24 @@ final class DescribeCommand extends AbstractCtlCommand {
       }
       return exitCode();
     }
+  }
+
+  /** As in kubectl, the NAME of {@code TYPE NAME} is a prefix if no object has that name. */
+  private List<CtlFetchedObject> findByPrefix(CtlApiConnection session) {
+    List<ResourceArgument> targets =
+        ResourceArgument.parse(session.discovery(), arguments, selector != null);
+    if (arguments.size() != 2 || targets.size() != 1) {
+      return List.of();
+    }
+    ResourceDiscovery.Resource resource = targets.getFirst().resource();
+    String prefix = targets.getFirst().requireName();
+    return session
+        .find(resource.path(session.namespace(), prefix))
+        .map(object -> List.of(new CtlFetchedObject(resource, object)))
+        .orElseGet(() ->
+            CtlFetchedObject.list(session, resource, session.namespace(), null).stream()
+                .filter(object -> object.name().startsWith(prefix))
+                .toList());
   }
 
   private static List<JsonObject> events(CtlApiConnection session, JsonObject object) {

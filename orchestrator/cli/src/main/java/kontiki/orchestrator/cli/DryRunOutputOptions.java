@@ -7,14 +7,17 @@ import kontiki.orchestrator.api.patch.MergePatch;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
+import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.ObjectPrinter;
 import kontiki.orchestrator.client.PatchType;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The {@code --dry-run} and {@code -o} options of the commands that change objects. */
 public final class DryRunOutputOptions {
@@ -25,6 +28,20 @@ public final class DryRunOutputOptions {
     server
   }
 
+  /** Also accepts the booleans of older kubectl versions. */
+  static final class DryRunConverter implements ITypeConverter<DryRun> {
+    @Override
+    public DryRun convert(String text) {
+      return switch (text) {
+        case "none", "false" -> DryRun.none;
+        case "client", "true" -> DryRun.client;
+        case "server" -> DryRun.server;
+        default ->
+            throw new TypeConversionException("'" + text + "' is not none, client or server");
+      };
+    }
+  }
+
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
 
@@ -32,9 +49,14 @@ public final class DryRunOutputOptions {
       names = "--dry-run",
       arity = "0..1",
       fallbackValue = "client",
+      preprocessor = OptionalValuePreprocessor.class,
+      converter = DryRunConverter.class,
       paramLabel = "client|server",
       description = "Do not persist changes; 'server' also validates them on the server.")
   private DryRun dryRun = DryRun.none;
+
+  @Option(names = "--show-managed-fields", description = ObjectPrinter.SHOW_MANAGED_FIELDS)
+  private boolean showManagedFields;
 
   private @Nullable ObjectPrinter printer;
 
@@ -44,7 +66,7 @@ public final class DryRunOutputOptions {
       description = "Print the object: " + ObjectPrinter.FORMATS + ".")
   void output(String format) {
     try {
-      printer = new ObjectPrinter(format, true);
+      printer = format.isEmpty() ? null : new ObjectPrinter(format, true);
     } catch (IOException | IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
     }
@@ -58,8 +80,12 @@ public final class DryRunOutputOptions {
     return dryRun == DryRun.client;
   }
 
+  boolean printsNames() {
+    return printer != null && printer.printsNames();
+  }
+
   boolean printsObjects() {
-    return printer != null;
+    return printer != null && !printer.printsNames();
   }
 
   /** Returns the query string of a write request. */
@@ -91,6 +117,10 @@ public final class DryRunOutputOptions {
             spec.commandLine(), "put the flags after '" + spec.name() + "'");
       }
     }
+    if (ManifestReader.name(object).isEmpty()
+        && object.stringAt("metadata", "generateName") == null) {
+      throw new IllegalArgumentException("resource name may not be empty");
+    }
     if (resource.namespaced()) {
       cluster.setNamespace(object);
     }
@@ -116,13 +146,15 @@ public final class DryRunOutputOptions {
     print(
         printer == null
             ? ObjectPrinter.name(object) + " " + outcome + dryRunSuffix() + "\n"
-            : printer.format(object));
+            : printer.withManagedFields(showManagedFields).format(object));
   }
 
-  /** Prints the objects in the format of {@code -o}, if it is given: several as one List. */
+  /** Prints the objects in the format of {@code -o}: several as one List. */
   void printAll(List<JsonObject> objects) {
-    if (printer != null) {
-      print(objects.size() == 1 ? printer.format(objects.getFirst()) : printer.format(objects));
+    if (objects.size() == 1) {
+      report(objects.getFirst(), "");
+    } else if (printer != null) {
+      print(printer.withManagedFields(showManagedFields).format(objects, new JsonObject()));
     }
   }
 

@@ -63,6 +63,7 @@ final class EventsCommand extends AbstractCtlCommand {
 
   @Option(
       names = "--for",
+      converter = EmptyAsAbsent.class,
       paramLabel = "TYPE/NAME",
       description = "Only the events of this object, which need not exist anymore.")
   private @Nullable String object;
@@ -104,6 +105,7 @@ final class EventsCommand extends AbstractCtlCommand {
 
   @Option(
       names = {"-o", "--output"},
+      converter = EmptyAsAbsent.class,
       paramLabel = "FORMAT",
       description = "One of " + ObjectPrinter.FORMATS + ".")
   private @Nullable String output;

@@ -6,10 +6,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -58,12 +55,23 @@ final class GetCommand extends AbstractCtlCommand {
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
       description = "wide, " + ObjectPrinter.FORMATS + ", custom-columns=NAME:PATH,...")
-  private String output = "table";
+  private String output = "";
 
-  @Option(names = "--sort-by", paramLabel = "JSONPATH", description = "Sort by this field.")
+  @Option(names = "--show-managed-fields", description = ObjectPrinter.SHOW_MANAGED_FIELDS)
+  private boolean showManagedFields;
+
+  @Option(
+      names = "--sort-by",
+      converter = EmptyAsAbsent.class,
+      paramLabel = "JSONPATH",
+      description = "Sort by this field.")
   private @Nullable String sortBy;
 
-  @Option(names = "--raw", paramLabel = "PATH", description = "Print the response for a URL path.")
+  @Option(
+      names = "--raw",
+      converter = EmptyAsAbsent.class,
+      paramLabel = "PATH",
+      description = "Print the response for a URL path.")
   private @Nullable String raw;
 
   @Option(
@@ -73,12 +81,14 @@ final class GetCommand extends AbstractCtlCommand {
 
   @Option(
       names = {"-l", "--selector"},
+      converter = EmptyAsAbsent.class,
       paramLabel = "LABELS",
       description = "Filter by label, for example app=web,tier!=test.")
   private @Nullable String selector;
 
   @Option(
       names = "--field-selector",
+      converter = EmptyAsAbsent.class,
       paramLabel = "FIELDS",
       description = "Filter by field, for example spec.nodeName=kn1.")
   private @Nullable String fieldSelector;
@@ -101,37 +111,59 @@ final class GetCommand extends AbstractCtlCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (arguments.isEmpty() == (raw == null)) {
-      throw new ParameterException(
-          spec.commandLine(), "specify either a resource type, such as pods, or --raw PATH");
-    }
-    boolean tables = output.equals("table") || output.equals("wide");
+    boolean tables = output.isEmpty() || output.equals("table") || output.equals("wide");
+    validate(tables);
     contexts.checkOptions();
     if (contexts.isGiven()) {
       contexts.reject("--watch");
       contexts.reject("--raw");
       return (tables ? printClusterTables() : printClusterObjects()) ? 0 : 1;
     }
-    ObjectPrinter printer = tables ? null : new ObjectPrinter(output, !noHeaders);
+    ObjectPrinter printer = tables ? null : printer(output);
     try (CtlApiConnection session = cluster.open()) {
       if (raw != null) {
         session.print(raw.startsWith("/") ? raw : "/" + raw);
         return 0;
       }
-      List<ResourceArgument> targets = ResourceArgument.parse(session.discovery(), arguments);
+      List<ResourceArgument> targets = targets(session);
+      if (allNamespaces) {
+        ResourceArgument.requireNoNamespacedNames(targets);
+      }
       if (watch && targets.size() != 1) {
         throw new IllegalArgumentException(
             "--watch supports only one resource type or object at a time");
       }
       InitialResult initial =
           printer == null ? printTables(session, targets) : printObjects(session, targets, printer);
-      if (watch) {
+      if (watch && exitCode() == 0) {
         watchChanges(session, targets.getFirst(), initial, printer);
-      } else if (!initial.found() && tables) {
+      } else if (!initial.found() && tables && exitCode() == 0) {
         err().println(noResourcesMessage(session));
       }
-      return 0;
+      return exitCode();
     }
+  }
+
+  private void validate(boolean tables) {
+    if (arguments.isEmpty() == (raw == null)) {
+      throw usageError("specify either a resource type, such as pods, or --raw PATH");
+    }
+    boolean filters = selector != null || fieldSelector != null || sortBy != null || watch;
+    if (raw != null && (filters || showLabels || !output.isEmpty())) {
+      throw usageError("--raw cannot be used with flags that filter objects or format them");
+    }
+    if (showLabels && !tables) {
+      throw usageError("--show-labels cannot be used with -o " + output);
+    }
+  }
+
+  private List<ResourceArgument> targets(CtlApiConnection session) {
+    return ResourceArgument.parse(
+        session.discovery(), arguments, selector != null || fieldSelector != null);
+  }
+
+  private ObjectPrinter printer(String format) throws IOException {
+    return new ObjectPrinter(format, !noHeaders).withManagedFields(showManagedFields);
   }
 
   /**
@@ -148,47 +180,50 @@ final class GetCommand extends AbstractCtlCommand {
         : "No resources found in " + session.namespace() + " namespace.";
   }
 
-  private InitialResult printTables(CtlApiConnection session, List<ResourceArgument> targets) {
-    PrintWriter out = out();
+  private InitialResult printTables(CtlApiConnection session, List<ResourceArgument> targets)
+      throws InterruptedException {
+    List<Table> read = new ArrayList<>();
+    forEach(targets, target -> read.add(readTable(session, target)));
+    List<Table> tables = joinByKind(read);
     boolean found = false;
-    String version = "";
-    Collection<List<ResourceArgument>> kinds = groupByKind(targets);
-    for (List<ResourceArgument> ofKind : kinds) {
-      JsonObject table = readTable(session, ofKind);
-      version = version(table);
-      if (table.objects("rows").isEmpty()) {
+    for (Table table : tables) {
+      if (table.json().objects("rows").isEmpty()) {
         continue;
       }
       if (found && !noHeaders) {
-        out.println();
+        out().println();
       }
       columnWidths = new TableFormatter();
-      out.print(columnWidths.formatNext(table, style(ofKind.getFirst(), kinds.size() > 1)));
+      out()
+          .print(columnWidths.formatNext(table.json(), style(table.resource(), tables.size() > 1)));
       found = true;
     }
-    out.flush();
-    return new InitialResult(found, version);
+    out().flush();
+    return new InitialResult(found, read.isEmpty() ? "" : version(read.getLast().json()));
   }
 
-  private static Collection<List<ResourceArgument>> groupByKind(List<ResourceArgument> targets) {
-    Map<ResourceDiscovery.Resource, List<ResourceArgument>> byKind = new LinkedHashMap<>();
-    targets.forEach(one -> byKind.computeIfAbsent(one.resource(), _ -> new ArrayList<>()).add(one));
-    return byKind.values();
+  private record Table(ResourceDiscovery.Resource resource, JsonObject json) {}
+
+  private Table readTable(CtlApiConnection session, ResourceArgument target) {
+    String path = path(session, target, sortBy == null ? "" : "includeObject=Object&");
+    return new Table(target.resource(), session.get(path, CtlApiConnection.TABLE));
   }
 
-  private JsonObject readTable(CtlApiConnection session, List<ResourceArgument> ofKind) {
-    JsonObject table = new JsonObject();
-    List<JsonObject> rows = new ArrayList<>();
-    for (ResourceArgument target : ofKind) {
-      table =
-          session.get(
-              path(session, target, sortBy == null ? "" : "includeObject=Object&"),
-              CtlApiConnection.TABLE);
-      rows.addAll(table.objects("rows"));
+  /** Joins neighboring tables of one kind, and sorts the rows of each. */
+  private List<Table> joinByKind(List<Table> tables) {
+    List<Table> joined = new ArrayList<>();
+    for (Table table : tables) {
+      if (!joined.isEmpty() && joined.getLast().resource().equals(table.resource())) {
+        joined.getLast().json().ensureList("rows").addAll(table.json().objects("rows"));
+      } else {
+        joined.add(table);
+      }
     }
-    return rows.isEmpty()
-        ? table
-        : table.put("rows", sorted(rows, row -> row.ensureObject("object")));
+    for (Table table : joined) {
+      JsonObject json = table.json();
+      json.put("rows", sorted(json.objects("rows"), row -> row.ensureObject("object")));
+    }
+    return joined;
   }
 
   private boolean printClusterTables() throws IOException, InterruptedException {
@@ -208,11 +243,12 @@ final class GetCommand extends AbstractCtlCommand {
   private List<MultiClusterTablePrinter.Row> readClusterRows(
       String context, CtlApiConnection session) {
     List<MultiClusterTablePrinter.Row> rows = new ArrayList<>();
-    var kinds = groupByKind(ResourceArgument.parse(session.discovery(), arguments));
-    for (List<ResourceArgument> ofKind : kinds) {
-      JsonObject table = readTable(session, ofKind);
+    List<Table> tables =
+        joinByKind(targets(session).stream().map(target -> readTable(session, target)).toList());
+    for (Table ofKind : tables) {
+      JsonObject table = ofKind.json();
       List<JsonObject> columns = table.objects("columnDefinitions");
-      TableFormatter.Style style = style(ofKind.getFirst(), kinds.size() > 1);
+      TableFormatter.Style style = style(ofKind.resource(), tables.size() > 1);
       var header =
           new MultiClusterTablePrinter.Header(
               style.prefix(), TableFormatter.headers(columns, style));
@@ -236,9 +272,7 @@ final class GetCommand extends AbstractCtlCommand {
     boolean isTable = output.startsWith(prefix);
     String column = "CLUSTER:.metadata.annotations." + CONTEXT_ANNOTATION.replace(".", "\\.");
     ObjectPrinter printer =
-        new ObjectPrinter(
-            isTable ? prefix + column + "," + output.substring(prefix.length()) : output,
-            !noHeaders);
+        printer(isTable ? prefix + column + "," + output.substring(prefix.length()) : output);
     PrintWriter out = printer.destination(out());
     return contexts.run(
         cluster,
@@ -249,7 +283,7 @@ final class GetCommand extends AbstractCtlCommand {
 
   private List<JsonObject> readClusterObjects(String context, CtlApiConnection session) {
     List<JsonObject> items = new ArrayList<>();
-    for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
+    for (ResourceArgument target : targets(session)) {
       items.addAll(objects(target, session.get(path(session, target, ""))));
     }
     for (JsonObject item : items) {
@@ -273,25 +307,28 @@ final class GetCommand extends AbstractCtlCommand {
     return version == null ? "" : version;
   }
 
-  private TableFormatter.Style style(ResourceArgument target, boolean multipleKinds) {
+  private TableFormatter.Style style(ResourceDiscovery.Resource resource, boolean multipleKinds) {
     return new TableFormatter.Style(
         output.equals("wide"),
-        allNamespaces && target.resource().namespaced(),
+        allNamespaces && resource.namespaced(),
         showLabels,
         !noHeaders,
-        multipleKinds ? target.resource().qualified() + "/" : "");
+        multipleKinds ? resource.qualified() + "/" : "");
   }
 
   private InitialResult printObjects(
-      CtlApiConnection session, List<ResourceArgument> targets, ObjectPrinter printer) {
+      CtlApiConnection session, List<ResourceArgument> targets, ObjectPrinter printer)
+      throws InterruptedException {
     List<JsonObject> items = new ArrayList<>();
-    String version = "";
-    for (ResourceArgument target : targets) {
-      JsonObject response = session.get(path(session, target, ""));
-      version = version(response);
-      items.addAll(objects(target, response));
-    }
-    boolean single = items.size() == 1 && targets.getFirst().name().isPresent();
+    List<String> versions = new ArrayList<>(List.of(""));
+    forEach(
+        targets,
+        target -> {
+          JsonObject response = session.get(path(session, target, ""));
+          versions.add(version(response));
+          items.addAll(objects(target, response));
+        });
+    boolean single = targets.size() == 1 && targets.getFirst().name().isPresent();
     PrintWriter out = out();
     List<JsonObject> ordered = sorted(items, item -> item);
     if (single || (watch && output.startsWith("jsonpath"))) {
@@ -300,7 +337,7 @@ final class GetCommand extends AbstractCtlCommand {
       printer.destination(out).print(printer.format(ordered));
     }
     out.flush();
-    return new InitialResult(!items.isEmpty(), version);
+    return new InitialResult(!items.isEmpty(), versions.getLast());
   }
 
   private void watchChanges(
@@ -310,7 +347,7 @@ final class GetCommand extends AbstractCtlCommand {
       @Nullable ObjectPrinter printer)
       throws IOException {
     PrintWriter out = out();
-    TableFormatter.Style first = style(target, false);
+    TableFormatter.Style first = style(target.resource(), false);
     TableFormatter.Style style = initial.found() ? first.withoutHeaders() : first;
     List<JsonObject> columns = List.of();
     String path = path(session, target, "watch=1&resourceVersion=" + initial.version() + "&");

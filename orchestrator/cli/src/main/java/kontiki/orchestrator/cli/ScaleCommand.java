@@ -7,6 +7,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceArgument;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.PatchType;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,6 +27,9 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl scale rs web --current-replicas=3 --replicas=2"
     })
 final class ScaleCommand extends AbstractCtlCommand {
+  private static final int ANY = -1;
+  private static final int MAX_ATTEMPTS = 10;
+
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(
@@ -44,46 +49,60 @@ final class ScaleCommand extends AbstractCtlCommand {
       names = "--current-replicas",
       paramLabel = "N",
       description = "Scale only if this is the current number of replicas.")
-  private @Nullable Integer currentReplicas;
+  private int currentReplicas = ANY;
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     if (replicas < 0) {
       throw new IllegalArgumentException("--replicas must not be negative: " + replicas);
     }
+    if (currentReplicas < ANY) {
+      throw new IllegalArgumentException("--current-replicas must be -1 or greater");
+    }
     try (CtlApiConnection session = cluster.open()) {
-      for (ResourceArgument target : ResourceArgument.parse(session.discovery(), arguments)) {
-        String name =
-            target
-                .name()
-                .orElseThrow(
-                    () -> new IllegalArgumentException("specify the name of the object to scale"));
-        String path = target.resource().path(session.namespace(), name) + "/scale";
-        if (currentReplicas != null) {
-          checkCurrent(session, path);
-        }
-        JsonObject patch = JsonObject.of("spec", JsonObject.of("replicas", (long) replicas));
-        boolean read = write.isClientDryRun() || write.printsObjects();
-        JsonObject object =
-            read
-                ? CtlFetchedObject.get(session, target.resource(), name).json()
-                : target.resource().newObject(name);
+      List<ResourceArgument> targets = ResourceArgument.parse(session.discovery(), arguments);
+      if (targets.getFirst().name().isEmpty()) {
+        throw new IllegalArgumentException("specify the name of the object to scale");
+      }
+      forEach(targets, target -> scale(session, target.resource(), target.requireName()));
+      return exitCode();
+    }
+  }
+
+  private void scale(CtlApiConnection session, ResourceDiscovery.Resource resource, String name) {
+    String path = resource.path(session.namespace(), name) + "/scale";
+    JsonObject patch = JsonObject.of("spec", JsonObject.of("replicas", (long) replicas));
+    JsonObject object =
+        write.isClientDryRun() || write.printsObjects()
+            ? CtlFetchedObject.get(session, resource, name).json()
+            : resource.newObject(name);
+    JsonObject scaled = MergePatch.apply(object, patch);
+    for (int attempt = 1; ; attempt++) {
+      if (currentReplicas != ANY) {
+        patch.put("metadata", JsonObject.of("resourceVersion", checkedVersion(session.get(path))));
+      }
+      try {
         if (!write.isClientDryRun()) {
           session.send(
               "PATCH", path + write.query("kontiki"), PatchType.MERGE.contentType(), patch);
         }
-        write.report(MergePatch.apply(object, patch), "scaled");
+        write.report(scaled, "scaled");
+        return;
+      } catch (ApiException e) {
+        if (!e.isConflict() || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
       }
-      return 0;
     }
   }
 
-  private void checkCurrent(CtlApiConnection session, String path) {
-    Long replicaCount = session.get(path).integerAt("spec", "replicas");
-    long actual = replicaCount == null ? 0 : replicaCount;
-    if (currentReplicas != null && actual != currentReplicas) {
+  /** Returns the resource version at which the Scale has the expected number of replicas. */
+  private @Nullable String checkedVersion(JsonObject scale) {
+    long actual = scale.ensureObject("spec").integer("replicas", 0);
+    if (actual != currentReplicas) {
       throw new IllegalArgumentException(
           "expected " + currentReplicas + " replicas, but there are " + actual);
     }
+    return scale.stringAt("metadata", "resourceVersion");
   }
 }

@@ -82,6 +82,7 @@ final class TopCommand {
 
     @Option(
         names = {"-l", "--selector"},
+        converter = EmptyAsAbsent.class,
         paramLabel = "LABELS",
         description = "Filter by label.")
     @Nullable String selector;
@@ -100,8 +101,15 @@ final class TopCommand {
         description = "Show up to an hour of usage, with its minimum, mean and maximum.")
     boolean history;
 
+    private void rejectNameWithSelector() {
+      if (name != null && selector != null) {
+        throw usageError("specify either a name or --selector");
+      }
+    }
+
     /** Returns the items of a collection that match NAME or the selector. */
     List<JsonObject> read(CtlApiConnection session, String collection) {
+      rejectNameWithSelector();
       if (name != null) {
         return List.of(session.get(collection + "/" + ResourceDiscovery.segment("name", name)));
       }
@@ -120,6 +128,7 @@ final class TopCommand {
 
     /** Prints the usage history of the items that match NAME or the selector. */
     int printHistory(CtlApiConnection session, String collection, boolean withNamespace) {
+      rejectNameWithSelector();
       String path =
           name == null ? collection : collection + "/" + ResourceDiscovery.segment("name", name);
       String labels =

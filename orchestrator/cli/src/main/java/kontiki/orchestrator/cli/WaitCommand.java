@@ -56,6 +56,7 @@ final class WaitCommand extends AbstractCtlCommand {
 
   @Option(
       names = {"-l", "--selector"},
+      converter = EmptyAsAbsent.class,
       paramLabel = "LABELS",
       description = "Select objects by label.")
   private @Nullable String selector;
@@ -77,30 +78,38 @@ final class WaitCommand extends AbstractCtlCommand {
     Predicate<CtlFetchedObject> test =
         create || delete ? _ -> create : WaitCondition.parse(condition);
     try (CtlApiConnection session = cluster.open()) {
-      List<ResourceArgument> targets = ResourceArgument.parse(session.discovery(), arguments);
+      List<ResourceArgument> targets =
+          ResourceArgument.parse(session.discovery(), arguments, selector != null);
+      if (targets.getFirst().name().isEmpty() && !all && selector == null) {
+        throw new IllegalArgumentException("specify either names, or -l LABELS or --all");
+      }
+      if (allNamespaces) {
+        ResourceArgument.requireNoNamespacedNames(targets);
+      }
       startNanos = System.nanoTime();
       List<CtlFetchedObject> objects = new ArrayList<>();
-      for (ResourceArgument target : targets) {
-        objects.addAll(create ? awaitCreation(session, target) : find(session, target, delete));
+      if (create) {
+        objects.addAll(awaitCreation(session, targets));
+      } else {
+        forEach(targets, target -> objects.addAll(findObjects(session, target, delete)));
       }
-      if (objects.isEmpty() && !delete) {
+      if (objects.isEmpty() && !delete && exitCode() == 0) {
         throw new IllegalStateException("no matching resources found");
       }
-      int code = 0;
-      for (CtlFetchedObject object : objects) {
-        Predicate<Optional<CtlFetchedObject>> done =
-            delete
-                ? now -> now.filter(object::hasSameUid).isEmpty()
-                : now -> now.filter(test).isPresent();
-        if (create || ObjectWaiter.of(session, object).until(remaining(), done)) {
-          out().println(ObjectPrinter.name(object.json()) + " condition met");
-        } else {
-          String name = object.resource().plural() + "/" + object.name();
-          err().println("error: " + TIMED_OUT + " on " + name);
-          code = 1;
-        }
-      }
-      return code;
+      forEach(
+          objects,
+          object -> {
+            Predicate<Optional<CtlFetchedObject>> done =
+                delete
+                    ? now -> now.filter(object::hasSameUid).isEmpty()
+                    : now -> now.filter(test).isPresent();
+            if (!create && !ObjectWaiter.of(session, object).until(remaining(), done)) {
+              throw new IllegalStateException(
+                  TIMED_OUT + " on " + object.resource().plural() + "/" + object.name());
+            }
+            out().println(ObjectPrinter.name(object.json()) + " condition met");
+          });
+      return exitCode();
     }
   }
 
@@ -110,30 +119,28 @@ final class WaitCommand extends AbstractCtlCommand {
         : timeout.minusNanos(System.nanoTime() - startNanos);
   }
 
-  private List<CtlFetchedObject> awaitCreation(CtlApiConnection session, ResourceArgument target)
-      throws InterruptedException {
-    List<CtlFetchedObject> found = find(session, target, true);
-    while (found.isEmpty()) {
+  /** Waits for every named object, or for one that the selector matches. */
+  private List<CtlFetchedObject> awaitCreation(
+      CtlApiConnection session, List<ResourceArgument> targets) throws InterruptedException {
+    int needed = targets.getFirst().name().isPresent() ? targets.size() : 1;
+    while (true) {
+      List<CtlFetchedObject> found =
+          targets.stream().flatMap(target -> findObjects(session, target, true).stream()).toList();
+      if (found.size() >= needed) {
+        return found;
+      }
       if (!remaining().isPositive()) {
         throw new IllegalStateException(TIMED_OUT);
       }
       Thread.sleep(CREATE_POLL);
-      found = find(session, target, true);
     }
-    return found;
   }
 
-  private List<CtlFetchedObject> find(
+  private List<CtlFetchedObject> findObjects(
       CtlApiConnection session, ResourceArgument target, boolean mayBeAbsent) {
-    if (target.name().isPresent() == (all || selector != null)) {
-      throw new IllegalArgumentException("specify either names, or -l LABELS or --all");
-    }
-    if (target.name().isEmpty()) {
-      String namespace = allNamespaces ? "" : session.namespace();
-      return CtlFetchedObject.list(session, target.resource(), namespace, selector);
-    }
     try {
-      return List.of(CtlFetchedObject.get(session, target.resource(), target.name().get()));
+      return CtlFetchedObject.find(
+          session, target, allNamespaces ? "" : session.namespace(), selector);
     } catch (ApiException e) {
       if (mayBeAbsent && e.isNotFound()) {
         return List.of();

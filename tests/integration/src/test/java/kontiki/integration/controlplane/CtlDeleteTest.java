@@ -12,10 +12,12 @@ import kontiki.node.host.Main;
 import kontiki.orchestrator.apiserver.EtcdProcess;
 import kontiki.orchestrator.apiserver.KubectlRunner;
 import kontiki.orchestrator.apiserver.TestApiServer;
+import kontiki.orchestrator.apiserver.TestClient;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.pki.ca.CertificateSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,11 +84,11 @@ class CtlDeleteTest {
           configmaps                       | 1 | a b | specify the names
           configmaps -l _                  | 1 | a b | --selector is empty
           configmaps -l ~                  | 1 | a b | --selector is empty
-          configmaps --all -n _            | 1 | a b | --namespace is empty
+          configmaps --all -n _            | 2 | a b | --namespace is empty
           configmaps --all -l version=v1   | 1 | a b | at the same time
           configmaps --all a               | 1 | a b | name cannot be provided
           configmap b -l version=v1        | 1 | a b | name cannot be provided
-          configmaps -l version -l version | 2 | a b | only once
+          configmaps -l a=b -l version     | 2 | a b | only once
           configmaps -l version=v3         | 0 | a b | No resources found
           -f app.yaml -l version=v1        | 0 | b   | "a" deleted
           configmap missing a              | 1 | b   | "missing" not found
@@ -99,6 +101,27 @@ class CtlDeleteTest {
     assertThat(result.code()).isEqualTo(code);
     assertThat(ctl("get configmaps -o jsonpath={.items[*].metadata.name}").ok().output())
         .isEqualTo(remaining);
+  }
+
+  @Test
+  void undoSaysThatItRestoresNoData() throws Exception {
+    Files.writeString(
+        directory.resolve("volume.yaml"),
+        """
+        {apiVersion: v1, kind: PersistentVolume, metadata: {name: data},
+         spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /data}}}
+        """);
+    String revision =
+        ctl("create -f volume.yaml -o jsonpath={.metadata.resourceVersion}").ok().output();
+    try (TestClient admin = new TestClient(server)) {
+      admin
+          .patch(
+              "/api/v1/persistentvolumes/data", "merge-patch", "{'metadata':{'finalizers':null}}")
+          .ok();
+    }
+    ctl("delete pv data").ok();
+
+    ctl("undo pv/data --to=" + revision).ok().outputContains("recreated", "not the data");
   }
 
   @ParameterizedTest

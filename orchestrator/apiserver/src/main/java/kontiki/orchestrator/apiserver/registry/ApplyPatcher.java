@@ -6,6 +6,7 @@ import kontiki.orchestrator.api.apply.FieldManager;
 import kontiki.orchestrator.api.apply.ServerSideApply;
 import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.internal.JsonFields;
+import kontiki.orchestrator.api.internal.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;

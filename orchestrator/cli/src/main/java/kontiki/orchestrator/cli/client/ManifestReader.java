@@ -119,34 +119,4 @@ public final class ManifestReader {
     }
     return session.discovery().kind(apiVersion, kind);
   }
-
-  /**
-   * Returns the object's namespace, or the session's if it has none.
-   *
-   * @throws IllegalArgumentException if it conflicts with the {@code --namespace} flag
-   */
-  public static String namespace(
-      CtlApiConnection session,
-      JsonObject document,
-      ResourceDiscovery.Resource resource,
-      boolean explicit) {
-    if (!resource.namespaced()) {
-      return "";
-    }
-    String own = document.stringAt("metadata", "namespace");
-    if (own == null || own.isEmpty()) {
-      return session.namespace();
-    }
-    if (explicit && !own.equals(session.namespace())) {
-      throw new IllegalArgumentException(
-          "the namespace from the provided object \""
-              + own
-              + "\" does not match the namespace \""
-              + session.namespace()
-              + "\". You must pass '--namespace="
-              + own
-              + "' to perform this operation.");
-    }
-    return own;
-  }
 }

@@ -46,6 +46,11 @@ public record ResourceArgument(ResourceDiscovery.Resource resource, Optional<Str
     return targets;
   }
 
+  /** Rejects the arguments for {@code --all-namespaces} if one names a namespaced object. */
+  public static void requireNoNamespacedNames(List<ResourceArgument> targets) {
+    targets.forEach(target -> target.name().ifPresent(name -> target.resource().path("", name)));
+  }
+
   /** Parses {@code TYPE NAME} or {@code TYPE/NAME}, for a command that takes one object. */
   public static ResourceArgument one(ResourceDiscovery discovery, List<String> arguments) {
     List<ResourceArgument> targets = parse(discovery, arguments);

@@ -35,19 +35,17 @@ public final class CreateCommand extends AbstractCtlCommand {
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     List<JsonObject> documents = files.readRequired();
     try (CtlApiConnection session = cluster.open()) {
-      for (JsonObject document : documents) {
-        ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
-        String namespace =
-            ManifestReader.namespace(session, document, resource, cluster.hasExplicitNamespace());
-        if (resource.namespaced()) {
-          document.ensureObject("metadata").put("namespace", namespace);
-        }
-        write.report(write.create(session, resource.path(namespace), document), "created");
-      }
-      return 0;
+      forEach(documents, document -> create(session, document));
+      return exitCode();
     }
+  }
+
+  private void create(CtlApiConnection session, JsonObject document) {
+    ResourceDiscovery.Resource resource = ManifestReader.resource(session, document);
+    String namespace = cluster.resolveNamespace(session, document, resource);
+    write.report(write.create(session, resource.path(namespace), document), "created");
   }
 }

@@ -57,6 +57,10 @@ final class CreateDataFromOptions {
 
   private static void addFiles(Map<String, byte[]> data, String source) throws IOException {
     int equals = source.indexOf('=');
+    if (source.length() == equals + 1) {
+      // An empty path would be the current directory.
+      throw new IllegalArgumentException("a path of --from-file is empty");
+    }
     Path path = Path.of(source.substring(equals + 1));
     if (equals >= 0) {
       add(data, source.substring(0, equals), content(path));
@@ -104,7 +108,7 @@ final class CreateDataFromOptions {
   }
 
   private static void add(Map<String, byte[]> data, String key, byte[] value) {
-    if (!key.matches("[-._a-zA-Z0-9]{1,253}")) {
+    if (!key.matches("(?!\\.$|\\.\\.)[-._a-zA-Z0-9]{1,253}")) {
       throw new IllegalArgumentException(
           Json.writeText(key) + " is not a valid key name: use letters, digits, '-', '_' and '.'");
     }

@@ -54,7 +54,7 @@ final class CreateDeploymentCommand extends AbstractCtlCommand {
 
   @Override
   public Integer call() throws IOException {
-    List<String> command = ArgumentParser.command(spec, arguments, 1);
+    List<String> command = ArgumentParser.command(spec, arguments);
     if (images.size() > 1 && !command.isEmpty()) {
       throw new IllegalArgumentException("cannot specify multiple --image options and command");
     }
@@ -62,7 +62,7 @@ final class CreateDeploymentCommand extends AbstractCtlCommand {
     if (!command.isEmpty()) {
       containers.getFirst().put("command", command);
     }
-    if (port != null) {
+    if (port != null && port >= 0) {
       containers.getFirst().put("ports", List.of(JsonObject.of("containerPort", port)));
     }
     String name = arguments.getFirst();

@@ -10,6 +10,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
+import kontiki.orchestrator.cli.EmptyAsAbsent;
 import kontiki.orchestrator.cli.SubcommandPreprocessor;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.pki.ca.Pem;
@@ -60,7 +61,11 @@ final class CreateSecretCommand {
   static final class Generic extends AbstractSubcommand {
     @Mixin private final CreateDataFromOptions data = new CreateDataFromOptions();
 
-    @Option(names = "--type", paramLabel = "TYPE", description = "The type (default: Opaque).")
+    @Option(
+        names = "--type",
+        converter = EmptyAsAbsent.class,
+        paramLabel = "TYPE",
+        description = "The type (default: Opaque).")
     private @Nullable String type;
 
     @Override
@@ -110,6 +115,7 @@ final class CreateSecretCommand {
 
     @Option(
         names = "--from-file",
+        converter = EmptyAsAbsent.class,
         paramLabel = "[" + KEY + "=]FILE",
         description = "A Docker config.json, instead of the other options.")
     private @Nullable String file;
@@ -117,12 +123,17 @@ final class CreateSecretCommand {
     @Override
     public Integer call() throws IOException {
       if (file != null) {
+        if (spec.commandLine().getParseResult().matchedOptions().stream()
+            .anyMatch(option -> option.longestName().startsWith("--docker-"))) {
+          throw usageError("specify either --from-file or the --docker flags");
+        }
         Path path = Path.of(file.startsWith(KEY + "=") ? file.substring(KEY.length() + 1) : file);
         return create(TYPE, Map.of(KEY, CreateDataFromOptions.content(path)));
       }
-      if (username.isEmpty() || password.isEmpty()) {
+      if (username.isEmpty() || password.isEmpty() || server.isEmpty()) {
         throw new IllegalArgumentException(
-            "either --from-file or both --docker-username and --docker-password are required");
+            "either --from-file or a --docker-server, --docker-username and --docker-password are"
+                + " required");
       }
       JsonObject entry = JsonObject.of("username", username, "password", password);
       if (!email.isEmpty()) {

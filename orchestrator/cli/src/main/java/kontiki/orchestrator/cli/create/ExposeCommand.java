@@ -12,6 +12,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.ArgumentParser;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
+import kontiki.orchestrator.cli.EmptyAsAbsent;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
@@ -38,9 +39,9 @@ public final class ExposeCommand extends AbstractCtlCommand {
   @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
   @Parameters(
-      arity = "1..2",
-      paramLabel = "TYPE NAME | TYPE/NAME",
-      description = "The object to expose.",
+      arity = "1..*",
+      paramLabel = "TYPE NAME... | TYPE/NAME",
+      description = "The objects to expose.",
       hideParamSyntax = true)
   private List<String> arguments = List.of();
 
@@ -52,58 +53,79 @@ public final class ExposeCommand extends AbstractCtlCommand {
 
   @Option(
       names = "--target-port",
+      converter = EmptyAsAbsent.class,
       paramLabel = "PORT",
       description = "The container's port, by number or name (default: --port).")
   private @Nullable String targetPort;
 
-  @Option(names = "--protocol", paramLabel = "NAME", description = "TCP, UDP or SCTP.")
+  @Option(
+      names = "--protocol",
+      converter = EmptyAsAbsent.class,
+      paramLabel = "NAME",
+      description = "TCP, UDP or SCTP.")
   private @Nullable String protocol;
 
   @Option(
       names = "--type",
+      converter = EmptyAsAbsent.class,
       paramLabel = "TYPE",
       description = "ClusterIP (default), NodePort or LoadBalancer.")
   private @Nullable String type;
 
   @Option(
       names = "--name",
+      converter = EmptyAsAbsent.class,
       paramLabel = "NAME",
       description = "The Service's name (default: the object's).")
   private @Nullable String name;
 
   @Option(
       names = "--selector",
-      split = ",",
       paramLabel = "KEY=VALUE",
       description = "The labels of the pods (default: the object's selector).")
   private List<String> selector = List.of();
 
   @Option(
       names = {"-l", "--labels"},
-      split = ",",
       paramLabel = "KEY=VALUE",
       description = "The Service's labels (default: the object's).")
   private List<String> labels = List.of();
 
   @Option(
       names = "--cluster-ip",
+      converter = EmptyAsAbsent.class,
       paramLabel = "IP",
       description = "The cluster IP, or None for a headless Service.")
   private @Nullable String clusterIp;
 
-  @Option(names = "--external-ip", paramLabel = "IP", description = "An external IP.")
+  @Option(
+      names = "--external-ip",
+      converter = EmptyAsAbsent.class,
+      paramLabel = "IP",
+      description = "An external IP.")
   private @Nullable String externalIp;
 
-  @Option(names = "--session-affinity", paramLabel = "TYPE", description = "None or ClientIP.")
+  @Option(
+      names = "--session-affinity",
+      converter = EmptyAsAbsent.class,
+      paramLabel = "TYPE",
+      description = "None or ClientIP.")
   private @Nullable String sessionAffinity;
 
-  @Option(names = "--overrides", paramLabel = "JSON", description = "A merge patch to apply.")
+  @Option(
+      names = "--overrides",
+      converter = EmptyAsAbsent.class,
+      paramLabel = "JSON",
+      description = "A merge patch to apply.")
   private @Nullable String overrides;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (arguments.size() == 1 && !arguments.getFirst().contains("/")) {
       throw new IllegalArgumentException("specify what to expose: TYPE NAME or TYPE/NAME");
+    }
+    if (sessionAffinity != null && !sessionAffinity.matches("None|ClientIP")) {
+      throw usageError("--session-affinity must be None or ClientIP");
     }
     try (CtlApiConnection session = cluster.open()) {
       forEach(
@@ -121,8 +143,8 @@ public final class ExposeCommand extends AbstractCtlCommand {
   private JsonObject service(CtlFetchedObject source) {
     String own = source.name().substring(0, Math.min(MAX_NAME_LENGTH, source.name().length()));
     JsonObject service = ResourceDiscovery.SERVICES.newObject(name == null ? own : name);
-    JsonObject serviceLabels =
-        labels.isEmpty() ? source.object("metadata", "labels") : ArgumentParser.pairs("-l", labels);
+    JsonObject given = ArgumentParser.labels("--labels", labels);
+    JsonObject serviceLabels = given.isEmpty() ? source.object("metadata", "labels") : given;
     if (!serviceLabels.isEmpty()) {
       service.ensureObject("metadata").put("labels", serviceLabels);
     }
@@ -155,8 +177,9 @@ public final class ExposeCommand extends AbstractCtlCommand {
           case "Deployment", "ReplicaSet" -> source.object("spec", "selector", "matchLabels");
           default -> throw new IllegalArgumentException("cannot expose a " + source.kind());
         };
-    if (!selector.isEmpty()) {
-      return ArgumentParser.pairs("--selector", selector);
+    JsonObject given = ArgumentParser.labels("--selector", selector);
+    if (!given.isEmpty()) {
+      return given;
     }
     if (own.isEmpty() || source.object("spec", "selector").has("matchExpressions")) {
       throw new IllegalArgumentException(
@@ -176,7 +199,8 @@ public final class ExposeCommand extends AbstractCtlCommand {
         JsonObject entry = JsonObject.of("port", number, "protocol", each, "targetPort", number);
         if (targetPort != null) {
           entry.put(
-              "targetPort", targetPort.matches("\\d{1,9}") ? Long.valueOf(targetPort) : targetPort);
+              "targetPort",
+              targetPort.matches("-?\\d{1,9}") ? Long.valueOf(targetPort) : targetPort);
         }
         if (numbers.size() > 1 || protocols.size() > 1) {
           String suffix = protocols.size() > 1 ? "-" + each.toLowerCase(Locale.ROOT) : "";

@@ -10,6 +10,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
+import kontiki.orchestrator.cli.EmptyAsAbsent;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.cli.SubcommandPreprocessor;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
@@ -59,6 +60,7 @@ public final class RolloutCommand {
 
     @Option(
         names = {"-l", "--selector"},
+        converter = EmptyAsAbsent.class,
         paramLabel = "LABELS",
         description = "Filter by label.")
     private @Nullable String selector;
@@ -155,6 +157,10 @@ public final class RolloutCommand {
       if (number != 0) {
         String template = Yaml.write(RolloutRevision.find(revisions, number).template());
         println(title + " with revision #" + number + "\nPod Template:\n" + template.indent(2));
+        return;
+      }
+      if (revisions.isEmpty()) {
+        println(title + " \nNo rollout history found.");
         return;
       }
       println(title + " \nREVISION  CHANGE-CAUSE");

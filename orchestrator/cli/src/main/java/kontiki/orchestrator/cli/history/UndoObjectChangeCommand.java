@@ -3,6 +3,7 @@ package kontiki.orchestrator.cli.history;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
@@ -27,6 +28,9 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl undo deployment/web --to=1234 --dry-run -o json"
     })
 public final class UndoObjectChangeCommand extends AbstractCtlCommand {
+  private static final Set<String> WITH_CONTENT =
+      Set.of("PersistentVolumeClaim", "PersistentVolume", "Namespace", "CustomResourceDefinition");
+
   @Parameters(arity = "1..2", paramLabel = "TYPE/NAME", description = "The object to restore.")
   private List<String> arguments = List.of();
 
@@ -48,6 +52,7 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
 
   @Override
   public Integer call() throws IOException {
+    rejectAmbiguousFlags();
     if (output != null && !output.equals("json")) {
       throw new IllegalArgumentException("--output must be json: " + output);
     }
@@ -66,6 +71,11 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
       } else {
         String collection = target.resource().path(session.namespace()) + query;
         restored = session.send("POST", collection, "application/json", desired);
+        if (WITH_CONTENT.contains(target.resource().kind())) {
+          err()
+              .println(
+                  "Warning: this restores only the object, not the data that was deleted with it.");
+        }
       }
       report(versions, current.orElseGet(JsonObject::new), restored);
       return 0;

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -14,9 +15,14 @@ import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.pki.ca.TerminalWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Prints objects in an {@code -o} format other than server-side tables. Not thread-safe. */
+/**
+ * Prints objects in an {@code -o} format other than server-side tables. It may remove their
+ * managedFields. Not thread-safe.
+ */
 public final class ObjectPrinter {
   public static final String FORMATS = "json, yaml, name, jsonpath=TEMPLATE, jsonpath-file=FILE";
+
+  public static final String SHOW_MANAGED_FIELDS = "Keep managedFields in JSON and YAML output.";
 
   private final String format;
   private final boolean headers;
@@ -25,6 +31,7 @@ public final class ObjectPrinter {
   private final TableFormatter table = new TableFormatter();
   private @Nullable JsonPathTemplate template;
   private boolean printed;
+  private boolean managedFields;
 
   /**
    * Parses the value of {@code -o}.
@@ -33,10 +40,15 @@ public final class ObjectPrinter {
    */
   public ObjectPrinter(String output, boolean headers) throws IOException {
     String[] parts = output.split("=", 2);
-    this.format = parts[0];
+    boolean plain = output.matches("(?i)json|yaml|name");
+    this.format = plain ? output.toLowerCase(Locale.ROOT) : parts[0];
     this.headers = headers;
     switch (format) {
-      case "json", "yaml", "name" -> {}
+      case "json", "yaml", "name" -> {
+        if (!plain) {
+          throw new IllegalArgumentException("-o " + format + " takes no value");
+        }
+      }
       case "jsonpath" -> template = new JsonPathTemplate(argument(parts));
       case "jsonpath-file" -> template = new JsonPathTemplate(ManifestReader.text(argument(parts)));
       case "custom-columns" -> JsonPathExpression.split(argument(parts)).forEach(this::addColumn);
@@ -67,6 +79,16 @@ public final class ObjectPrinter {
     columnPaths.add(JsonPathExpression.relaxed(parts[1]));
   }
 
+  /** Sets whether JSON and YAML have the objects' managedFields. By default they do not. */
+  public ObjectPrinter withManagedFields(boolean shown) {
+    managedFields = shown;
+    return this;
+  }
+
+  public boolean printsNames() {
+    return format.equals("name");
+  }
+
   /** Formats one object. */
   public String format(JsonObject object) {
     return format(object, List.of(object));
@@ -74,8 +96,13 @@ public final class ObjectPrinter {
 
   /** Formats several objects as a List. */
   public String format(List<JsonObject> items) {
+    return format(items, JsonObject.of("resourceVersion", ""));
+  }
+
+  /** Formats several objects as a List with this metadata. */
+  public String format(List<JsonObject> items, JsonObject metadata) {
     JsonObject list = JsonObject.of("apiVersion", "v1", "items", items, "kind", "List");
-    return format(list.put("metadata", JsonObject.of("resourceVersion", "")), items);
+    return format(list.put("metadata", metadata), items);
   }
 
   /** Returns the writer to print to. As in kubectl, data formats are not escaped. */
@@ -88,6 +115,12 @@ public final class ObjectPrinter {
     printed = true;
     if (template != null) {
       return template.execute(document);
+    }
+    if (!managedFields && (format.equals("json") || format.equals("yaml"))) {
+      items.stream()
+          .map(item -> item.object("metadata"))
+          .filter(Objects::nonNull)
+          .forEach(metadata -> metadata.remove("managedFields"));
     }
     return switch (format) {
       case "yaml" -> (first ? "" : "---\n") + Yaml.write(document);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.ArgumentParser;
+import kontiki.orchestrator.cli.EmptyAsAbsent;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ public final class ExecCommand extends AbstractCtlCommand {
 
   @Option(
       names = {"-c", "--container"},
+      converter = EmptyAsAbsent.class,
       paramLabel = "NAME",
       description = "The container (default: the first).")
   private @Nullable String container;
@@ -54,7 +56,7 @@ public final class ExecCommand extends AbstractCtlCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<String> command = ArgumentParser.command(spec, arguments, 1);
+    List<String> command = ArgumentParser.command(spec, arguments);
     if (command.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "specify a command after '--'");
     }

@@ -10,8 +10,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
+import kontiki.orchestrator.cli.EmptyAsAbsent;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -54,6 +56,9 @@ public final class LogsCommand extends AbstractCtlCommand {
   private static final int MAX_LINE_BYTES = 1 << 20;
   private static final int MAX_FOLLOWED = 5;
   private static final int MAX_FOLLOWED_IN_SEARCH = 50;
+
+  private static final Pattern RFC_3339 =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+(Z|[+-]\\d\\d:\\d\\d)");
 
   @Mixin private final LogSearchOptions search = new LogSearchOptions();
 
@@ -126,6 +131,13 @@ public final class LogsCommand extends AbstractCtlCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (!search.purge) {
+      // A purge rejects these values instead, because it would delete more than was named.
+      EmptyAsAbsent absent = new EmptyAsAbsent();
+      container = container == null ? null : absent.convert(container);
+      selector = selector == null ? null : absent.convert(selector);
+      sinceTime = sinceTime == null ? null : absent.convert(sinceTime);
+    }
     boolean searches =
         search.isAnyGiven()
             || (target == null && selector == null && (since.isPositive() || sinceTime != null));
@@ -157,6 +169,18 @@ public final class LogsCommand extends AbstractCtlCommand {
       throw new ParameterException(
           spec.commandLine(), "specify either a pod or -l LABELS, or search with --grep or -A");
     }
+    if (allContainers && container != null) {
+      throw usageError("specify either --all-containers or --container");
+    }
+    if (tailLines != null && tailLines < -1) {
+      throw usageError("--tail must be -1 or greater");
+    }
+    if (since.isPositive() && sinceTime != null) {
+      throw usageError("specify either --since or --since-time");
+    }
+    if (sinceTime != null && !RFC_3339.matcher(sinceTime).matches()) {
+      throw usageError("--since-time must be a time such as 2026-01-31T08:00:00Z");
+    }
     if (since.isNegative()) {
       throw new IllegalArgumentException("--since must be greater than 0");
     }
@@ -167,7 +191,7 @@ public final class LogsCommand extends AbstractCtlCommand {
             "a search includes previous containers; omit --previous");
       }
       if (search.purge) {
-        cluster.rejectEmptyNamespace();
+        rejectAmbiguousFlags();
         withSince(query()).requireWholeLogs();
       } else if (searches) {
         var _ = withSince(query());
@@ -187,9 +211,7 @@ public final class LogsCommand extends AbstractCtlCommand {
   }
 
   private LogQuery withSince(LogQuery query) {
-    if (since.isPositive() && sinceTime != null) {
-      throw new IllegalArgumentException("specify either --since or --since-time");
-    }
+
     return since.isPositive()
         ? query.with("sinceTime", Instant.now().minus(since).toString())
         : query;

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.ArgumentParser;
 import kontiki.orchestrator.cli.DryRunOutputOptions;
+import kontiki.orchestrator.cli.EmptyAsAbsent;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -31,6 +33,11 @@ import picocli.CommandLine.Parameters;
       "  kontiki ctl run idle --image busybox --env MODE=test --command -- sleep 3600"
     })
 public final class RunCommand extends AbstractCtlCommand {
+  /** A registry, a repository, a tag and a digest, as in the OCI distribution specification. */
+  private static final Pattern IMAGE =
+      Pattern.compile(
+          "([\\w.\\[\\]:-]+/)?[a-z0-9]([a-z0-9._/-]*[a-z0-9])?(:\\w[\\w.-]{0,127})?(@[\\w.+-]+:\\p{XDigit}{32,})?");
+
   /** The restart policies of a pod. */
   enum Restart {
     Always,
@@ -52,6 +59,7 @@ public final class RunCommand extends AbstractCtlCommand {
 
   @Option(
       names = "--image-pull-policy",
+      converter = EmptyAsAbsent.class,
       paramLabel = "POLICY",
       description = "Always, IfNotPresent or Never.")
   private @Nullable String pullPolicy;
@@ -64,7 +72,6 @@ public final class RunCommand extends AbstractCtlCommand {
 
   @Option(
       names = {"-l", "--labels"},
-      split = ",",
       paramLabel = "KEY=VALUE",
       description = "The pod's labels (default: run=NAME).")
   private List<String> labels = List.of();
@@ -86,7 +93,11 @@ public final class RunCommand extends AbstractCtlCommand {
   @Option(names = "--privileged", description = "Run a privileged container.")
   private boolean privileged;
 
-  @Option(names = "--overrides", paramLabel = "JSON", description = "A merge patch to apply.")
+  @Option(
+      names = "--overrides",
+      converter = EmptyAsAbsent.class,
+      paramLabel = "JSON",
+      description = "A merge patch to apply.")
   private @Nullable String overrides;
 
   @Option(
@@ -120,9 +131,7 @@ public final class RunCommand extends AbstractCtlCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean attaching = attach == null ? stdin : attach;
-    if (tty && !stdin) {
-      throw new IllegalArgumentException("-i/--stdin is required for containers with -t/--tty");
-    }
+    validate();
     if (remove && !attaching) {
       throw new IllegalArgumentException("--rm needs an attached container: add -i or --attach");
     }
@@ -157,13 +166,30 @@ public final class RunCommand extends AbstractCtlCommand {
     }
   }
 
+  private void validate() {
+    if (!IMAGE.matcher(image).matches()) {
+      throw new IllegalArgumentException(
+          "invalid image name \""
+              + image
+              + "\": expected [HOST/]NAME[:TAG], with a lowercase NAME");
+    }
+    if (pullPolicy != null && !pullPolicy.matches("Always|IfNotPresent|Never")) {
+      throw usageError("--image-pull-policy must be Always, IfNotPresent or Never");
+    }
+    if (!startTimeout.isPositive()) {
+      throw usageError("--pod-running-timeout must be greater than 0");
+    }
+    if (tty && !stdin) {
+      throw new IllegalArgumentException("-i/--stdin is required for containers with -t/--tty");
+    }
+  }
+
   private JsonObject pod() {
     String name = words.getFirst();
     JsonObject pod = ResourceDiscovery.PODS.newObject(name);
     JsonObject metadata = pod.ensureObject("metadata");
-    metadata.put(
-        "labels",
-        labels.isEmpty() ? JsonObject.of("run", name) : ArgumentParser.pairs("--labels", labels));
+    JsonObject given = ArgumentParser.labels("--labels", labels);
+    metadata.put("labels", given.isEmpty() ? JsonObject.of("run", name) : given);
     if (!annotations.isEmpty()) {
       metadata.put("annotations", ArgumentParser.pairs("--annotations", annotations));
     }
@@ -176,7 +202,7 @@ public final class RunCommand extends AbstractCtlCommand {
 
   private JsonObject container(String name) {
     JsonObject container = JsonObject.of("name", name, "image", image);
-    List<String> arguments = ArgumentParser.command(spec, words, 1);
+    List<String> arguments = words.subList(1, words.size());
     if (!arguments.isEmpty()) {
       container.put(command ? "command" : "args", arguments);
     }

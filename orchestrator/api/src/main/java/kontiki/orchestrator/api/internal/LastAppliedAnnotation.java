@@ -1,4 +1,4 @@
-package kontiki.orchestrator.apiserver.registry;
+package kontiki.orchestrator.api.internal;
 
 import java.nio.charset.StandardCharsets;
 import kontiki.orchestrator.api.schema.Canonical;
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * server treats its fields as owned by kubectl and keeps it up to date, so that users can switch
  * between client-side and server-side apply.
  */
-final class LastAppliedAnnotation {
-  private static final String ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration";
+public final class LastAppliedAnnotation {
+  public static final String KEY = "kubectl.kubernetes.io/last-applied-configuration";
   private static final String KUBECTL = "kubectl";
 
   /** The limit on the total size of an object's annotations. */
@@ -24,11 +24,11 @@ final class LastAppliedAnnotation {
   private LastAppliedAnnotation() {}
 
   /** Returns the last applied configuration, or null if absent or the manager is not kubectl. */
-  static @Nullable JsonObject of(@Nullable JsonObject live, String manager) {
+  public static @Nullable JsonObject of(@Nullable JsonObject live, String manager) {
     String text =
         live == null || !manager.equals(KUBECTL)
             ? null
-            : live.stringAt("metadata", "annotations", ANNOTATION);
+            : live.stringAt("metadata", "annotations", KEY);
     if (text == null) {
       return null;
     }
@@ -39,19 +39,27 @@ final class LastAppliedAnnotation {
     }
   }
 
-  /** Replaces the annotation with the given configuration. */
-  static void update(JsonObject object, JsonObject config) {
-    JsonObject annotations = ObjectMetadataAccessor.of(object).ensureObject("annotations");
+  /** Replaces the annotation with the given configuration, or removes it if that is too large. */
+  public static void update(JsonObject object, JsonObject config) {
     JsonObject applied = config.deepCopy();
-    JsonObject appliedAnnotations = ObjectMetadataAccessor.of(applied).object("annotations");
+    JsonObject appliedAnnotations = applied.objectAt("metadata", "annotations");
     if (appliedAnnotations != null) {
-      appliedAnnotations.remove(ANNOTATION);
+      appliedAnnotations.remove(KEY);
     }
-    String text = Json.writeText(sortKeys(applied)) + "\n";
-    if (text.length() > MAX_ANNOTATION_BYTES) {
-      annotations.remove(ANNOTATION);
-    } else {
-      annotations.put(ANNOTATION, text);
+    // Go escapes these characters, and kubectl compares the text.
+    String text =
+        Json.writeText(sortKeys(applied))
+            .replace("<", "\\u003c")
+            .replace(">", "\\u003e")
+            .replace("&", "\\u0026");
+    JsonObject annotations = object.ensureObject("metadata").ensureObject("annotations");
+    annotations.put(KEY, text + "\n");
+    long bytes =
+        annotations.keys().stream()
+            .mapToLong(key -> (key + annotations.get(key)).getBytes(StandardCharsets.UTF_8).length)
+            .sum();
+    if (bytes > MAX_ANNOTATION_BYTES) {
+      annotations.remove(KEY);
     }
   }
 

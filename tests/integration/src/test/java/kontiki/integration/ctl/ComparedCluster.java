@@ -1,0 +1,230 @@
+package kontiki.integration.ctl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Collectors;
+import kontiki.node.host.Main;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.apiserver.KubectlRunner;
+import kontiki.orchestrator.apiserver.TestApiServer;
+import kontiki.orchestrator.apiserver.TestClient;
+import kontiki.orchestrator.apiserver.logs.ScriptedKubelet;
+import kontiki.orchestrator.apiserver.storage.MemoryStorage;
+import kontiki.orchestrator.cli.client.ManifestReader;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An API server with the objects of {@code ctl/objects.yaml}. It has no controllers, so only the
+ * commands change it. Its kubelet responds to a log request with that request's parameters.
+ */
+final class ComparedCluster implements AutoCloseable {
+  static final Path RESOURCES = Path.of("src/test/resources/ctl").toAbsolutePath();
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Set<String> SYSTEM_NAMESPACES =
+      Set.of("default", "kube-system", "kube-public", "kube-node-lease");
+  private static final String CRD =
+      """
+      {'metadata':{'name':'notes.example.com'},'spec':{'group':'example.com','scope':'Namespaced',
+       'names':{'kind':'Note','plural':'notes'},'versions':[{'name':'v1','served':true,'storage':true,
+       'schema':{'openAPIV3Schema':{'type':'object','x-kubernetes-preserve-unknown-fields':true}}}]}}
+      """;
+
+  /**
+   * What a command did.
+   *
+   * @param objects the objects afterwards, by path
+   * @param streams the exec requests that reached the kubelet
+   */
+  record Outcome(
+      int code, String out, String err, Map<String, JsonObject> objects, Set<String> streams) {}
+
+  private final MemoryStorage storage = new MemoryStorage();
+  private final Set<String> streams = new ConcurrentSkipListSet<>();
+  private final List<JsonObject> initial;
+  private final Path directory;
+  private final TestApiServer server;
+  private final ScriptedKubelet kubelet;
+  private final TestClient admin;
+  private final Path kubeconfig;
+  private Map<String, JsonObject> objects = Map.of();
+  private long objectsRevision = -1;
+
+  ComparedCluster(Path directory, PkiDirectory pki) throws Exception {
+    this.directory = Files.createDirectories(directory);
+    initial = ManifestReader.read(List.of(RESOURCES.resolve("objects.yaml").toString()), false);
+    server = TestApiServer.start(directory, pki, storage);
+    admin = new TestClient(server);
+    kubelet = new ScriptedKubelet(pki);
+    kubelet.register(admin, "kn1");
+    kubelet.handles(exchange -> {
+      Map<String, List<String>> query = new TreeMap<>(exchange.query());
+      query.values().removeIf(List.of("false")::equals);
+      String request = exchange.path() + query;
+      if (request.startsWith("/exec")) {
+        streams.add(request);
+      }
+      exchange.respond(request.startsWith("/containerLogs") ? 200 : 404, request + "\n");
+    });
+    String crds = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+    admin.post(crds, CRD).ok();
+    admin.await(crds, event -> event.toString().contains("Established"));
+    kubeconfig =
+        Files.writeString(
+            directory.resolve("kubeconfig"),
+            """
+            current-context: test
+            contexts: [{name: test, context: {cluster: c, user: u, namespace: shop}}]
+            clusters: [{name: c, cluster: {server: '%s', certificate-authority: '%s'}}]
+            users: [{name: u, user: {client-certificate: '%s', client-key: '%s'}}]
+            """
+                .formatted(
+                    server.url(),
+                    pki.authority(CertificateSet.API_SERVER),
+                    pki.certificate(CertificateSet.API_SERVER, "admin"),
+                    pki.key(CertificateSet.API_SERVER, "admin")));
+    reset();
+  }
+
+  Outcome ctl(List<String> arguments) throws Exception {
+    List<String> all = new ArrayList<>(List.of("ctl", "--kubeconfig=" + kubeconfig));
+    all.addAll(arguments);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    StringWriter err = new StringWriter();
+    PrintStream original = System.out;
+    System.setOut(new PrintStream(out, true, UTF_8));
+    try (PrintWriter writer = new PrintWriter(out, true, UTF_8)) {
+      int code =
+          assertTimeoutPreemptively(
+              TIMEOUT,
+              () -> Main.run(writer, new PrintWriter(err, true), all.toArray(String[]::new)),
+              "ctl " + arguments);
+      writer.flush();
+      return outcome(code, out.toString(UTF_8), err.toString());
+    } finally {
+      System.setOut(original);
+    }
+  }
+
+  Outcome kubectl(List<String> arguments) throws Exception {
+    // Passes the arguments in a file, because the JVM would encode them in the host's locale.
+    Path script = directory.resolve("kubectl.sh");
+    Files.writeString(
+        script,
+        arguments.stream()
+            .map(argument -> " '" + argument.replace("'", "'\\''") + "'")
+            .collect(Collectors.joining("", "exec \"$1\"", " </dev/null >out 2>err")));
+    ProcessBuilder builder =
+        new ProcessBuilder("sh", script.toString(), KubectlRunner.all().getLast().toString())
+            .directory(directory.toFile());
+    builder.environment().put("KUBECONFIG", kubeconfig.toString());
+    // Makes kubectl start faster.
+    builder.environment().put("GOGC", "off");
+    builder.environment().put("GOMAXPROCS", "1");
+    builder.environment().put("HOME", directory.toString());
+    Process process = builder.start();
+    if (!process.waitFor(TIMEOUT)) {
+      process.destroyForcibly();
+      throw new AssertionError("kubectl timed out: " + arguments);
+    }
+    return outcome(
+        process.exitValue(),
+        Files.readString(directory.resolve("out")),
+        Files.readString(directory.resolve("err")));
+  }
+
+  private Outcome outcome(int code, String out, String err) throws Exception {
+    Set<String> opened = Set.copyOf(streams);
+    streams.clear();
+    return new Outcome(code, out, err, objects(), opened);
+  }
+
+  /** Returns the objects of every kind that a command line can name, by path. */
+  Map<String, JsonObject> objects() throws Exception {
+    long revision = storage.currentRevision();
+    if (revision == objectsRevision) {
+      return objects;
+    }
+    objects = new TreeMap<>();
+    objectsRevision = revision;
+    for (String collection : initial.stream().map(kind -> path(kind, null)).distinct().toList()) {
+      JsonObject list = admin.get(collection).ok();
+      for (JsonObject item : list.objects("items")) {
+        item.put("apiVersion", list.get("apiVersion"))
+            .put("kind", list.string("kind", "").replace("List", ""));
+        String namespace = item.stringAt("metadata", "namespace");
+        String name = ManifestReader.name(item);
+        if (!SYSTEM_NAMESPACES.contains(namespace == null ? name : namespace)) {
+          objects.put(path(item, namespace) + "/" + name, item);
+        }
+      }
+    }
+    return objects;
+  }
+
+  /** Removes all objects, and creates the initial ones. */
+  void reset() throws Exception {
+    List<String> paths = new ArrayList<>(objects().keySet());
+    paths.sort(Comparator.comparing(path -> path.matches("/api/v1/namespaces/[^/]+")));
+    for (String path : paths) {
+      JsonObject left = admin.delete(path + "?gracePeriodSeconds=0").body();
+      if (left.listAt("spec", "finalizers") != null) {
+        admin.put(path + "/finalize", left.put("spec", new JsonObject())).ok();
+      } else if (left.listAt("metadata", "finalizers") != null) {
+        admin.patch(path, "merge-patch", "{'metadata':{'finalizers':null}}").ok();
+      }
+    }
+    String ownerUid = "";
+    for (JsonObject manifest : initial) {
+      JsonObject object = manifest.deepCopy();
+      List<JsonObject> owners = object.ensureObject("metadata").objects("ownerReferences");
+      for (JsonObject owner : owners) {
+        owner.put("uid", ownerUid);
+      }
+      String collection = path(object, object.ensureObject("metadata").string("namespace", "shop"));
+      JsonObject created =
+          admin.send("POST", collection, "application/json", object.toString()).ok();
+      ownerUid = owners.isEmpty() ? created.stringAt("metadata", "uid") : ownerUid;
+      if (object.has("status")) {
+        String status = collection + "/" + ManifestReader.name(object) + "/status";
+        admin.put(status, created.put("status", object.get("status"))).ok();
+      }
+    }
+  }
+
+  private static String path(JsonObject object, @Nullable String namespace) {
+    String version = object.string("apiVersion", "");
+    String kind = object.string("kind", "").toLowerCase(Locale.ROOT);
+    boolean scoped = namespace != null && !kind.matches("namespace|storageclass");
+    return (version.contains("/") ? "/apis/" : "/api/")
+        + version
+        + (scoped ? "/namespaces/" + namespace + "/" : "/")
+        + kind
+        + (kind.endsWith("s") ? "es" : "s");
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+    server.close();
+    kubelet.close();
+  }
+}

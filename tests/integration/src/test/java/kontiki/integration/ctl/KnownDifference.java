@@ -1,0 +1,151 @@
+package kontiki.integration.ctl;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.ManifestReader;
+
+/**
+ * A difference between ctl and kubectl that is kept on purpose.
+ *
+ * @param name the words that introduce it in docs/ctl.md
+ * @param explains whether it accounts for all that differs in a comparison
+ */
+record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
+  static final String DELETE_FORMAT =
+      "^delete .*--output=(?i)(json|yaml|jsonpath(-file)?=\\S{2,}) ";
+
+  private static final String EMPTY_VALUE =
+      "--(filename|from-file|context|port|restart|sort-by|types|image)=\\s|^delete"
+          + " .*--(namespace|selector)=\\s";
+
+  static final List<KnownDifference> ALL =
+      List.of(
+          new KnownDifference("from NAMESPACE namespace", KnownDifference::lacksOnlyNamespace),
+          new KnownDifference("An empty value", refused("").and(line(EMPTY_VALUE))),
+          new KnownDifference(
+              "invalid name, also in a client dry run",
+              refused("name may not be empty|invalid (resource name|namespace)")
+                  .and(line("--dry-run"))),
+          new KnownDifference(
+              "Numbers are decimal",
+              line("=(010|4294967296) ").and(KnownDifference::deletesNoMore)),
+          new KnownDifference(
+              "that another manager has set",
+              line("^apply")
+                  .and(KnownDifference::appliesToSharedObject)
+                  .and(KnownDifference::deletesNoMore)),
+          new KnownDifference(
+              "`my_app`", line("^create deploy.*=my_app").and(OutcomeComparison::sameCode)),
+          new KnownDifference(
+              "`logs deployment/web`",
+              line("^logs .*deploy/").and(OutcomeComparison::ctlChangedNothing)),
+          new KnownDifference("`--env` takes", accepted("invalid env|--raw must be a valid URL")),
+          new KnownDifference(
+              "An invalid `-o`",
+              refused("").and(line("--output=(xml|json=x|jsonpath|jsonpath=\\{) "))),
+          new KnownDifference(
+              "Repeated `--labels`",
+              line("^(run|expose) .*(--labels|--selector)=.* \\2=")
+                  .and(KnownDifference::deletesNoMore)),
+          new KnownDifference("conflicting values", refused("conflicting values")),
+          new KnownDifference(
+              "without objects, or with a syntax error",
+              refused("no objects passed|error parsing /")),
+          new KnownDifference(
+              "that kubectl would ignore",
+              refused(
+                  "Unmatched argument|unexpected argument|expected one name|error parsing"
+                      + " jsonpath|find any field|--raw cannot|either --from-file or the|unknown"
+                      + " field|replicas, but there")),
+          new KnownDifference(
+              "`top pods -A`", refused("metrics not available").and(line("--all-namespaces"))),
+          new KnownDifference("`describe` prints", output("^describe")),
+          new KnownDifference("`delete -o`", output(DELETE_FORMAT)),
+          new KnownDifference(
+              "print the object after the change",
+              output(
+                  "^(scale|rollout undo|apply .*--dry-run).*--output=(?i)(json|yaml)|^apply"
+                      + " .*--output=(?i)(json|yaml).* --dry-run")),
+          new KnownDifference(
+              "`rollout history --revision`", output("^rollout history .*--revision=[1-9]")),
+          new KnownDifference("`events -o name`", output("^events .*--output=name")),
+          new KnownDifference("`stringData`", KnownDifference::findsSecretUnchanged),
+          new KnownDifference("`--from-env-file`", accepted("from-env-file cannot be combined")),
+          new KnownDifference("also take `--dry-run`", accepted("unknown flag: --dry-run")),
+          new KnownDifference("`--sort-by` also", accepted("couldn't find any field")),
+          new KnownDifference("`wait -A`", accepted("does not match the namespace \"\"")),
+          new KnownDifference(
+              "`delete --grace-period 0`",
+              line("^delete .*--grace-period=0 ")
+                  .and(OutcomeComparison::sameCode)
+                  .and(KnownDifference::deletesNoMore)),
+          new KnownDifference(
+              "`--field-manager`",
+              line("^apply .*--field-manager").and(KnownDifference::deletesNoMore)));
+
+  static Optional<KnownDifference> explaining(OutcomeComparison result) {
+    return ALL.stream().filter(known -> known.explains.test(result)).findFirst();
+  }
+
+  private static Predicate<OutcomeComparison> line(String pattern) {
+    return result -> result.line().has(pattern);
+  }
+
+  /** Only standard output differs, for a line that contains the pattern. */
+  private static Predicate<OutcomeComparison> output(String pattern) {
+    return line(pattern).and(result -> result.sameCode() && result.sameObjects());
+  }
+
+  /** ctl fails with this error, and changes nothing. */
+  private static Predicate<OutcomeComparison> refused(String error) {
+    return result -> fails(result.ctl(), error) && result.ctlChangedNothing();
+  }
+
+  /** kubectl fails with this error, and ctl deletes nothing. */
+  private static Predicate<OutcomeComparison> accepted(String error) {
+    return result -> fails(result.kubectl(), error) && deletesNoMore(result);
+  }
+
+  /** Whatever ctl has deleted, kubectl has deleted too. */
+  private static boolean deletesNoMore(OutcomeComparison result) {
+    Set<String> expected = new TreeSet<>(remaining(result.before()));
+    expected.retainAll(remaining(result.kubectl().objects()));
+    return remaining(result.ctl().objects()).containsAll(expected);
+  }
+
+  private static List<String> remaining(Map<String, JsonObject> objects) {
+    return objects.keySet().stream()
+        .filter(path -> objects.get(path).at("metadata", "deletionTimestamp") == null)
+        .toList();
+  }
+
+  /** An object of the manifests has been created, scaled or otherwise changed without apply. */
+  private static boolean appliesToSharedObject(OutcomeComparison result) {
+    return result.before().values().stream()
+        .filter(object -> ManifestReader.name(object).matches("app|top|nested"))
+        .flatMap(object -> object.ensureObject("metadata").objects("managedFields").stream())
+        .map(entry -> entry.string("operation") + " " + entry.string("manager"))
+        .anyMatch(owner -> !owner.matches("Apply kontiki|Update kubectl-client-side-apply"));
+  }
+
+  private static boolean findsSecretUnchanged(OutcomeComparison result) {
+    String expected =
+        result.kubectl().out().replace("secret/app configured", "secret/app unchanged");
+    return output("^apply").test(result) && result.ctl().out().equals(expected);
+  }
+
+  private static boolean fails(ComparedCluster.Outcome outcome, String error) {
+    return outcome.code() != 0 && Pattern.compile(error).matcher(outcome.err()).find();
+  }
+
+  private static boolean lacksOnlyNamespace(OutcomeComparison result) {
+    String expected = result.output(result.kubectl()).replaceAll(" from \\S+ namespace", "");
+    return output("^delete").test(result) && result.output(result.ctl()).equals(expected);
+  }
+}

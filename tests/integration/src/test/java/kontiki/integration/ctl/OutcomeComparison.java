@@ -1,0 +1,114 @@
+package kontiki.integration.ctl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.integration.ctl.CommandLineGenerator.Line;
+import kontiki.integration.ctl.ComparedCluster.Outcome;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.cli.output.JsonPathTemplate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What ctl and kubectl did with one command line. Ignores the values that differ between two equal
+ * clusters: UIDs, resource versions, times, generated names, allocated addresses and ports.
+ *
+ * @param before the objects of ctl's cluster before the command
+ */
+record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl, Outcome kubectl) {
+  private static final Pattern VOLATILE =
+      Pattern.compile(
+          String.join(
+              "|",
+              "\\p{XDigit}{8}-[\\p{XDigit}-]{27}",
+              "(?<=\"resourceVersion\":\")\\d+",
+              "\\d{4}-\\d\\d-\\d\\dT[\\d:.]+(Z|[+-][\\d:]+)",
+              "(?<=generated-|kube-api-access-)\\w{5}",
+              "10\\.96\\.\\d+\\.\\d+",
+              "\\b3[012]\\d{3}\\b"));
+  private static final Pattern AGE = Pattern.compile("(?<= )(\\d+[smhdy])+(?=\\s)");
+
+  /** kubectl exits with 1 where ctl exits with 2 for an invalid command line. */
+  boolean sameCode() {
+    return (ctl.code() == 2 ? 1 : ctl.code()) == kubectl.code();
+  }
+
+  boolean sameObjects() {
+    return objectDifference().isEmpty() && ctl.streams().equals(kubectl.streams());
+  }
+
+  boolean sameOutput() {
+    return output(ctl).equals(output(kubectl));
+  }
+
+  boolean ctlChangedNothing() {
+    return ctl.objects().equals(before) && ctl.streams().isEmpty();
+  }
+
+  /** Returns standard output, with JSON and YAML in one form, and tables without alignment. */
+  String output(Outcome outcome) {
+    String text = outcome.out();
+    if (text.matches("(?s)(\\{\n|apiVersion: ).*")) {
+      text =
+          Yaml.parseManifests(text.getBytes(UTF_8), JsonLimits.TRUSTED).stream()
+              .map(OutcomeComparison::canonical)
+              .collect(Collectors.joining("\n"));
+    }
+    if (line.verb().equals("logs")) {
+      // kubectl prints the logs of several containers in a random order.
+      text = text.lines().sorted().collect(Collectors.joining("\n"));
+    }
+    return AGE.matcher(VOLATILE.matcher(text).replaceAll("*"))
+        .replaceAll("*")
+        .replaceAll(" {2,}", "  ");
+  }
+
+  /** The programs have different field managers, so only the presence of managedFields counts. */
+  private static String canonical(@Nullable Object document) {
+    JsonObject copy = ((JsonObject) document).deepCopy();
+    Stream.concat(Stream.of(copy), copy.objects("items").stream())
+        .map(object -> object.ensureObject("metadata"))
+        .filter(metadata -> metadata.has("managedFields"))
+        .forEach(metadata -> metadata.put("managedFields", true));
+    return VOLATILE.matcher(JsonPathTemplate.join("", JsonArray.of(copy))).replaceAll("*");
+  }
+
+  private String objectDifference() {
+    List<String> ours = ctl.objects().values().stream().map(OutcomeComparison::canonical).toList();
+    List<String> theirs =
+        kubectl.objects().values().stream().map(OutcomeComparison::canonical).toList();
+    return ours.equals(theirs) ? "" : "  objects: " + contrast(ours.toString(), theirs.toString());
+  }
+
+  /** Shows both texts from shortly before their first difference. */
+  private static String contrast(String ours, String theirs) {
+    int from = Math.max(0, Arrays.mismatch(ours.toCharArray(), theirs.toCharArray()) - 40);
+    return Stream.of(ours, theirs)
+        .map(text -> text.substring(from, Math.min(text.length(), from + 140)).replace("\n", "\\n"))
+        .collect(Collectors.joining("  <ctl | kubectl>  ", "", "\n"));
+  }
+
+  @Override
+  public String toString() {
+    return line
+        + "\n"
+        + describe("ctl", ctl)
+        + describe("kubectl", kubectl)
+        + (sameOutput() ? "" : "  stdout: " + contrast(output(ctl), output(kubectl)))
+        + objectDifference();
+  }
+
+  private static String describe(String program, Outcome outcome) {
+    return "  %s: exit code %d, stderr %s, streams %s%n"
+        .formatted(program, outcome.code(), Json.writeText(outcome.err()), outcome.streams());
+  }
+}

@@ -1,0 +1,4 @@
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: app, namespace: other}}
+---
+{apiVersion: v1, kind: ConfigMap, metadata: {name: top}}
