@@ -19,6 +19,8 @@ final class CommandSpecBuilder {
   CommandSpecBuilder(Runnable command, String name, String description) {
     spec = CommandSpec.wrapWithoutInspection(command).name(name);
     spec.usageMessage().description(description);
+    // Picocli would replace a key or value such as @notes with the words of that file.
+    spec.parser().expandAtFiles(false);
   }
 
   CommandSpec spec() {

@@ -32,11 +32,26 @@ final class KvDeleteCommand extends AbstractKvCommand {
       throw KvCommandException.badArguments(
           "del command needs one argument as key and an optional argument as range_end");
     }
+    rejectMalformedFlags();
     var range = KvGetCommand.KeyRangeParser.of("del", arguments.get(), prefix.get(), fromKey.get());
     return DeleteRangeRequest.newBuilder()
         .setKey(range.key())
         .setRangeEnd(range.end())
         .setPrevKv(prevKv.get())
         .build();
+  }
+
+  /** Etcdctl rejects these. Picocli reads {@code -1} as a key, and {@code --prefix=} as false. */
+  private void rejectMalformedFlags() {
+    for (String word : spec().commandLine().getParseResult().originalArgs()) {
+      if (word.equals("--")) {
+        return;
+      }
+      if (word.matches("--(prefix|from-key|prev-kv)=")
+          || (word.matches("-.+") && arguments.get().contains(word))) {
+        throw KvCommandException.badArguments(
+            "invalid flag " + word + ": if it is a key, put -- before it");
+      }
+    }
   }
 }

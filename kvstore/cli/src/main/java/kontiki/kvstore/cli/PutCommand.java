@@ -35,7 +35,7 @@ final class PutCommand extends AbstractKvCommand {
     var printer = printer();
     // Read the password first, because it may precede the value on standard input.
     var _ = options().credentials();
-    var request = request(arguments.get().size() == 1 && !ignoreValue.get());
+    var request = request(true);
     printer.put(call(KVGrpc.getPutMethod(), request));
   }
 
@@ -58,8 +58,13 @@ final class PutCommand extends AbstractKvCommand {
             .setIgnoreLease(ignoreLease.get());
     if (arguments.get().size() == 2) {
       request.setValue(ByteString.copyFromUtf8(arguments.get().get(1)));
-    } else if (valueFromInput) {
-      request.setValue(ByteString.readFrom(in()));
+    } else if (!ignoreValue.get()) {
+      request.setValue(valueFromInput ? ByteString.readFrom(in()) : ByteString.EMPTY);
+      if (request.getValue().isEmpty()) {
+        throw KvCommandException.badArguments(
+            "put command needs 1 argument and input from stdin or 2 arguments: to store an empty"
+                + " value, pass \"\"");
+      }
     }
     return request.build();
   }

@@ -21,8 +21,7 @@ final class TxnReader {
       Pattern.compile(
           "(\\w+)\\s*\\(\\s*(\"(?:[^\"\\\\]|\\\\.)*\")\\s*\\)"
               + "\\s*(!=|[<=>])\\s*(\"(?:[^\"\\\\]|\\\\.)*\")");
-  private static final Pattern WORD =
-      Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*)\"|'([^']*)'|(\\S+)");
+  private static final Pattern WORD = Pattern.compile("\"((?:[^\"\\\\]|\\\\.)*)\"|'([^']*)'|\\S+");
 
   private final BufferedReader input;
   private final Consumer<String> prompt;
@@ -52,15 +51,24 @@ final class TxnReader {
   private List<String> readSection() throws IOException {
     var lines = new ArrayList<String>();
     while (true) {
-      String line = input.readLine();
-      if (line == null) {
-        throw invalidInput("EOF: a transaction needs three sections, each ended by an empty line");
-      }
+      String line = readLine();
       if (line.isBlank()) {
         return lines;
       }
       lines.add(line.strip());
     }
+  }
+
+  /** A line without a line feed may have been cut off, so the transaction must not run. */
+  private String readLine() throws IOException {
+    var line = new StringBuilder();
+    for (int c = input.read(); c != '\n'; c = input.read()) {
+      if (c < 0) {
+        throw invalidInput("EOF: a transaction needs three sections, each ended by an empty line");
+      }
+      line.append((char) c);
+    }
+    return line.toString();
   }
 
   static Compare parseComparison(String line) {
@@ -139,8 +147,12 @@ final class TxnReader {
     while (word.find()) {
       if (word.group(1) != null) {
         words.add(unquote(word.group()));
+      } else if (word.group(2) != null) {
+        words.add(word.group(2));
+      } else if (word.group().startsWith("\"") || word.group().startsWith("'")) {
+        throw invalidInput("a closing quote is missing: " + line);
       } else {
-        words.add(word.group(2) != null ? word.group(2) : word.group(3));
+        words.add(word.group());
       }
     }
     return words;

@@ -107,11 +107,8 @@ public final class RestoreCommand implements Callable<Integer> {
     InitialCluster cluster = member.cluster("https://localhost:2380", true);
     Member self = cluster.member(member.name);
     // Inherited from the parent command, which has a different default.
-    Path root =
-        spec.commandLine()
-            .getParseResult()
-            .matchedOptionValue("--data-dir", Path.of(member.name + ".etcd"));
-    requireEmpty(root);
+    Path given = spec.commandLine().getParseResult().matchedOptionValue("--data-dir", Path.of(""));
+    Path root = given.toString().isEmpty() ? Path.of(member.name + ".etcd") : given;
     Backup.Point point = restorePoint();
     SnapshotRestorer.Summary summary = restore(root, point, cluster.clusterId(), self.getID());
     PrintWriter out = spec.commandLine().getOut();
@@ -179,28 +176,35 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private SnapshotRestorer.Summary restore(
       Path root, Backup.@Nullable Point point, long clusterId, long memberId) throws IOException {
-    boolean succeeded = false;
+    boolean existed = Files.exists(root);
+    Files.createDirectories(root);
+    requireEmpty(root);
     try (DataDirectory directory = DataDirectory.open(root, member.name, clusterId, memberId)) {
-      Path engineDirectory = directory.member().resolve("db");
-      var options = new SnapshotRestorer.Options(keepRevision ? 0 : bump, !skipHashCheck);
-      SnapshotRestorer.Summary summary =
-          point == null
-              ? SnapshotRestorer.run(
-                  snapshot, revision == null ? Long.MAX_VALUE : revision, engineDirectory, options)
-              : SnapshotRestorer.run(point, engineDirectory, options);
-      succeeded = true;
-      return summary;
-    } finally {
-      if (!succeeded) {
-        DurableFiles.deleteTree(root);
+      boolean succeeded = false;
+      try {
+        Path engineDirectory = directory.member().resolve("db");
+        var options = new SnapshotRestorer.Options(keepRevision ? 0 : bump, !skipHashCheck);
+        SnapshotRestorer.Summary summary =
+            point == null
+                ? SnapshotRestorer.run(
+                    snapshot,
+                    revision == null ? Long.MAX_VALUE : revision,
+                    engineDirectory,
+                    options)
+                : SnapshotRestorer.run(point, engineDirectory, options);
+        succeeded = true;
+        return summary;
+      } finally {
+        // Only with the lock held: otherwise the files may be those of another process.
+        if (!succeeded) {
+          DurableFiles.deleteTree(directory.member());
+          DurableFiles.deleteTree(existed ? root.resolve("LOCK") : root);
+        }
       }
     }
   }
 
   private static void requireEmpty(Path root) throws IOException {
-    if (!Files.exists(root)) {
-      return;
-    }
     try (Stream<Path> content = Files.list(root)) {
       if (content.findAny().isPresent()) {
         throw new EtcdMemberStartException(

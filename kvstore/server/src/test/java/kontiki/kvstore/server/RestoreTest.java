@@ -149,6 +149,10 @@ class RestoreTest {
       }
       assertThat(restore(cluster, 1, file)).contains("does not match its checksum");
       assertThat(directory.resolve("m1")).doesNotExist();
+      Path volume = Files.createDirectory(directory.resolve("volume"));
+      Files.createSymbolicLink(directory.resolve("m1"), volume);
+      assertThat(restore(cluster, 1, file)).contains("does not match its checksum");
+      assertThat(directory.resolve("m1")).isSymbolicLink().isEmptyDirectory();
       Files.createDirectories(directory.resolve("m1/member"));
       assertThat(restore(cluster, 1, file)).contains("is not empty");
       assertThat(directory.resolve("m1/member")).isEmptyDirectory();

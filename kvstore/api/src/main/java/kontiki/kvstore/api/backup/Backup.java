@@ -37,7 +37,7 @@ public record Backup(Path directory) {
     }
     try (Stream<Path> files = Files.list(directory)) {
       return files
-          .filter(file -> file.getFileName().toString().matches("\\d{6,}-.*"))
+          .filter(file -> file.getFileName().toString().matches("\\d{6,}-\\d{8}T\\d{6}Z"))
           .sorted()
           .map(Chain::new)
           .toList();

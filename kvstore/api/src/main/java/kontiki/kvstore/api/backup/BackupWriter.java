@@ -68,6 +68,11 @@ public final class BackupWriter implements AutoCloseable {
    */
   public static BackupWriter open(Path directory, long segmentBytes) throws IOException {
     Files.createDirectories(directory, OwnerOnly.DIRECTORY);
+    List<Path> leftovers = leftovers(directory);
+    if (!leftovers.isEmpty() && !Files.exists(directory.resolve("lock"))) {
+      throw new BackupException(
+          "the backup would delete " + leftovers.getFirst() + ": use a directory of its own");
+    }
     FileChannel lock =
         FileChannel.open(
             directory.resolve("lock"),
@@ -79,7 +84,9 @@ public final class BackupWriter implements AutoCloseable {
       if (held == null) {
         throw new BackupException("another backup is writing to " + directory);
       }
-      writer.deleteLeftovers();
+      for (Path file : leftovers(directory)) {
+        delete(file);
+      }
       writer.resume();
       return writer;
     } catch (IOException e) {
@@ -92,14 +99,12 @@ public final class BackupWriter implements AutoCloseable {
     return directory.resolve(UNFINISHED);
   }
 
-  /** Deletes files that a crash left partly written or partly deleted. */
-  private void deleteLeftovers() throws IOException {
+  /** Returns the files that a crash left partly written or partly deleted. */
+  private static List<Path> leftovers(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.toList()) {
-        if (file.getFileName().toString().startsWith(UNFINISHED)) {
-          delete(file);
-        }
-      }
+      return files
+          .filter(file -> file.getFileName().toString().matches(UNFINISHED + "(-users|-\\d+)?"))
+          .toList();
     }
   }
 

@@ -91,7 +91,7 @@ public final class BackupCommand extends AbstractKvCommand {
   @Override
   public void execute() throws Exception {
     Path target = directory;
-    if (target == null) {
+    if (target == null || target.toString().isBlank()) {
       throw KvCommandException.badArguments("backup requires --dir DIR, the directory to write to");
     }
     if (keep < 1 || baseBytes < 1 || segmentBytes < 1 || baseEvery.toMillis() < 1) {

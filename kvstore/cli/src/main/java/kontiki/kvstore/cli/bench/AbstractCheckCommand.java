@@ -60,8 +60,8 @@ abstract class AbstractCheckCommand extends AbstractKvCommand {
       var keys = new BenchKeySpace(prefix(), prefix().length() + 1, 1, true);
       if (target.count(keys.prefix()) > 0) {
         throw KvCommandException.invalidInput(
-            "prefix \"%s\" has keys. Delete with 'kontiki kv del --prefix %s' first"
-                .formatted(prefix(), prefix()));
+            "prefix \"%s\" has keys, which the check would delete: choose another --prefix"
+                .formatted(prefix()));
       }
       try {
         result = check(target, model, progress);
