@@ -53,6 +53,7 @@ final class PkiRotateCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SET",
       converter = PkiCliFormats.SetConverter.class,
+      completionCandidates = PkiCliFormats.SetNames.class,
       description = "The set, as shown by 'kontiki pki list'.")
   private CertificateSet set = CertificateSet.STORE_PEER;
 

@@ -5,10 +5,11 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.internal.files.CertificateNames;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
@@ -34,12 +35,23 @@ public final class PkiCliFormats {
       return CertificateNames.parseSet(text)
           .orElseThrow(() ->
               new TypeConversionException(
-                  "'"
-                      + text
-                      + "' is not one of "
-                      + Arrays.stream(CertificateSet.values())
-                          .map(CertificateSet::directory)
-                          .collect(Collectors.joining(", "))));
+                  "'" + text + "' is not one of " + String.join(", ", new SetNames())));
+    }
+  }
+
+  /** The names that {@link SetConverter} accepts. */
+  public static final class SetNames implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return Arrays.stream(CertificateSet.values()).map(CertificateSet::directory).iterator();
+    }
+  }
+
+  /** The names that {@link UseConverter} accepts. */
+  static final class UseNames implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return List.of("client", "server", "peer").iterator();
     }
   }
 

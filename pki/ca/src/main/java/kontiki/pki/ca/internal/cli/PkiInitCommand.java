@@ -15,6 +15,7 @@ import kontiki.pki.ca.internal.inspect.PkiVerifier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -25,8 +26,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Create the five CAs, and the certificates and keys of a cluster.",
-      "Valid certificates are kept. A certificate that has expired or lacks a SAN is reissued. An"
-          + " existing CA is never replaced."
+      "Valid certificates are kept. A certificate that has expired or lacks a SAN is reissued with"
+          + " only the SANs given. An existing CA is never replaced."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -76,6 +77,14 @@ public final class PkiInitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    // An existing certificate would be reissued with the blank SAN instead of its present ones.
+    for (OptionSpec option : spec.options()) {
+      if (option.stringValues().stream().anyMatch(String::isBlank)) {
+        throw new ParameterException(
+            spec.commandLine(),
+            option.longestName() + " must not be empty: give a value or omit it");
+      }
+    }
     ClusterPlan plan =
         new ClusterPlan(
             parse(members, ClusterPlan.Member::new),

@@ -57,6 +57,7 @@ public final class PkiIssueCommand implements Callable<Integer> {
       index = "0",
       paramLabel = "SET",
       converter = PkiCliFormats.SetConverter.class,
+      completionCandidates = PkiCliFormats.SetNames.class,
       description = "The set whose CA signs, as shown by 'kontiki pki list'.")
   private CertificateSet set = CertificateSet.API_SERVER;
 
@@ -84,6 +85,7 @@ public final class PkiIssueCommand implements Callable<Integer> {
       names = "--use",
       paramLabel = "USE",
       converter = PkiCliFormats.UseConverter.class,
+      completionCandidates = PkiCliFormats.UseNames.class,
       description =
           "client, server or peer (both). Default: client without --san; with --san, peer in the"
               + " sets store-peer and node, otherwise server.")

@@ -64,6 +64,10 @@ public final class PkiRenewCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "--all cannot be combined with certificate names");
     }
+    if (validity != null && validity.isZero()) {
+      throw new ParameterException(
+          spec.commandLine(), "--life must not be zero: the certificates would expire at once");
+    }
     Renewal renewal = new Renewal(PkiDirectory.open(dirOption.path()), InstantSource.system());
     List<Renewal.Leaf> leaves =
         names.length > 0

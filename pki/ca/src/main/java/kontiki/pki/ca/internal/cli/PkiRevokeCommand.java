@@ -24,6 +24,7 @@ import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.inspect.TrustedCaSets;
 import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.SubjectIdentity;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -68,7 +69,7 @@ public final class PkiRevokeCommand implements Callable<Integer> {
       names = "--serial",
       paramLabel = "HEX",
       description = "Serial number of a certificate in the set.")
-  private String serial = "";
+  private @Nullable String serial;
 
   /** A certificate to revoke. */
   private record Target(CertificateSet set, BigInteger serial, String name) {
@@ -84,8 +85,8 @@ public final class PkiRevokeCommand implements Callable<Integer> {
     PkiDirectory directory = PkiDirectory.open(dirOption.path());
     List<Target> targets = new ArrayList<>();
     List<Renewal.Leaf> clusterLeaves = new ArrayList<>();
-    if (!serial.isEmpty()) {
-      targets.add(targetBySerial());
+    if (serial != null) {
+      targets.add(targetBySerial(serial));
     } else {
       for (String argument : arguments) {
         addTargets(argument, directory, now, targets, clusterLeaves);
@@ -103,7 +104,7 @@ public final class PkiRevokeCommand implements Callable<Integer> {
     return 0;
   }
 
-  private Target targetBySerial() {
+  private Target targetBySerial(String serial) {
     Optional<CertificateSet> set = CertificateNames.parseSet(arguments.getFirst());
     if (arguments.size() != 1 || set.isEmpty() || !serial.matches("[0-9a-fA-F]{1,40}")) {
       throw new ParameterException(

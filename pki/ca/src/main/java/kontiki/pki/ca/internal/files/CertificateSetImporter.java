@@ -68,6 +68,10 @@ public final class CertificateSetImporter {
               + caFile.getParent()
               + " away to recreate the set");
     }
+    if (Files.exists(caFile) && caStore.bundle(set).size() > 1) {
+      reject(
+          "the set trusts a second CA, which the import would remove: finish the rotation first");
+    }
     if (key == null && Files.exists(directory.authorityKey(set))) {
       reject(
           "the CA key is on this host: move "
