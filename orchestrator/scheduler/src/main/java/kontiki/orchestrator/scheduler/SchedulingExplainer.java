@@ -230,7 +230,7 @@ public final class SchedulingExplainer {
 
   private static String amount(String resource, long amount) {
     if (resource.equals("cpu")) {
-      return amount + "m";
+      return amount % 1000 == 0 ? Long.toString(amount / 1000) : amount + "m";
     }
     // Device names have a domain prefix; all other resources are measured in bytes.
     return resource.contains("/") ? Long.toString(amount) : (amount >> 20) + " MiB";

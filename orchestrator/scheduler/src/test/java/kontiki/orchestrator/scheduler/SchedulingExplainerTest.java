@@ -89,8 +89,8 @@ class SchedulingExplainerTest {
         .satisfiesExactly(
             room ->
                 assertThat(room)
-                    .startsWith("NodeResourcesFit: the pod requests 2000m of cpu")
-                    .contains("more than 4000m free"),
+                    .startsWith("NodeResourcesFit: the pod requests 2 of cpu")
+                    .contains("more than 4 free"),
             open -> assertThat(open).contains("kubectl uncordon"));
   }
 
