@@ -1,5 +1,6 @@
 package kontiki.node.host;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -85,8 +86,9 @@ public final class CommandTable {
     }
   }
 
-  private static final String CLUSTER = "Local cluster";
+  private static final String CLUSTER = "Single-host cluster";
   private static final String MACHINES = "Multi-node cluster";
+  private static final String OPERATIONS = "Operating either kind of cluster";
   private static final String TOOLS = "Tools";
   private static final String COMPONENTS = "Individual components (started by 'up')";
 
@@ -95,49 +97,9 @@ public final class CommandTable {
           new Entry(CLUSTER, "up", "Start a cluster.", "kontiki.node.host.command.UpCommand"),
           new Entry(
               CLUSTER,
-              "status",
-              "Show the status of each component.",
-              "kontiki.node.host.command.StatusCommand"),
-          new Entry(
-              CLUSTER,
-              "doctor",
-              "Check the host and the cluster, and suggest fixes.",
-              "kontiki.node.host.command.DoctorCommand"),
-          new Entry(
-              CLUSTER,
               "down",
               "Stop the cluster and delete its data.",
               "kontiki.node.host.command.DownCommand"),
-          new Entry(
-              CLUSTER,
-              "image",
-              "Load, list and remove images.",
-              "kontiki.node.host.command.ImageCommand"),
-          new Entry(
-              CLUSTER,
-              "registry",
-              "Set mirrors, CAs, credentials and a proxy for pulls.",
-              "kontiki.node.host.command.RegistryCommand"),
-          new Entry(
-              CLUSTER,
-              "backup",
-              "Back up the cluster to a file, or restore it.",
-              "kontiki.node.host.command.BackupCommand"),
-          new Entry(
-              CLUSTER,
-              "migrate",
-              "Take over a kubeadm cluster.",
-              "kontiki.node.host.migrate.MigrateCommand"),
-          new Entry(
-              CLUSTER,
-              "secrets",
-              "Show and rotate the encryption key for Secrets.",
-              "kontiki.node.host.command.SecretsCommand"),
-          new Entry(
-              CLUSTER,
-              "upgrade",
-              "Restart the components on the installed version.",
-              "kontiki.node.host.command.UpgradeCommand"),
           new Entry(
               MACHINES,
               "init",
@@ -164,9 +126,49 @@ public final class CommandTable {
               "Undo 'init' or 'join' on this host.",
               "kontiki.node.host.kubeadm.ResetCommand"),
           new Entry(
+              MACHINES,
+              "migrate",
+              "Take over a kubeadm cluster.",
+              "kontiki.node.host.migrate.MigrateCommand"),
+          new Entry(
+              OPERATIONS,
+              "status",
+              "Show the status of each component.",
+              "kontiki.node.host.command.StatusCommand"),
+          new Entry(
+              OPERATIONS,
+              "doctor",
+              "Check the host and the cluster, and suggest fixes.",
+              "kontiki.node.host.command.DoctorCommand"),
+          new Entry(
+              OPERATIONS,
+              "image",
+              "Load, list and remove images.",
+              "kontiki.node.host.command.ImageCommand"),
+          new Entry(
+              OPERATIONS,
+              "registry",
+              "Set mirrors, CAs, credentials and a proxy for pulls.",
+              "kontiki.node.host.command.RegistryCommand"),
+          new Entry(
+              OPERATIONS,
+              "backup",
+              "Back up the cluster to a file, or restore it.",
+              "kontiki.node.host.command.BackupCommand"),
+          new Entry(
+              OPERATIONS,
+              "secrets",
+              "Show and rotate the encryption key for Secrets.",
+              "kontiki.node.host.command.SecretsCommand"),
+          new Entry(
+              OPERATIONS,
+              "upgrade",
+              "Restart the components on the installed version.",
+              "kontiki.node.host.command.UpgradeCommand"),
+          new Entry(
               TOOLS,
               "ctl",
-              "Work with the cluster's objects.",
+              "Work with the cluster's objects, as with kubectl.",
               "kontiki.orchestrator.cli.CtlCommand"),
           new Entry(
               TOOLS,
@@ -183,7 +185,11 @@ public final class CommandTable {
               "federation",
               "Roll out manifests to several clusters.",
               "kontiki.orchestrator.federation.FederationCommand"),
-          new Entry(TOOLS, "kv", "Work with the key-value store.", "kontiki.kvstore.cli.KvCommand"),
+          new Entry(
+              TOOLS,
+              "kv",
+              "Work with the datastore, as with etcdctl.",
+              "kontiki.kvstore.cli.KvCommand"),
           new Entry(TOOLS, "pki", "Create and verify certificates.", "kontiki.pki.ca.PkiCommand"),
           new Entry(
               TOOLS,
@@ -268,15 +274,15 @@ public final class CommandTable {
     return ENTRIES.stream().filter(row -> row.name().equals(name)).findFirst();
   }
 
-  /** Returns the command name with the smallest edit distance, if that is at most 2. */
-  static Optional<String> closestName(String name) {
+  /** Returns the candidate with the smallest edit distance, if that is at most 2. */
+  static Optional<String> closest(String name, Collection<String> candidates) {
     String best = "";
     int bestDistance = 3;
-    for (Entry row : ENTRIES) {
-      int distance = editDistance(name, row.name());
+    for (String candidate : candidates) {
+      int distance = editDistance(name, candidate);
       if (distance < bestDistance) {
         bestDistance = distance;
-        best = row.name();
+        best = candidate;
       }
     }
     return best.isEmpty() ? Optional.empty() : Optional.of(best);
@@ -305,7 +311,7 @@ public final class CommandTable {
       return help.commandList();
     }
     StringBuilder text = new StringBuilder();
-    for (String group : List.of(CLUSTER, MACHINES, TOOLS, COMPONENTS)) {
+    for (String group : List.of(CLUSTER, MACHINES, OPERATIONS, TOOLS, COMPONENTS)) {
       text.append('\n').append(group).append(":\n");
       for (Entry row : ENTRIES) {
         if (row.group().equals(group)) {
@@ -323,7 +329,7 @@ public final class CommandTable {
               ./kontiki status
               sudo ./kontiki down
 
-            'kontiki COMMAND --help' shows a command's options and examples.
+            'kontiki help COMMAND' shows a command's options and examples.
             """
                 .replace("./kontiki", ProgramName.NAME))
         .toString();

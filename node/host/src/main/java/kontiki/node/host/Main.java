@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,8 +42,7 @@ public final class Main implements Runnable {
 
   private Main() {
     spec.usageMessage()
-        .description(
-            "An etcd-compatible, Raft-replicated key-value store, and a Kubernetes on top of it.")
+        .description("A Kubernetes distribution with its own etcd-compatible datastore.")
         .synopsisSubcommandLabel("COMMAND");
     spec.addOption(
         option("Show this help message and exit.", "-h", "--help").usageHelp(true).build());
@@ -93,10 +93,21 @@ public final class Main implements Runnable {
   public static int run(PrintWriter rawOut, PrintWriter rawErr, String... args) {
     PrintWriter out = TerminalWriter.over(rawOut);
     PrintWriter err = TerminalWriter.over(rawErr);
-    // Accepts "version" as a command, like kubectl, kubeadm and etcdctl.
-    String[] arguments = List.of(args).equals(List.of("version")) ? VERSION : args;
+    if (args.length > 1 && args[0].equals(CompletionCommand.REQUEST)) {
+      CompletionCommand.respond(List.of(args).subList(1, args.length), out);
+      return 0;
+    }
+    String[] arguments = withCommandsAsOptions(List.of(args));
     Optional<CommandTable.Entry> named = findCommand(arguments);
+    if (named.isEmpty()
+        && commandName(arguments).isPresent()
+        && !arguments[0].matches("-[hV]|--help|--version")) {
+      String message = UsageErrorFormatter.unknownCommand(commandName(arguments).get());
+      return reportUsageError(err, message, "kontiki");
+    }
     CommandLine line = newCommandLine();
+    // Picocli would replace a key, name or value such as @notes with the words of that file.
+    line.setExpandAtFiles(named.filter(CommandTable.Entry::isLongRunning).isPresent());
     try {
       if (named.isPresent()) {
         named.get().addTo(line, arguments);
@@ -123,10 +134,30 @@ public final class Main implements Runnable {
     return line.execute(arguments);
   }
 
+  /** Accepts "version" and "help" as commands, like kubectl, kubeadm and etcdctl. */
+  private static String[] withCommandsAsOptions(List<String> arguments) {
+    if (arguments.equals(List.of("version"))) {
+      return VERSION;
+    }
+    List<String> words = new ArrayList<>(withoutHelpCommand(arguments));
+    if (words.size() < arguments.size() && !words.contains("--help")) {
+      words.add("--help");
+    }
+    return words.toArray(String[]::new);
+  }
+
+  static List<String> withoutHelpCommand(List<String> arguments) {
+    return arguments.indexOf("help") == 0 ? arguments.subList(1, arguments.size()) : arguments;
+  }
+
   static Optional<CommandTable.Entry> findCommand(String... arguments) {
+    return commandName(arguments).flatMap(CommandTable::find);
+  }
+
+  private static Optional<String> commandName(String... arguments) {
     for (String argument : arguments) {
       if (!argument.startsWith("-")) {
-        return CommandTable.find(argument);
+        return Optional.of(argument);
       }
     }
     return Optional.empty();
@@ -147,27 +178,13 @@ public final class Main implements Runnable {
 
   private static int handleUsageError(ParameterException failure, String[] arguments) {
     CommandLine line = failure.getCommandLine();
-    String name = line.getCommandSpec().qualifiedName();
-    String message = ErrorFormatter.text(failure);
-    if (line.getCommandSpec().userObject() instanceof Main && arguments.length > 0) {
-      message = unknownCommand(message, arguments);
-    }
-    line.getErr().println("error: " + message + " (see '" + name + " --help')");
-    return USAGE_ERROR;
+    return reportUsageError(
+        line.getErr(), UsageErrorFormatter.text(failure), line.getCommandSpec().qualifiedName());
   }
 
-  private static String unknownCommand(String message, String... arguments) {
-    for (String argument : arguments) {
-      if (!argument.startsWith("-") && CommandTable.find(argument).isEmpty()) {
-        return "unknown command '"
-            + argument
-            + "'"
-            + CommandTable.closestName(argument)
-                .map(name -> "; did you mean '" + name + "'?")
-                .orElse("");
-      }
-    }
-    return message;
+  private static int reportUsageError(PrintWriter err, String message, String command) {
+    err.println("error: " + message + " (see '" + command + " --help')");
+    return USAGE_ERROR;
   }
 
   /** Prints the help when no command is given. */

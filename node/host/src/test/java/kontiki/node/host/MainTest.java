@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MainTest {
@@ -32,7 +33,7 @@ class MainTest {
     assertThat(out.toString())
         .contains("Usage: kontiki")
         .contains("  up           Start a cluster.")
-        .contains("  kv           Work with the key-value store.")
+        .contains("  kv           Work with the datastore, as with etcdctl.")
         .contains("sudo ./kontiki up --nodes 2")
         .doesNotContain("supervise");
   }
@@ -40,7 +41,7 @@ class MainTest {
   @Test
   void showsHelpWithoutCommand() {
     assertThat(run()).isZero();
-    assertThat(out.toString()).contains("Local cluster:");
+    assertThat(out.toString()).contains("Single-host cluster:");
   }
 
   @ParameterizedTest
@@ -57,6 +58,37 @@ class MainTest {
     assertThat(err.toString())
         .isEqualToIgnoringNewLines(
             "error: unknown command 'staus'; did you mean 'status'? (see 'kontiki --help')");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "up", "ctl get", "kv lease revoke"})
+  void helpIsAlsoACommand(String command) {
+    assertThat(run(("help " + command).split(" "))).isZero();
+    assertThat(out.toString()).startsWith("Usage: kontiki " + command);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          kubectl get pods        | did you mean 'ctl'?
+          get pods                | did you mean 'ctl get'?
+          put a b                 | did you mean 'kv put'?
+          help staus              | did you mean 'status'?
+          pki lst                 | unknown command 'lst'; did you mean 'list'?
+          status now              | unexpected argument 'now'
+          pki issue API_SERVER x  | invalid value for SET: 'API_SERVER' is not one of store-peer,
+          pki list --name docs    | select a cluster with --dir /var/lib/kontiki-clusters/NAME/pki
+          kv get a --name=docs    | select a cluster with --data-dir /var/lib/kontiki-clusters/NAME
+          ctl get pods --name a   | select a cluster with --context kontiki-NAME
+          status --cluster docs   | select a cluster with --name NAME
+          completion @/dev/null   | '@/dev/null' is not one of bash, zsh, fish
+          """)
+  void usageErrorsSayWhatToDo(String line, String message) {
+    assertThat(run(line.split(" "))).isEqualTo(2);
+    assertThat(err.toString()).contains(message).hasLineCount(1);
   }
 
   @Test

@@ -62,7 +62,7 @@ public final class StatusCommand extends HostCommand {
   private static final String DEAD = "dead";
 
   /** A row of the status table. */
-  private record Row(
+  record Row(
       String name,
       String state,
       String pid,
@@ -237,15 +237,20 @@ public final class StatusCommand extends HostCommand {
         : seconds / 86_400 + "d" + seconds % 86_400 / 3600 + "h";
   }
 
-  private void print(List<Row> rows) {
-    PrintWriter out = out();
-    String format = "%-16s %-11s %-8s %-8s %-8s %s";
+  static void printTable(List<Row> rows, PrintWriter out) {
+    int width = rows.stream().mapToInt(row -> row.name().length()).reduce(16, Math::max);
+    String format = "%-" + width + "s %-11s %-8s %-8s %-8s %s";
     out.println(format.formatted("COMPONENT", "STATE", "PID", "UPTIME", "RESTARTS", "LOG"));
     for (Row row : rows) {
       out.println(
           format.formatted(
               row.name(), row.state(), row.pid(), row.uptime(), row.restarts(), row.log()));
     }
+  }
+
+  private void print(List<Row> rows) {
+    PrintWriter out = out();
+    printTable(rows, out);
     rows.stream().filter(row -> !row.isHealthy()).forEach(row -> explain(row, out));
     printRestarts(rows, out);
   }

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import kontiki.kvstore.server.EtcdCommand;
 import kontiki.kvstore.server.EtcdFlagCheck;
 import kontiki.kvstore.server.EtcdMemberStartException;
+import kontiki.node.host.UsageErrorFormatter;
 import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.flags.KubernetesFlagPreprocessor;
@@ -93,7 +94,9 @@ public final class ComponentFlagValidator {
           "there is no flag %s: '%s %s --help' lists them"
               .formatted(name, ProgramName.NAME, component.commandName()),
           unknown);
-    } catch (ParameterException | EtcdMemberStartException | IOException invalid) {
+    } catch (ParameterException invalid) {
+      throw new IllegalArgumentException(UsageErrorFormatter.text(invalid), invalid);
+    } catch (EtcdMemberStartException | IOException invalid) {
       throw new IllegalArgumentException(invalid.getMessage(), invalid);
     }
   }
