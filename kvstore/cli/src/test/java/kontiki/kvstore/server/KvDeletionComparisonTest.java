@@ -22,6 +22,7 @@ import kontiki.pki.ca.CertificateSet;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -106,9 +107,25 @@ class KvDeletionComparisonTest {
   }
 
   @Test
+  void wordsAreReadAsEtcdctlReadsThem() throws IOException {
+    compareKeys(
+        """
+        del|a|--prefix=
+        del|-1|b
+        del|@FILE
+        put|a
+        put|a|@@v
+        txn<;del "a b;;;
+        txn<;del @FILE;;;
+        txn<;put a;;;
+        txn<;del a;;\s
+        """);
+  }
+
+  @Test
+  @Tag("long")
   void keys() throws IOException {
-    Path words = Files.writeString(directory.resolve("words"), "a z");
-    compare(
+    compareKeys(
         """
         del
         del|
@@ -132,28 +149,23 @@ class KvDeletionComparisonTest {
         del||a|--prefix
         del|a||--from-key
         del|a|--prefix|--prefix
-        del|a|--prefix=
         del|a|--prefix=false
         del|a|--prefix|false
         del|a|--prefix|--prefix=false
         del|a|--prefx
         del|--prefx|b
         del|-x|b
-        del|-1|b
         del|-|b
         del|a|--range
         del|a|--prefix|--endpoints=
         del|a|--prefix|--endpoints=,
         del|a|--prefix|-w|
         del|a|--prefix|-w|table
-        del|@FILE
-        put|a
         put|a<new
         put|a|
         put||v
         put|a|b|c
         put|a|@FILE
-        put|a|@@v
         put|a|${sys:user.name}
         put|a|v|--lease=
         put|a|v|--ignore-value
@@ -162,20 +174,16 @@ class KvDeletionComparisonTest {
         txn<;del --prefix;;;
         txn<;del a --prefix --from-key;;;
         txn<;del a b c;;;
-        txn<;del "a b;;;
         txn<;del 'a b;;;
         txn<;del "a"z;;;
         txn<;del a\\ z;;;
         txn<;del -1 b;;;
-        txn<;del @FILE;;;
-        txn<;put a;;;
         txn<;put a "v;;;
         txn<;put a @FILE;;;
         txn<;del a;del a;;;
         txn<;del a;put a v;;;
         txn<;del a;
         txn<;del a;;
-        txn<;del a;;\s
         txn<del a;;;
         txn< ;del a;;;
         txn<value("") = "";;del a;;
@@ -183,8 +191,22 @@ class KvDeletionComparisonTest {
         txn<value("b") != "";del a;;;
         txn<mod("a") > "";del a;;;
         txn|a<;del a;;;
-        """
-            .replace("FILE", words.toString()),
+        make-mirror
+        make-mirror|
+        make-mirror|\s
+        make-mirror|127.0.0.1:1|127.0.0.1:1
+        make-mirror|127.0.0.1:1|--dest-prefix=x|--no-dest-prefix
+        check|perf|--prefix=
+        check|datascale|--prefix=a
+        bench|put|--prefix=|--yes
+        bench|put|--prefix=a
+        """);
+  }
+
+  private static void compareKeys(String table) throws IOException {
+    Path words = Files.writeString(directory.resolve("words"), "a z");
+    compare(
+        table.replace("FILE", words.toString()),
         client -> {
           var _ = client.run("del||--prefix");
           var _ = client.run("txn<;put a 1;put ab 2;put b 3;put \" \" 4;put 0 5;;;");
@@ -229,6 +251,7 @@ class KvDeletionComparisonTest {
   }
 
   @Test
+  @Tag("long")
   void leasesHistoryAndMembers() throws IOException {
     compare(
         """
@@ -263,6 +286,7 @@ class KvDeletionComparisonTest {
   }
 
   @Test
+  @Tag("long")
   void usersAndRoles() throws IOException {
     compare(
         """

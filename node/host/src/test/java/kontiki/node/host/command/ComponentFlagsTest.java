@@ -137,7 +137,7 @@ class ComponentFlagsTest {
           --apiserver-arg=token-auth-file=/no/such        | there is no file /no/such
           --apiserver-arg=authorization-mode=Open         | is not one of Node, RBAC
           --etcd-arg=no-such=1                            | unknown flag --no-such
-          --controllers-arg=concurrent-syncs=many         | is not an int
+          --controllers-arg=concurrent-syncs=many         | is not a whole number
           --scheduler-arg=config=/no/such                 | there is no file
           --kubelet-arg=eviction-hard=memory              | expected NAME<VALUE
           --proxy-arg=@/etc/passwd                        | use NAME=VALUE
