@@ -42,7 +42,7 @@ public final class CompletionCommand implements Callable<Integer> {
   /** The hidden command that the scripts run. */
   static final String REQUEST = "__complete";
 
-  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
 
   /** The supported shells. */
   enum Shell {

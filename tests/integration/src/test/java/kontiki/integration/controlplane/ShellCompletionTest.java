@@ -149,7 +149,7 @@ class ShellCompletionTest {
           .write(file);
       long start = System.nanoTime();
       assertThat(complete("ctl --kubeconfig " + file + " get ")).isEmpty();
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(9));
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
     }
   }
 
