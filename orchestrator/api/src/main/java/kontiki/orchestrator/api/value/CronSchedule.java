@@ -29,6 +29,18 @@ public final class CronSchedule {
           "@daily", "0 0 * * *",
           "@midnight", "0 0 * * *",
           "@hourly", "0 * * * *");
+
+  /** The names of the IANA database that the JDK omits. The sign of an Etc zone is inverted. */
+  private static final Map<String, String> ZONE_ALIASES =
+      Map.of(
+          "EST", "Etc/GMT+5",
+          "MST", "Etc/GMT+7",
+          "HST", "Etc/GMT+10",
+          "ROC", "Asia/Taipei",
+          "GMT+0", "Etc/GMT",
+          "GMT-0", "Etc/GMT",
+          "Factory", "Etc/GMT");
+
   private static final int[] MIN_VALUES = {0, 0, 1, 1, 0};
   private static final int[] MAX_VALUES = {59, 23, 31, 12, 6};
   private static final List<String> MONTHS =
@@ -81,7 +93,18 @@ public final class CronSchedule {
       return "timeZone must be an explicit time zone as defined in"
           + " https://www.iana.org/time-zones";
     }
-    return ZoneId.getAvailableZoneIds().contains(zone) ? null : "unknown time zone " + zone;
+    // The JDK adds the SystemV zones, which the IANA database does not have.
+    return zone(zone).isPresent() && !zone.startsWith("SystemV/")
+        ? null
+        : "unknown time zone " + zone;
+  }
+
+  /** Returns the time zone with this name in the IANA database or in the JDK's list. */
+  public static Optional<ZoneId> zone(String name) {
+    String id = ZONE_ALIASES.getOrDefault(name, name);
+    return ZoneId.getAvailableZoneIds().contains(id)
+        ? Optional.of(ZoneId.of(id))
+        : Optional.empty();
   }
 
   private @Nullable String read(String schedule) {

@@ -47,10 +47,25 @@ class CronScheduleTest {
     "'',timeZone must be nil or non-empty string",
     "local,timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones",
     "Europe/Atlantis,unknown time zone Europe/Atlantis",
+    "PST,unknown time zone PST",
+    "GMT+1,unknown time zone GMT+1",
+    "SystemV/EST5,unknown time zone SystemV/EST5",
     "+02:00,unknown time zone +02:00"
   })
   void validatesTimeZoneNames(String zone, String problem) {
     assertThat(CronSchedule.zoneProblem(zone)).isEqualTo(problem);
+  }
+
+  /** The offsets are those that Go's time.LoadLocation gives in July. */
+  @ParameterizedTest
+  @CsvSource({"EST,-5", "MST,-7", "HST,-10", "ROC,8", "GMT+0,0", "GMT-0,0", "Factory,0"})
+  void knowsTheIanaNamesThatTheJdkOmits(String name, int hours) {
+    assertThat(CronSchedule.zoneProblem(name)).isNull();
+    assertThat(
+            Instant.parse("2027-07-01T00:00:00Z")
+                .atZone(CronSchedule.zone(name).orElseThrow())
+                .getOffset())
+        .isEqualTo(ZoneOffset.ofHours(hours));
   }
 
   @Test

@@ -13,8 +13,8 @@ record ZonedCronSchedule(CronSchedule schedule, ZoneId zone) {
   /** Returns a warning if the time zone or schedule is invalid. No Job starts until it is fixed. */
   static Optional<PendingEvent> validate(CronJobSpec spec) {
     String name = spec.getTimeZone();
-    String error = name == null ? null : CronSchedule.zoneProblem(name);
-    if (error != null) {
+    if (name != null && CronSchedule.zone(name).isEmpty()) {
+      String error = CronSchedule.zoneProblem(name);
       return Optional.of(
           PendingEvent.warning(
               "UnknownTimeZone", "invalid timeZone: \"%s\": %s".formatted(name, error)));
@@ -28,7 +28,8 @@ record ZonedCronSchedule(CronSchedule schedule, ZoneId zone) {
   static ZonedCronSchedule of(CronJobSpec spec) {
     String name = spec.getTimeZone();
     return new ZonedCronSchedule(
-        CronSchedule.parse(spec.getSchedule()), name == null ? ZoneOffset.UTC : ZoneId.of(name));
+        CronSchedule.parse(spec.getSchedule()),
+        name == null ? ZoneOffset.UTC : CronSchedule.zone(name).orElseThrow());
   }
 
   Optional<Instant> next(Instant after) {
