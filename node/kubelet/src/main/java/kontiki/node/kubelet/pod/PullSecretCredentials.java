@@ -1,12 +1,14 @@
 package kontiki.node.kubelet.pod;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -128,29 +130,38 @@ public final class PullSecretCredentials implements ImagePullManager.Credentials
     }
   }
 
-  /** Parses the entries of a Secret. */
+  /**
+   * Parses the entries of a Secret as leniently as Go's decoders do in Kubernetes
+   * (pkg/credentialprovider): field names may have any case, invalid UTF-8 is replaced, and base64
+   * may have line breaks.
+   */
   private static List<Entry> read(Map<String, String> data) {
     List<Entry> entries = new ArrayList<>();
-    Object auths = null;
+    List<?> sections = List.of();
     if (data.get(DOCKER_CONFIG_JSON_KEY) != null) {
-      auths = json(data.get(DOCKER_CONFIG_JSON_KEY)).get("auths");
+      sections = valuesOf(json(data.get(DOCKER_CONFIG_JSON_KEY)), "auths");
     } else if (data.get(DOCKER_CFG_KEY) != null) {
-      auths = json(data.get(DOCKER_CFG_KEY));
+      sections = List.of(json(data.get(DOCKER_CFG_KEY)));
     }
-    if (auths instanceof Map<?, ?> registries) {
-      registries.forEach((name, fields) -> {
-        if (fields instanceof Map<?, ?> values) {
-          entries.add(new Entry(RegistryPattern.of(String.valueOf(name)), auth(values)));
-        }
-      });
+    Map<Object, Object> registries = new LinkedHashMap<>();
+    for (Object section : sections) {
+      if (section instanceof Map<?, ?> more) {
+        registries.putAll(more);
+      }
     }
+    registries.forEach((name, fields) -> {
+      if (fields instanceof Map<?, ?> values) {
+        entries.add(new Entry(RegistryPattern.of(String.valueOf(name)), auth(values)));
+      }
+    });
     return entries;
   }
 
   private static Map<?, ?> json(String base64) {
     byte[] text = Base64.getDecoder().decode(base64);
     if (text.length <= MAX_CONFIG_BYTES
-        && Json.read(text, Object.class) instanceof Map<?, ?> object) {
+        && Json.read(new String(text, UTF_8).getBytes(UTF_8), Object.class)
+            instanceof Map<?, ?> object) {
       return object;
     }
     throw new IllegalArgumentException("too large or not a JSON object");
@@ -158,13 +169,28 @@ public final class PullSecretCredentials implements ImagePullManager.Credentials
 
   private static AuthConfig auth(Map<?, ?> fields) {
     AuthConfig.Builder auth = AuthConfig.newBuilder();
-    if (fields.get("auth") instanceof String encoded && !encoded.isEmpty()) {
+    String encoded = field(fields, "auth");
+    if (!encoded.isEmpty()) {
       String[] parts =
-          new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8).split(":", 2);
+          new String(Base64.getDecoder().decode(encoded.replaceAll("[\r\n]", "")), UTF_8)
+              .split(":", 2);
       return auth.setUsername(parts[0]).setPassword(parts.length > 1 ? parts[1] : "").build();
     }
-    return auth.setUsername(Objects.toString(fields.get("username"), ""))
-        .setPassword(Objects.toString(fields.get("password"), ""))
+    return auth.setUsername(field(fields, "username"))
+        .setPassword(field(fields, "password"))
         .build();
+  }
+
+  private static String field(Map<?, ?> object, String name) {
+    List<?> values = valuesOf(object, name);
+    return values.isEmpty() ? "" : values.getLast().toString();
+  }
+
+  private static List<?> valuesOf(Map<?, ?> object, String name) {
+    return object.entrySet().stream()
+        .filter(field -> name.equalsIgnoreCase(String.valueOf(field.getKey())))
+        .map(Map.Entry::getValue)
+        .filter(Objects::nonNull)
+        .toList();
   }
 }

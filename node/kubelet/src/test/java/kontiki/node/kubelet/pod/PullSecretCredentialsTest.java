@@ -33,6 +33,8 @@ import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class PullSecretCredentialsTest {
@@ -54,8 +56,9 @@ class PullSecretCredentialsTest {
         (pod, container, kind, reason, message) -> events.add(reason + ": " + message));
   }
 
+  /** A character outside ASCII becomes invalid UTF-8. */
   private static String base64(String text) {
-    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   private void create(String name, String key, String json) {
@@ -104,6 +107,27 @@ class PullSecretCredentialsTest {
         .extracting(auth -> auth.getUsername() + " " + auth.getPassword())
         .containsExactly("team 3", "old a:b", "any 1");
     assertThat(secrets().of(naming(), IMAGE)).isEmpty();
+  }
+
+  /** Go's decoders, which Kubernetes uses, read the same login from each of these. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'auths': {'registry.example': {'auth': 'dTpw\\ncA==\\n'}}}",
+        "{'auths': {'registry.example': {'auth': 'dTpw\\r\\ncA=\\r\\n='}}}",
+        "{'auths': {'registry.example': {'Auth': 'dTpwcA'}}}",
+        "{'AUTHS': {'registry.example': {'UserName': 'u', 'PASSWORD': 'pp'}}}",
+        "{'auths': {'registry.example': {'auth': 'dTpwcA=='}}, 'Auths': {'other.example': {}}}",
+        "{'auths': {'registry.example': {'username': 'x', 'Username': 'u', 'password': 'pp',"
+            + " 'Password': null}}}",
+        "{'auths': {'registry.example': {'auth': 'dTpwcA==', 'email': 'ü'}}}"
+      })
+  void acceptsWhatKubernetesAccepts(String json) {
+    create("login", ".dockerconfigjson", json.replace('\'', '"'));
+    assertThat(secrets().of(naming("login"), IMAGE))
+        .extracting(auth -> auth.getUsername() + " " + auth.getPassword())
+        .containsExactly("u pp");
+    assertThat(events).isEmpty();
   }
 
   @Test
