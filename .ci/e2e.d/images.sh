@@ -96,12 +96,15 @@ images_bad_archives() { # the last one passes every check, and fails while conta
     images_archive foreign.tar third s390x && images_archive lying.tar third '' images_other_content &&
     fails 'short.tar: the archive is truncated' images_cli image load "$images/short.tar" &&
     fails 'the image is for linux/s390x' images_cli image load "$images/foreign.tar" &&
+    fails 'pause:1 is reserved' images_cli image load "$images/first.tar" --name kontiki.invalid/pause:1 &&
+    fails 'ARCHIVE must not be empty' images_cli image load "$images/first.tar" '' &&
     fails 'containerd on kn1: .*wrong diff id' images_cli image load "$images/lying.tar" &&
     diff <(echo "$before") <(images_state)
 }
 images_removes() {
   fails 'in use by pod default/loaded' images_cli image rm local/app &&
-    says 'Removed local/app from kn1, kn2' images_cli image rm --force local/app &&
+    fails "' ' is not a valid image name" images_cli image rm --force local/app ' ' &&
+    says 'Removed local/app from kn1, kn2' images_cli image rm --force local/app local/app:latest &&
     ! images_cli image ls | grep -e local/app -e '<none>'
 }
 images_load_over_pulled() { # the same image was pulled under this name; now no registry is configured

@@ -5,7 +5,10 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
@@ -98,12 +101,15 @@ public final class ImageCommand extends GroupCommand {
       if (!names.isEmpty() && sources.size() > 1) {
         throw usageError("--name works with one archive only");
       }
+      if (sources.stream().anyMatch(String::isBlank)) {
+        throw usageError("ARCHIVE must not be empty");
+      }
       if (sources.contains("-") && isTerminal(0)) {
         throw usageError("pipe an archive into 'image load -'");
       }
       List<String> full = names.stream().map(TaggedImageName::normalize).toList();
       try (HostImageStore images = open(spec)) {
-        for (String source : sources) {
+        for (String source : new LinkedHashSet<>(sources)) {
           List<String> warnings = new ArrayList<>();
           List<String> loaded;
           try (ProgressBar progress = new ProgressBar(err(), isTerminal(2))) {
@@ -166,8 +172,11 @@ public final class ImageCommand extends GroupCommand {
 
     @Override
     public Integer call() throws IOException {
+      // An invalid argument stops the command before it removes anything.
+      Map<String, String> byFullName = new LinkedHashMap<>();
+      names.forEach(name -> byFullName.putIfAbsent(HostImageStore.normalize(name), name));
       try (HostImageStore images = open(spec)) {
-        for (String name : names) {
+        for (String name : byFullName.values()) {
           String nodes = String.join(", ", images.remove(name, force));
           out().println("Removed " + name + " from " + nodes);
         }

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +121,7 @@ public final class HostImageStore implements AutoCloseable {
                     .formatted(images.size())
                 + " tag them before saving, or save each one separately");
       }
-      return images;
+      return checkNames(images);
     }
     ArchivedImage image = images.getFirst();
     List<String> chosen = names.isEmpty() ? image.names() : names;
@@ -134,7 +135,28 @@ public final class HostImageStore implements AutoCloseable {
     if (chosen.isEmpty()) {
       throw new IOException("the image has no name: give it one with --name, such as --name app:1");
     }
-    return List.of(image.withNames(chosen.stream().distinct().toList()));
+    return checkNames(List.of(image.withNames(chosen.stream().distinct().toList())));
+  }
+
+  private static List<ArchivedImage> checkNames(List<ArchivedImage> images) throws IOException {
+    Map<String, String> ids = new HashMap<>();
+    for (ArchivedImage image : images) {
+      for (String name : image.names()) {
+        if (ImageArchive.isBuiltIn(name) || name.startsWith(NodeImageStore.STAGING_PREFIX)) {
+          throw new IOException(
+              "the name %s is reserved for a built-in or temporary image: %s"
+                  .formatted(
+                      name,
+                      images.size() == 1
+                          ? "choose another one with --name"
+                          : "save the other images without it"));
+        }
+        if (!ids.computeIfAbsent(name, _ -> image.id()).equals(image.id())) {
+          throw new IOException("it has two images named " + name + ": save each one separately");
+        }
+      }
+    }
+    return images;
   }
 
   private void checkSpace(List<ArchivedImage> images) throws IOException {
@@ -216,6 +238,15 @@ public final class HostImageStore implements AutoCloseable {
     return isPulled ? "pulled" : "loaded";
   }
 
+  /** Expands a name and keeps an ID. Throws IllegalArgumentException if it is neither. */
+  public static String normalize(String nameOrId) {
+    return isId(nameOrId) ? nameOrId : TaggedImageName.normalize(nameOrId);
+  }
+
+  private static boolean isId(String text) {
+    return text.matches("(sha256:)?[0-9a-f]{12,64}|[!-~]+@sha256:[0-9a-f]{64}");
+  }
+
   /**
    * Removes a name, or all names of an ID, from every node that has it.
    *
@@ -223,8 +254,8 @@ public final class HostImageStore implements AutoCloseable {
    * @return the nodes that had it
    */
   public List<String> remove(String nameOrId, boolean force) throws IOException {
-    boolean isId = nameOrId.matches("(sha256:)?[0-9a-f]{12,64}|[!-~]+@sha256:[0-9a-f]{64}");
-    String name = isId ? nameOrId : TaggedImageName.normalize(nameOrId);
+    boolean isId = isId(nameOrId);
+    String name = normalize(nameOrId);
     Map<NodeImageStore, Image> found = new LinkedHashMap<>();
     nodes.forEach(node -> node.find(name).ifPresent(image -> found.put(node, image)));
     if (found.isEmpty()) {

@@ -130,6 +130,33 @@ class ImageArchiveReaderTest {
   }
 
   @Test
+  void refusesReservedAndConflictingNames() throws IOException {
+    ArchivedImage pause = read(PAUSE).getFirst();
+    ArchivedImage app = pause.withNames(List.of("example.org/app:1"));
+    for (String name :
+        List.of(
+            ImageArchive.SANDBOX,
+            ImageArchive.PAUSE,
+            ImageArchive.KUBIA,
+            "kontiki.invalid/loading:1")) {
+      ArchivedImage named = pause.withNames(List.of(name));
+      assertThatThrownBy(() -> HostImageStore.assignNames(List.of(named), "-", List.of()))
+          .hasMessageContainingAll(name + " is reserved", "--name");
+      assertThatThrownBy(() -> HostImageStore.assignNames(List.of(app), "-", List.of(name)))
+          .hasMessageContaining(name + " is reserved");
+      assertThatThrownBy(() -> HostImageStore.assignNames(List.of(app, named), "-", List.of()))
+          .hasMessageContaining(name + " is reserved");
+    }
+    assertThat(HostImageStore.assignNames(List.of(pause), "-", app.names())).containsExactly(app);
+
+    ArchivedImage other =
+        new ArchivedImage(
+            app.names(), app.manifestType(), app.manifest(), app.layers().getFirst(), List.of());
+    assertThatThrownBy(() -> HostImageStore.assignNames(List.of(app, other), "-", List.of()))
+        .hasMessageContaining("two images named example.org/app:1");
+  }
+
+  @Test
   void rewritesSameImageUnderNewName() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ArchivedImage image = read(PAUSE).getFirst();
