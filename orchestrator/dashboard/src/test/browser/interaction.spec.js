@@ -1,5 +1,5 @@
 import { expect } from "@playwright/test";
-import { field, kubectl, podOf, recreate } from "./support/cluster.js";
+import { apply, field, kubectl, NAMESPACE, podOf, recreate } from "./support/cluster.js";
 import { button, link, test } from "./support/fixtures.js";
 
 /** @import { Locator } from "@playwright/test" */
@@ -97,6 +97,30 @@ test("an edit is saved, unless the object has changed since", async ({ page, das
   expect(field("configmap/colors", ".data.color")).toBe("black");
   await button(dialog, "Cancel").click();
   await expect(editor).toHaveValue(/color: blue/);
+});
+
+test("deleting and restoring a PVC warn that its data is lost", async ({ page, dashboard }) => {
+  const accessModes = ["ReadWriteOnce"];
+  const storage = { storage: "1Mi" };
+  // No plugin deletes this volume, so the test does not depend on a provisioner.
+  const volume = { capacity: storage, csi: { driver: "none.invalid", volumeHandle: "invoices" } };
+  apply("PersistentVolume", "invoices", { ...volume, accessModes, persistentVolumeReclaimPolicy: "Delete" });
+  const request = { resources: { requests: storage }, storageClassName: "", volumeName: "invoices" };
+  apply("PersistentVolumeClaim", "invoices", { ...request, accessModes });
+  kubectl("wait", "--for=jsonpath={.status.phase}=Bound", "pvc/invoices");
+  await page.goto(dashboard.objectUrl("persistentvolumeclaims", "invoices"));
+  const dialog = page.getByRole("dialog");
+
+  await button(page, "Delete").click();
+  await expect(dialog).toContainText("Preview. Choose Delete to make this change.");
+  await expect(dialog.getByRole("alert")).toHaveText(
+    `This deletes the data in these volumes: ${NAMESPACE}/invoices. Restore and Undo bring back no data.`,
+  );
+  await button(dialog, "Delete").click();
+  await button(page, "Restore").click();
+  await expect(dialog.getByRole("alert")).toContainText("It brings back no data");
+  await expect(dialog).not.toContainText("dry run");
+  kubectl("delete", "pv", "invoices");
 });
 
 test("the logs of all pods of a workload are searched", async ({ page, dashboard }) => {

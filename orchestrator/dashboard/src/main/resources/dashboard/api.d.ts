@@ -279,8 +279,10 @@ export interface ActionResult {
   fields: FieldChange[];
   /** The equivalent command, quoted for a shell. */
   command: string;
-  /** Of the object before the action. */
+  /** Of the object before the action; "absent" if the action restores it. */
   fingerprint: string;
+  /** Only for a dry run: the PVCs or the PV whose data the action deletes, and whether there can be others. */
+  dataLoss?: { volumes: string[]; incomplete: boolean };
 }
 
 /**

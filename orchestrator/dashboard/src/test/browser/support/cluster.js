@@ -10,7 +10,26 @@ const TIMEOUT_MILLIS = 180_000;
  * @param {string[]} args
  */
 export function kubectl(...args) {
+  return run(args, "");
+}
+
+/**
+ * Applies an object of the core API group.
+ * @param {string} kind
+ * @param {string} name
+ * @param {object} spec
+ */
+export function apply(kind, name, spec) {
+  run(["apply", "--filename=-"], JSON.stringify({ apiVersion: "v1", kind, metadata: { name }, spec }));
+}
+
+/**
+ * @param {string[]} args
+ * @param {string} input
+ */
+function run(args, input) {
   return execFileSync(process.env.KUBECTL ?? "kubectl", [`--namespace=${NAMESPACE}`, ...args], {
+    input,
     encoding: "utf8",
     stdio: "pipe",
     timeout: TIMEOUT_MILLIS,

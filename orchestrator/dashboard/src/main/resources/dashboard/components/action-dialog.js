@@ -29,10 +29,13 @@ const CASCADES = {
   "customresourcedefinitions.apiextensions.k8s.io": "Every object of this kind is deleted too.",
 };
 
+/** Resources whose deletion can have taken the data of volumes with it. */
+const WITH_VOLUMES = ["persistentvolumeclaims", "persistentvolumes", "statefulsets.apps", ...Object.keys(CASCADES)];
+
 const proposed = new Store(/** @type {Proposal | undefined} */ (undefined));
 
 /**
- * Shows the dry run of an action, and performs it if the user confirms.
+ * Shows a preview of an action, and performs it if the user confirms.
  * @param {Proposal} proposal
  */
 export function propose(proposal) {
@@ -95,7 +98,7 @@ function ActionDialog({ proposal, onDone }) {
   return html`<dialog ref=${dialog} aria-labelledby="action-title" onClose=${() => proposed.set(undefined)}>
     <h2 id="action-title">${title(proposal)}</h2>
     <p class="muted">
-      ${namespace && `${t("Namespace")} ${namespace} · `}${t("This is a dry run. Nothing has changed yet.")}
+      ${namespace && `${t("Namespace")} ${namespace} · `}${t("Preview. Choose {verb} to make this change.", { verb: proposal.verb })}
     </p>
     ${
       request.action === "scale" &&
@@ -110,13 +113,15 @@ function ActionDialog({ proposal, onDone }) {
       /></label>`
     }
     ${request.action === "delete" && cascade && html`<${Notice} icon="warning">${t(cascade)}<//>`}
+    ${preview?.dataLoss && html`<${DataLossWarning} dataLoss=${preview.dataLoss} />`}
+    ${preview?.fingerprint === "absent" && WITH_VOLUMES.includes(resource) && html`<${RestoreWarning} resource=${resource} />`}
     ${failure && html`<${Notice} icon="error">${failure.message}<//>`}
     ${preview ? html`<${Preview} preview=${preview} />` : !failure && html`<${Loading} />`}
     <div class="row end">
       <button autofocus onClick=${() => dialog.current?.close()}>${t("Cancel")}</button>
-      ${failure && !request.fingerprint && html`<button onClick=${() => setRequest({ ...request })}>${t("Repeat the dry run")}</button>`}
+      ${failure && !request.fingerprint && html`<button onClick=${() => setRequest({ ...request })}>${t("Repeat the preview")}</button>`}
       <button
-        class=${request.action === "delete" ? "danger" : "primary"}
+        class=${request.action === "delete" || preview?.dataLoss ? "danger" : "primary"}
         disabled=${busy || !preview?.fields.length}
         onClick=${confirm}
       >
@@ -124,6 +129,25 @@ function ActionDialog({ proposal, onDone }) {
       </button>
     </div>
   </dialog>`;
+}
+
+/** @param {{dataLoss: NonNullable<ActionResult["dataLoss"]>}} props */
+function DataLossWarning({ dataLoss: { volumes, incomplete } }) {
+  const sentences = volumes.length
+    ? [
+        t("This deletes the data in these volumes: {volumes}.", { volumes: volumes.join(", ") }),
+        incomplete && t("Other volumes can lose their data too."),
+      ]
+    : [t("This can delete the data in volumes.")];
+  sentences.push(t("Restore and Undo bring back no data."));
+  return html`<${Notice} icon="warning">${sentences.filter(Boolean).join(" ")}<//>`;
+}
+
+/** @param {{resource: string}} props */
+function RestoreWarning({ resource }) {
+  const sentences = [t("Restore recreates only this object. It brings back no data that was deleted with it.")];
+  if (resource === "persistentvolumeclaims") sentences.push(t("If its PV was deleted, the PVC will be Lost."));
+  return html`<${Notice} icon="warning">${sentences.join(" ")}<//>`;
 }
 
 /** @param {{preview: ActionResult}} props */

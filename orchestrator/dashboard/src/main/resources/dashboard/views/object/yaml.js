@@ -14,7 +14,7 @@ export function YamlTab({ object, reveal }) {
     const edit = () => setDraft({ yaml: object.yaml, fingerprint: object.fingerprint });
     return html`<div class="card flush">
       <div class="toolbar end">
-        ${object.masked && object.actions.includes("edit") && html`<span class="muted">${t("Show the values to edit this Secret.")}</span>`}
+        ${object.masked && object.actions.includes("edit") && html`<span class="muted">${t("Show the values to edit this object.")}</span>`}
         <${CopyButton} text=${object.yaml} />
         ${object.actions.includes("edit") && html`<button disabled=${object.masked} onClick=${edit}>${t("Edit")}</button>`}
       </div>

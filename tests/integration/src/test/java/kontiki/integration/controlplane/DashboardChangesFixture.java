@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -64,6 +65,31 @@ abstract class DashboardChangesFixture {
 
   static void await(BooleanSupplier condition) {
     assertThat(ConditionPoller.until(Duration.ofMinutes(1), condition)).isTrue();
+  }
+
+  static KubeConfig kubeconfigOf(Target account) throws IOException {
+    JsonObject request =
+        yaml("{apiVersion: authentication.k8s.io/v1, kind: TokenRequest, spec: {}}");
+    String token =
+        admin
+            .api()
+            .send("POST", account.path() + "/token", CtlApiConnection.JSON, request)
+            .stringAt("status", "token");
+    return KubeConfig.parse(
+        Files.readString(kubeconfig)
+            .replaceFirst("client-certificate: .*\\s+client-key: .*", "token: " + token),
+        directory);
+  }
+
+  /** Waits until a new RoleBinding takes effect. */
+  static void awaitAccess(ClusterAccess user, String attributes) {
+    String path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
+    JsonObject review = yaml("spec: {resourceAttributes: " + attributes + "}");
+    await(() ->
+        user.api()
+            .send("POST", path, CtlApiConnection.JSON, review)
+            .ensureObject("status")
+            .bool("allowed"));
   }
 
   static JsonObject yaml(String text) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import kontiki.node.host.Main;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.dashboard.change.AllowedActions;
@@ -163,38 +161,12 @@ class DashboardChangesTest extends DashboardChangesFixture {
             + " [get, list, watch]}]}");
     Target web = create("deployments.apps", "team", DEPLOYMENT.formatted("web"));
     patch(web.path(), "spec: {replicas: 2}");
-    String token =
-        admin
-            .api()
-            .send(
-                "POST",
-                account.path() + "/token",
-                CtlApiConnection.JSON,
-                yaml("{apiVersion: authentication.k8s.io/v1, kind: TokenRequest, spec: {}}"))
-            .stringAt("status", "token");
-    KubeConfig config =
-        KubeConfig.parse(
-            Files.readString(kubeconfig)
-                .replaceFirst("client-certificate: .*\\s+client-key: .*", "token: " + token),
-            directory);
+    KubeConfig config = kubeconfigOf(account);
     JsonObject object = admin.api().get(web.path());
     try (ClusterAccess viewer = access(config, false);
         ClusterAccess readOnly = access(admin.config(), true);
         DashboardClient viewerPage = new DashboardClient(config, false, InstantSource.system())) {
-      JsonObject review =
-          yaml(
-              "spec: {resourceAttributes: {verb: get, group: apps, resource: deployments,"
-                  + " namespace: team}}");
-      await(() ->
-          viewer
-              .api()
-              .send(
-                  "POST",
-                  "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
-                  CtlApiConnection.JSON,
-                  review)
-              .ensureObject("status")
-              .bool("allowed"));
+      awaitAccess(viewer, "{verb: get, group: apps, resource: deployments, namespace: team}");
       assertThat(AllowedActions.of(admin, web, object))
           .containsExactly("scale", "restart", "edit", "delete");
       for (ClusterAccess limited : List.of(viewer, readOnly)) {

@@ -42,7 +42,9 @@ final class DashboardClient implements AutoCloseable {
             readOnly,
             clock,
             0);
-    secret = send(withBody(request("session"), JsonObject.of("code", newCode()))).string("secret");
+    secret =
+        send(withBody(request("session"), Json.writeText(JsonObject.of("code", newCode()))))
+            .string("secret");
   }
 
   String newCode() {
@@ -73,6 +75,10 @@ final class DashboardClient implements AutoCloseable {
 
   /** Throws ApiException if the request fails. */
   JsonObject post(String route, JsonObject body) {
+    return post(route, Json.writeText(body));
+  }
+
+  JsonObject post(String route, String body) {
     return send(withBody(request(route).header("authorization", "Bearer " + secret), body));
   }
 
@@ -80,8 +86,8 @@ final class DashboardClient implements AutoCloseable {
     return HttpRequest.newBuilder(address().resolve("api/" + route));
   }
 
-  private static HttpRequest.Builder withBody(HttpRequest.Builder request, JsonObject body) {
-    return request.POST(HttpRequest.BodyPublishers.ofByteArray(Json.write(body)));
+  private static HttpRequest.Builder withBody(HttpRequest.Builder request, String body) {
+    return request.POST(HttpRequest.BodyPublishers.ofString(body));
   }
 
   private JsonObject send(HttpRequest.Builder request) {

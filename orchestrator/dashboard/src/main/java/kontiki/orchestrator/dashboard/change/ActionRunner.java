@@ -4,8 +4,10 @@ import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.SecretOutputRedactor;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.dashboard.change.DataLossChecker.DataLoss;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
 import kontiki.orchestrator.dashboard.cluster.Target;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The route {@code action}. An action is written only to the content that the user saw: each write
@@ -19,8 +21,11 @@ public final class ActionRunner {
 
   private final ClusterAccess cluster;
 
-  /** The fingerprint is that of the object before the action. */
-  public record ActionResult(List<FieldChange> fields, String command, String fingerprint) {}
+  /**
+   * The fingerprint is that of the object before the action. Only a dry run checks for data loss.
+   */
+  public record ActionResult(
+      List<FieldChange> fields, String command, String fingerprint, @Nullable DataLoss dataLoss) {}
 
   public ActionRunner(ClusterAccess cluster) {
     this.cluster = cluster;
@@ -60,7 +65,12 @@ public final class ActionRunner {
             EquivalentCommand.of(
                 outcome.command(), target.namespace(), cluster.config().currentContext());
         return new ActionResult(
-            format.between(outcome.before(), outcome.after()), command, fingerprint);
+            format.between(outcome.before(), outcome.after()),
+            command,
+            fingerprint,
+            dryRun
+                ? DataLossChecker.check(cluster, target, outcome.before(), outcome.after())
+                : null);
       } catch (ApiException e) {
         if (e.code() != 409 || attempt == MAX_ATTEMPTS) {
           throw current == null ? e : SecretOutputRedactor.redactError(e, current);

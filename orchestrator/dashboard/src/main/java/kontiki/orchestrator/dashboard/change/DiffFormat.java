@@ -26,15 +26,11 @@ record DiffFormat(boolean reveal, int maxCharacters) {
     if (before == null || after == null) {
       return List.of(new FieldChange("", whole(before), whole(after)));
     }
-    List<ObjectDiff.Change> changes =
-        ObjectDiff.unredacted(ObjectContent.of(before), ObjectContent.of(after));
-    boolean masked = !reveal && SecretOutputRedactor.isSecret(before);
+    List<ObjectDiff.Change> changes = ObjectDiff.unredacted(content(before), content(after));
     int limit = Math.max(MIN_VALUE_CHARACTERS, maxCharacters / (2 * Math.max(1, changes.size())));
     List<FieldChange> fields = new ArrayList<>();
     for (ObjectDiff.Change change : changes.subList(0, Math.min(changes.size(), MAX_FIELDS))) {
-      boolean hidden = masked && ObjectDiff.isSensitive(change.path());
-      fields.add(
-          field(change.path(), text(change.before(), hidden), text(change.after(), hidden), limit));
+      fields.add(field(change.path(), text(change.before()), text(change.after()), limit));
     }
     if (changes.size() > MAX_FIELDS) {
       fields.add(new FieldChange("...", null, (changes.size() - MAX_FIELDS) + " more fields"));
@@ -43,11 +39,12 @@ record DiffFormat(boolean reveal, int maxCharacters) {
   }
 
   private @Nullable String whole(@Nullable JsonObject object) {
-    if (object == null) {
-      return null;
-    }
-    JsonObject content = ObjectContent.of(reveal ? object : SecretOutputRedactor.mask(object));
-    return excerpt(text(content, false), 0, maxCharacters);
+    return object == null ? null : excerpt(text(content(object)), 0, maxCharacters);
+  }
+
+  private JsonObject content(JsonObject object) {
+    JsonObject content = ObjectContent.of(object);
+    return reveal ? content : SecretOutputRedactor.mark(content);
   }
 
   /** Of long values, shows the part where they start to differ. */
@@ -79,18 +76,9 @@ record DiffFormat(boolean reveal, int maxCharacters) {
     return count == 0 ? "" : position.replace("%s", "... (" + count + " characters omitted)");
   }
 
-  private static @Nullable String text(@Nullable Object value, boolean hidden) {
-    if (value == null) {
-      return null;
-    }
-    if (!hidden) {
-      return Yaml.write(value).replaceFirst("\n\\z", "");
-    }
-    if (value instanceof JsonObject map) {
-      JsonObject masked = new JsonObject();
-      map.keys().forEach(key -> masked.put(key, SecretOutputRedactor.REDACTED));
-      return text(masked, false);
-    }
-    return SecretOutputRedactor.REDACTED;
+  private static @Nullable String text(@Nullable Object value) {
+    return value == null
+        ? null
+        : Yaml.write(SecretOutputRedactor.maskMarked(value)).replaceFirst("\n\\z", "");
   }
 }

@@ -25,7 +25,7 @@ final class EditedObject {
    * @throws IllegalArgumentException if the text is not one version of that object
    */
   static JsonObject parse(String yaml, JsonObject current) {
-    boolean secret = SecretOutputRedactor.isSecret(current);
+    boolean secret = SecretOutputRedactor.isSensitive(current);
     List<@Nullable Object> documents;
     try {
       documents =
@@ -49,18 +49,13 @@ final class EditedObject {
     if (edited.at("metadata", "uid") != null) {
       requireUnchanged(current, edited, "metadata", "uid");
     }
-    if (secret
-        && SecretOutputRedactor.sensitiveMaps(edited).stream().anyMatch(EditedObject::isMasked)) {
+    if (secret && SecretOutputRedactor.hasMaskedValue(edited)) {
       throw new IllegalArgumentException(
           "the YAML contains masked values ("
               + SecretOutputRedactor.REDACTED
               + "), which would replace the real ones: reveal the Secret, then edit it");
     }
     return edited;
-  }
-
-  private static boolean isMasked(JsonObject map) {
-    return map.keys().stream().anyMatch(key -> SecretOutputRedactor.REDACTED.equals(map.get(key)));
   }
 
   /** The parser's message can quote the text, so for a Secret only the line number is kept. */

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.dashboard.change;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ObjectWriter {
   private static final String FIELD_MANAGER = "kontiki-dashboard";
+  private static final Map<String, String> ACTION_OF_FIELD =
+      Map.of("replicas", "scale", "yaml", "edit", "revision", "undo");
 
   private final ClusterAccess cluster;
   private final CtlApiConnection api;
@@ -40,6 +43,11 @@ final class ObjectWriter {
   /** The current object is null if it does not exist. */
   Outcome write(JsonObject request, @Nullable JsonObject current) {
     String action = request.string("action", "");
+    ACTION_OF_FIELD.forEach((field, owner) -> {
+      if (request.get(field) != null && !action.equals(owner)) {
+        throw new IllegalArgumentException("only the action " + owner + " takes " + field);
+      }
+    });
     if (action.equals("undo")) {
       return undo(request.string("revision", ""), current);
     }
@@ -66,18 +74,19 @@ final class ObjectWriter {
     }
     String path = target.path() + "/scale";
     JsonObject before = api.get(path);
-    JsonObject after = patch(path, replicas(replicas), current);
+    JsonObject after =
+        patch(path, JsonObject.of("spec", JsonObject.of("replicas", replicas)), current);
     return new Outcome(
-        replicas(before), replicas(after), ctl("scale", title(target), "--replicas=" + replicas));
+        withReplicas(current, before),
+        withReplicas(current, after),
+        ctl("scale", title(target), "--replicas=" + replicas));
   }
 
   /** A Scale omits a count of 0. */
-  private static JsonObject replicas(JsonObject scale) {
-    return replicas(scale.ensureObject("spec").integer("replicas", 0));
-  }
-
-  private static JsonObject replicas(long count) {
-    return JsonObject.of("spec", JsonObject.of("replicas", count));
+  private static JsonObject withReplicas(JsonObject object, JsonObject scale) {
+    JsonObject copy = object.deepCopy();
+    copy.ensureObject("spec").put("replicas", scale.ensureObject("spec").integer("replicas", 0));
+    return copy;
   }
 
   private Outcome restart(JsonObject current) {

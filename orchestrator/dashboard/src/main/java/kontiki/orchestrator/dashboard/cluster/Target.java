@@ -19,7 +19,10 @@ public record Target(Resource resource, String namespace, String name) {
   }
 
   private static String requireSegment(String what, String value) {
-    if (value.matches("\\.{0,2}") || value.contains("/") || value.contains("%")) {
+    if (value.isBlank()
+        || value.matches("\\.{1,2}")
+        || value.contains("/")
+        || value.contains("%")) {
       throw new IllegalArgumentException("the " + what + " is missing or invalid");
     }
     return value;

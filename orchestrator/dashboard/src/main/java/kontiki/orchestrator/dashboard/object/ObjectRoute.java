@@ -68,7 +68,7 @@ public final class ObjectRoute {
       Target target, ObjectRow row, boolean reveal, @Nullable String revisionBeforeDeletion) {
     JsonObject json = row.object().json();
     boolean deleted = revisionBeforeDeletion != null;
-    boolean masked = SecretOutputRedactor.isSecret(json) && !reveal;
+    boolean masked = SecretOutputRedactor.isSensitive(json) && !reveal;
     CtlFetchedObject shown =
         new CtlFetchedObject(
             target.resource(), masked ? SecretOutputRedactor.mask(json) : json.deepCopy());

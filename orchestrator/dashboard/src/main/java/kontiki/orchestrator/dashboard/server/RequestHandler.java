@@ -8,6 +8,7 @@ import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.client.ApiException;
@@ -177,7 +178,17 @@ public final class RequestHandler implements HttpHandler {
           413, "RequestEntityTooLarge", "the request is larger than " + maxBytes + " bytes");
     }
     try {
-      return Json.parseObject(bytes);
+      Object body =
+          Json.parse(
+              bytes,
+              JsonLimits.REQUEST,
+              field -> {
+                throw new IllegalArgumentException("the request repeats the field " + field);
+              });
+      if (body instanceof JsonObject object) {
+        return object;
+      }
+      throw new IllegalArgumentException("the request is not a JSON object");
     } catch (TreeSyntaxException e) {
       throw new IllegalArgumentException("the request is not a JSON object", e);
     }

@@ -8,6 +8,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
@@ -39,6 +41,35 @@ class SecretMaskingTest {
     return map;
   }
 
+  /**
+   * Returns a Secret, or one of the objects in which federation keeps Secrets and their patches.
+   */
+  private JsonObject secret(boolean embedded) {
+    if (!embedded) {
+      return secret();
+    }
+    // A list of objects with a type is compared item by item, and any other as a whole.
+    JsonObject manifest = random.nextBoolean() ? secret() : secret().put("type", "Opaque");
+    JsonObject patch =
+        JsonObject.of("target", JsonObject.of("kind", "Secret", "name", "s"))
+            .put("patch", "stringData: {password: " + MARKER + random.nextInt(2) + "}");
+    JsonObject spec =
+        JsonObject.of("manifests", JsonArray.of(manifest), "patches", JsonArray.of(patch));
+    JsonObject object =
+        switch (random.nextInt(4)) {
+          case 0 -> JsonObject.of("kind", "ManifestSet", "spec", spec);
+          case 1 -> JsonObject.of("kind", "ManifestSet", "spec", new JsonObject());
+          case 2 -> JsonObject.of("kind", "Work", "spec", JsonObject.of("workload", spec));
+          default -> JsonObject.of("kind", "ControllerRevision", "data", spec);
+        };
+    String applied = Json.writeText(JsonObject.of("spec", spec));
+    return object.put(
+        "metadata",
+        JsonObject.of(
+            "annotations",
+            JsonObject.of("kubectl.kubernetes.io/last-applied-configuration", applied)));
+  }
+
   private JsonObject secret() {
     JsonObject secret = ResourceDiscovery.SECRETS.newObject("s");
     if (random.nextBoolean()) {
@@ -57,19 +88,20 @@ class SecretMaskingTest {
     return secret;
   }
 
-  @Test
-  void valuesAppearInNoObjectOrDiffUnlessRevealed() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void valuesAppearInNoObjectOrDiffUnlessRevealed(boolean embedded) {
     StringBuilder masked = new StringBuilder();
     StringBuilder revealed = new StringBuilder();
     for (int i = 0; i < 300; i++) {
-      JsonObject before = i % 10 == 0 ? null : secret();
-      JsonObject after = i % 10 == 1 ? null : secret();
+      JsonObject before = i % 10 == 0 ? null : secret(embedded);
+      JsonObject after = i % 10 == 1 ? null : secret(embedded);
       List<FieldChange> hidden = new DiffFormat(false, 1000).between(before, after);
       List<FieldChange> shown = new DiffFormat(true, 1000).between(before, after);
       assertThat(hidden.stream().map(FieldChange::path))
           .as("seed %d", seed)
           .isEqualTo(shown.stream().map(FieldChange::path).toList());
-      masked.append(hidden).append(SecretOutputRedactor.mask(secret()));
+      masked.append(hidden).append(SecretOutputRedactor.mask(secret(embedded)));
       revealed.append(shown);
     }
     assertThat(masked).as("seed %d", seed).doesNotContain(MARKER, ENCODED_MARKER);
@@ -77,9 +109,16 @@ class SecretMaskingTest {
   }
 
   @Test
-  void aMaskedSecretCannotBeSaved() {
+  void aReferenceToASecretIsNotMasked() {
+    JsonObject object = JsonObject.of("ref", JsonObject.of("kind", "Secret", "name", "s"));
+    assertThat(SecretOutputRedactor.isSensitive(object)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMaskedSecretCannotBeSaved(boolean embedded) {
     for (int i = 0; i < 100; i++) {
-      JsonObject secret = secret();
+      JsonObject secret = secret(embedded);
       JsonObject masked = SecretOutputRedactor.mask(secret);
       assertThat(EditedObject.parse(Yaml.write(secret), secret))
           .as("seed %d", seed)

@@ -1,0 +1,275 @@
+package kontiki.orchestrator.dashboard.change;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.catalog.ResourceCatalog;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.PagedList;
+import kontiki.orchestrator.cli.client.ResourceDiscovery.Resource;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
+import kontiki.orchestrator.dashboard.cluster.Ref;
+import kontiki.orchestrator.dashboard.cluster.Target;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the persistent volumes whose data one action would delete. A volume whose reclaim policy
+ * the user may not read is assumed to be deleted. Not thread-safe.
+ */
+public final class DataLossChecker {
+  private static final String PVCS = "persistentvolumeclaims";
+  private static final String PVS = "persistentvolumes";
+  private static final String STATEFUL_SETS = "statefulsets.apps";
+  private static final String CRDS = "customresourcedefinitions.apiextensions.k8s.io";
+  private static final String MANIFEST_SETS = "manifestsets.federation.kontiki.io";
+  private static final int MAX_VOLUMES = 10;
+  private static final int MAX_READS = 200;
+
+  /**
+   * The data that an action deletes.
+   *
+   * @param volumes the PVCs or the PV that are known to lose their data
+   * @param incomplete whether others can lose theirs
+   */
+  public record DataLoss(List<String> volumes, boolean incomplete) {}
+
+  private final ClusterAccess cluster;
+  private final Target target;
+  private final List<String> volumes = new ArrayList<>();
+  private final Map<String, Optional<JsonObject>> objects = new HashMap<>();
+  private boolean incomplete;
+
+  private DataLossChecker(ClusterAccess cluster, Target target) {
+    this.cluster = cluster;
+    this.target = target;
+  }
+
+  /** Returns null if no data is deleted. A null version is an absent object. */
+  static @Nullable DataLoss check(
+      ClusterAccess cluster,
+      Target target,
+      @Nullable JsonObject before,
+      @Nullable JsonObject after) {
+    DataLossChecker checker = new DataLossChecker(cluster, target);
+    if (after != null) {
+      checker.checkWrite(Objects.requireNonNullElseGet(before, JsonObject::new), after);
+    } else if (before != null) {
+      checker.checkDeletion(before);
+    }
+    return checker.volumes.isEmpty() && !checker.incomplete
+        ? null
+        : new DataLoss(checker.volumes, checker.incomplete);
+  }
+
+  private void checkDeletion(JsonObject object) {
+    if (target.is(PVCS)) {
+      addPvc(object);
+    } else if (target.is(PVS)) {
+      if (!isRetained(object)) {
+        volumes.add(target.name());
+      }
+    } else if (target.is("namespaces")) {
+      addPvcs(target.name(), _ -> true, true);
+    } else {
+      Predicate<JsonObject> isDeleted =
+          target.is(CRDS)
+              ? owner ->
+                  text(owner, "kind").equals(text(object, "spec", "names", "kind"))
+                      && text(owner, "apiVersion").startsWith(text(object, "spec", "group") + "/")
+              : owner -> text(owner, "uid").equals(text(object, "metadata", "uid"));
+      addPvcs(
+          target.namespace(),
+          pvc -> hasOwner(pvc, isDeleted, new HashSet<>()),
+          hasEphemeralVolumes(object)
+              || deletesPvcs(object, "whenDeleted")
+              || target.is(CRDS)
+              || isCustom());
+    }
+  }
+
+  private void checkWrite(JsonObject before, JsonObject after) {
+    if (target.is(PVS)) {
+      // A PV without its PVC is reclaimed at once.
+      JsonObject pvc = child(after, "spec", "claimRef");
+      if (!isRetained(after) && pvc.has("uid") && isGone(pvc, text(pvc, "namespace"))) {
+        volumes.add(target.name());
+      }
+    } else if (target.is(PVCS)) {
+      // The garbage collector deletes a PVC without its owners.
+      List<JsonObject> owners = owners(after);
+      if (!owners.isEmpty()
+          && owners.stream().allMatch(owner -> isGone(owner, target.namespace()))) {
+        addPvc(after);
+      }
+    } else if (target.is(MANIFEST_SETS)) {
+      incomplete =
+          changed(before, after, "spec")
+              && child(before, "spec").objects("manifests").stream()
+                  .anyMatch(one ->
+                      deletesPvcs(one, "whenDeleted")
+                          || deletesPvcs(one, "whenScaled")
+                          || hasEphemeralVolumes(one));
+    } else {
+      boolean scalesDown =
+          replicas(after) < replicas(before) || changed(before, after, "spec", "ordinals");
+      if (target.is(STATEFUL_SETS) && scalesDown && deletesPvcs(after, "whenScaled")) {
+        addPvcs(target.namespace(), pvc -> uses(before, pvc) && !uses(after, pvc), true);
+      }
+      // The controller chooses which pods it replaces.
+      incomplete |=
+          hasEphemeralVolumes(before) && (scalesDown || changed(before, after, "spec", "template"));
+    }
+  }
+
+  /** The last argument says whether to warn a user who may not list the PVCs. */
+  private void addPvcs(String namespace, Predicate<JsonObject> isDeleted, boolean isLikely) {
+    try {
+      PagedList.read(
+          cluster.api(),
+          cluster.resources().resource(PVCS).path(namespace),
+          "",
+          pvc -> {
+            if (isDeleted.test(pvc)) {
+              addPvc(pvc);
+            }
+            return true;
+          });
+    } catch (ApiException e) {
+      incomplete |= isLikely || !e.isForbidden();
+    }
+  }
+
+  private void addPvc(JsonObject pvc) {
+    String volume = text(pvc, "spec", "volumeName");
+    if (volume.isEmpty()) {
+      return;
+    }
+    if (volumes.size() == MAX_VOLUMES) {
+      incomplete = true;
+    } else if (read(cluster.resources().resource(PVS).path("", volume))
+        .filter(pv -> !isRetained(pv))
+        .isPresent()) {
+      volumes.add(text(pvc, "metadata", "namespace") + "/" + text(pvc, "metadata", "name"));
+    }
+  }
+
+  /**
+   * Follows the owner references upwards, as from a PVC to a pod, a ReplicaSet and a Deployment.
+   */
+  private boolean hasOwner(JsonObject object, Predicate<JsonObject> wanted, Set<String> seen) {
+    return owners(object).stream()
+        .filter(owner -> seen.add(text(owner, "uid")))
+        .anyMatch(owner ->
+            wanted.test(owner)
+                || read(owner, text(object, "metadata", "namespace"))
+                    .filter(found -> hasOwner(found, wanted, seen))
+                    .isPresent());
+  }
+
+  private boolean isGone(JsonObject reference, String namespace) {
+    return read(reference, namespace)
+        .map(found ->
+            !found.isEmpty() && !text(found, "metadata", "uid").equals(text(reference, "uid")))
+        .orElse(true);
+  }
+
+  private Optional<JsonObject> read(JsonObject reference, String namespace) {
+    // A claimRef may omit its kind.
+    Ref ref =
+        cluster
+            .resources()
+            .ref(
+                text(reference, "apiVersion"),
+                reference.string("kind", "PersistentVolumeClaim"),
+                namespace,
+                text(reference, "name"));
+    Optional<Resource> resource = cluster.resources().find(ref.resource());
+    return resource.isEmpty() || ref.name().isEmpty()
+        ? Optional.empty()
+        : read(resource.get().path(ref.namespace(), ref.name()));
+  }
+
+  /** Returns an object without fields if it could not be read. */
+  private Optional<JsonObject> read(String path) {
+    if (objects.size() >= MAX_READS && !objects.containsKey(path)) {
+      incomplete = true;
+      return Optional.of(new JsonObject());
+    }
+    return objects.computeIfAbsent(
+        path,
+        _ -> {
+          try {
+            return cluster.api().find(path);
+          } catch (ApiException e) {
+            incomplete |= !e.isForbidden();
+            return Optional.of(new JsonObject());
+          }
+        });
+  }
+
+  private boolean isCustom() {
+    Resource resource = target.resource();
+    return ResourceCatalog.builtin().byKind(resource.apiVersion(), resource.kind()) == null;
+  }
+
+  /** Returns whether a PVC belongs to one of a StatefulSet's replicas. */
+  private boolean uses(JsonObject set, JsonObject pvc) {
+    String name = text(pvc, "metadata", "name");
+    for (JsonObject template : child(set, "spec").objects("volumeClaimTemplates")) {
+      String prefix = text(template, "metadata", "name") + "-" + target.name() + "-";
+      if (name.matches(Pattern.quote(prefix) + "[0-9]{1,10}")) {
+        long index =
+            Long.parseLong(name.substring(prefix.length()))
+                - child(set, "spec", "ordinals").integer("start", 0);
+        return index >= 0 && index < replicas(set);
+      }
+    }
+    return false;
+  }
+
+  private static boolean deletesPvcs(JsonObject set, String when) {
+    return text(set, "spec", "persistentVolumeClaimRetentionPolicy", when).equals("Delete");
+  }
+
+  private static boolean hasEphemeralVolumes(JsonObject object) {
+    return Stream.of(
+            child(object, "spec"),
+            child(object, "spec", "template", "spec"),
+            child(object, "spec", "jobTemplate", "spec", "template", "spec"))
+        .flatMap(pod -> pod.objects("volumes").stream())
+        .anyMatch(volume -> volume.has("ephemeral"));
+  }
+
+  private static boolean isRetained(JsonObject pv) {
+    return text(pv, "spec", "persistentVolumeReclaimPolicy").equals("Retain");
+  }
+
+  private static boolean changed(JsonObject before, JsonObject after, String... path) {
+    return !Objects.equals(before.at(path), after.at(path));
+  }
+
+  private static long replicas(JsonObject object) {
+    return child(object, "spec").integer("replicas", 0);
+  }
+
+  private static List<JsonObject> owners(JsonObject object) {
+    return child(object, "metadata").objects("ownerReferences");
+  }
+
+  private static JsonObject child(JsonObject object, String... path) {
+    return Objects.requireNonNullElseGet(object.objectAt(path), JsonObject::new);
+  }
+
+  private static String text(JsonObject object, String... path) {
+    return Objects.requireNonNullElse(object.stringAt(path), "");
+  }
+}
