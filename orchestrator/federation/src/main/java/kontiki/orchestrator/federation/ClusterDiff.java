@@ -6,12 +6,14 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.SecretOutputRedactor;
 import kontiki.orchestrator.cli.history.ObjectDiff;
 import kontiki.orchestrator.federation.api.ApiKind;
 import kontiki.orchestrator.federation.api.ManifestId;
 import kontiki.orchestrator.federation.api.ManifestSet;
+import kontiki.orchestrator.federation.api.ObjectFields;
 import kontiki.orchestrator.federation.api.Work;
 import kontiki.orchestrator.federation.api.WorkHealth;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +58,7 @@ final class ClusterDiff {
       lines.add("  Warning: this cluster is ahead of the hub, so the diff may be incomplete.");
     }
     int start = lines.size();
-    if (set.selects(labels) || set.isStandby(labels)) {
+    if (set.mayUse(labels)) {
       set.render(labels)
           .forEach(manifest -> addObject(before.remove(ManifestId.of(manifest)), manifest));
     }
@@ -64,6 +66,9 @@ final class ClusterDiff {
       boolean retained = ManifestId.isRetained(manifest);
       lines.add(retained ? "  keep " + id + " (no longer managed)" : "  delete " + id);
       deletes |= !retained;
+      if (!retained && deletesPvcs(manifest, "whenDeleted")) {
+        lines.add("    Warning: this deletes its PVCs, and can delete their data.");
+      }
     });
     if (lines.size() == start) {
       lines.add("  no changes");
@@ -80,10 +85,28 @@ final class ClusterDiff {
     if (!changes.isEmpty()) {
       lines.add("  update " + id);
     }
+    if (id.is(ApiKind.JOB)
+        && !Json.equal(before.at("spec", "template"), after.at("spec", "template"))) {
+      lines.add("    The Job is replaced, so it runs again.");
+    }
+    if (deletesPvcs(after, "whenScaled")
+        && (replicas(after) < replicas(before)
+            || !Json.equal(before.at("spec", "ordinals"), after.at("spec", "ordinals")))) {
+      lines.add(
+          "    Warning: this deletes the PVCs of the removed replicas, and can delete their data.");
+    }
     for (ObjectDiff.Change change : changes) {
       boolean hidden = id.is(ApiKind.SECRET) && ObjectDiff.isSensitive(change.path());
       lines.add(
           "    " + (hidden ? "  " + change.path() + ": " + SecretOutputRedactor.REDACTED : change));
     }
+  }
+
+  private static boolean deletesPvcs(JsonObject manifest, String when) {
+    return "Delete".equals(manifest.at("spec", "persistentVolumeClaimRetentionPolicy", when));
+  }
+
+  private static long replicas(JsonObject manifest) {
+    return ObjectFields.child(manifest, "spec").integer("replicas", 1);
   }
 }

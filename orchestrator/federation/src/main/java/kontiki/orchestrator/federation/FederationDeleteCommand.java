@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = {
       "Delete a ManifestSet's objects from all clusters, in waves, and then the set.",
-      "Namespaces, CRDs, PVCs and PersistentVolumes are kept."
+      "Namespaces, CRDs, PVCs and PersistentVolumes are kept, except for PVCs that a deleted object"
+          + " owns."
     },
     footer = {"", "Example:", "  kontiki federation delete shop"})
 final class FederationDeleteCommand extends AbstractFederationCommand {

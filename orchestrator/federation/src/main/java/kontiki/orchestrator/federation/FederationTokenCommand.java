@@ -1,15 +1,22 @@
 package kontiki.orchestrator.federation;
 
+import static kontiki.orchestrator.federation.api.ObjectFields.child;
+import static kontiki.orchestrator.federation.api.ObjectFields.name;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.client.Connection;
+import kontiki.orchestrator.federation.api.ApiKind;
 import kontiki.orchestrator.federation.api.ClusterClient;
 import kontiki.orchestrator.federation.api.FederationInstaller;
 import kontiki.orchestrator.federation.api.FederationNames;
+import kontiki.orchestrator.federation.api.ManifestSet;
 import kontiki.orchestrator.federation.hub.MemberRegistry;
 import kontiki.pki.ca.Pem;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +66,31 @@ final class FederationTokenCommand extends AbstractFederationCommand {
             .collect(Collectors.joining());
     FederationInstaller.installHub(hub);
     MemberRegistry registry = new MemberRegistry(hub);
+    checkStaysSelected(hub);
     registry.register(cluster, labels);
     out().println(registry.issueToken(cluster, server, ca, ttl).encode());
+  }
+
+  /** A member loses the objects of a ManifestSet that no longer selects it. */
+  private void checkStaysSelected(ClusterClient hub) throws IOException {
+    Optional<JsonObject> member =
+        hub.find(ApiKind.CLUSTER_PROFILE, FederationNames.NAMESPACE, cluster)
+            .filter(MemberRegistry::hasJoined);
+    if (member.isEmpty()) {
+      return;
+    }
+    JsonObject before = child(member.get(), "metadata", "labels");
+    JsonObject after = before.deepCopy();
+    labels.forEach(after::put);
+    for (JsonObject object : hub.list(ApiKind.MANIFEST_SET, "", "")) {
+      ManifestSet set = ManifestSet.of(object);
+      if (!set.isEmpty() && set.mayUse(before) && !set.mayUse(after)) {
+        throw new IOException(
+            ("with these labels, the ManifestSet %s would no longer select %s, and would delete its"
+                 + " objects there; if you want that, change the labels of the ClusterProfile with"
+                 + " kubectl")
+                .formatted(name(object), cluster));
+      }
+    }
   }
 }

@@ -25,7 +25,8 @@ final class FederationUndoCommand extends AbstractFederationCommand {
       names = "--to-revision",
       paramLabel = "N",
       description =
-          "The revision (default: the last completed one that differs from the current one).")
+          "The revision (default: the last completed one that has manifests and differs from the"
+              + " current one).")
   private long revision;
 
   @Override
@@ -34,7 +35,9 @@ final class FederationUndoCommand extends AbstractFederationCommand {
     JsonObject current = sets.get(name);
     for (ManifestSet earlier : sets.revisions(current)) {
       JsonObject next = ManifestSetClient.withSpec(current, earlier.spec());
-      if (revision == 0 ? !next.equals(current) : earlier.revision() == revision) {
+      if (revision == 0
+          ? !next.equals(current) && !earlier.isEmpty()
+          : earlier.revision() == revision) {
         out().println("Going back to the spec of revision " + earlier.revision());
         sets.diff(next).print(out());
         waiter.await(sets, sets.save(next), out());

@@ -63,9 +63,10 @@ final class ManifestSetClient {
     JsonObject set = sets.getFirst();
     JsonArray manifests = set.ensureObject("spec").ensureList("manifests");
     documents.stream().filter(document -> !isSet(document)).forEach(manifests::add);
-    if (manifests.isEmpty()) {
+    if (ManifestSet.of(set).isEmpty()) {
       throw new IOException(
-          "there are no manifests; add them with -f, or use 'kontiki federation delete'");
+          "there are no manifests; add them with -f, or delete all objects of the set with 'kontiki"
+              + " federation delete'");
     }
     ManifestSet.of(set).validate();
     String name = FederationNames.checkName(name(set));

@@ -66,7 +66,7 @@ final class RolloutWaiter {
       }
       if (text(status, "phase").equals("Stopped")) {
         throw new IOException(
-            "the rollout stopped: %s. It continues when that is fixed. To go back, run 'kontiki federation undo %s'"
+            "the rollout stopped: %s. It continues when that is fixed. To go back, run 'kontiki federation undo %s', which also deletes the objects that were added since"
                 .formatted(reason, name(saved)));
       }
     }

@@ -65,6 +65,15 @@ class ManifestSetTest {
     String pod = manifest("Pod", "");
     assertInvalid(set(pod + pod, ""), "Pod default/x appears twice");
     assertInvalid(set(pod + "{kind: Pod}", ""), "manifest 2 needs apiVersion");
+    for (String metadata : List.of("{}", "{name: ''}", "{name: ' '}", "{generateName: x}")) {
+      assertInvalid(
+          set(pod.replace("{name: x}", metadata), ""), "needs apiVersion, kind and metadata.name");
+    }
+    for (String field :
+        List.of("failover: {standbySelector: %s}", "waves: [{clusterSelector: %s}]")) {
+      assertInvalid(
+          set(pod, field.formatted("{matchLabels: {site: }}")), "site in a selector has no value");
+    }
     assertInvalid(set(pod.repeat(301), ""), "more than 300");
     assertInvalid(set(manifest("Pod", "a: " + "x".repeat(1 << 20)), ""), "larger than 900 KiB");
     assertInvalid(set(manifest("Secret", ""), ""), "allowSecrets");
@@ -84,11 +93,8 @@ class ManifestSetTest {
                 + manifest("Namespace", ""),
             "allowSecrets: true");
     ManifestSet after = set(manifest("Secret", "stringData: {key: new}"), "allowSecrets: true");
-    Work work = new Work(new JsonObject()).updated(before, before.render(EU), "id");
-    StringWriter output = new StringWriter();
-    new ClusterDiff(after, Map.of("a", EU), Map.of("a", work)).print(new PrintWriter(output));
-    assertThat(output)
-        .hasToString(
+    assertThat(diff(before, after))
+        .isEqualTo(
             """
             Cluster a:
               update Secret default/x
@@ -96,5 +102,30 @@ class ManifestSetTest {
               delete Service default/x
               keep Namespace x (no longer managed)
             """);
+  }
+
+  @Test
+  void diffSaysWhatDeletesDataOrRunsAgain() {
+    String manifests =
+        """
+        {apiVersion: batch/v1, kind: Job, metadata: {name: j}, spec: {template: {release: %1$d}}},
+        {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {replicas: %1$d,
+         persistentVolumeClaimRetentionPolicy: {whenScaled: Delete, whenDeleted: Delete}}}
+        """;
+    ManifestSet before = set(manifests.formatted(2), "");
+    assertThat(diff(before, before)).contains("no changes");
+    assertThat(diff(before, set(manifests.formatted(3), "")))
+        .contains("runs again")
+        .doesNotContain("Warning");
+    assertThat(diff(before, set(manifests.formatted(1), "")))
+        .contains("deletes the PVCs of the removed replicas");
+    assertThat(diff(before, set("", ""))).containsOnlyOnce("deletes its PVCs");
+  }
+
+  private static String diff(ManifestSet before, ManifestSet after) {
+    Work work = new Work(new JsonObject()).updated(before, before.render(EU), "id");
+    StringWriter output = new StringWriter();
+    new ClusterDiff(after, Map.of("a", EU), Map.of("a", work)).print(new PrintWriter(output));
+    return output.toString();
   }
 }

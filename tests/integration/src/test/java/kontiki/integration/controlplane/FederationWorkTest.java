@@ -3,11 +3,13 @@ package kontiki.integration.controlplane;
 import static kontiki.orchestrator.federation.api.ObjectFields.isTerminating;
 import static kontiki.orchestrator.federation.api.ObjectFields.putAnnotation;
 import static kontiki.orchestrator.federation.api.ObjectFields.text;
+import static kontiki.orchestrator.federation.api.ObjectFields.uid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -16,6 +18,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.PatchType;
@@ -152,6 +155,120 @@ class FederationWorkTest {
     assertThat(update(map("b")).message()).contains("already exists");
     update();
     assertThat(member.connection().get(mapPath("b"))).isEqualTo(local);
+  }
+
+  private static JsonObject workload(String kind, String image, String spec) {
+    return yaml(
+        """
+        {apiVersion: %s/v1, kind: %s, metadata: {name: app}, spec: {%s, template: {metadata: {labels: {app: %2$s}},
+         spec: {schedulerName: none, restartPolicy: %s, containers: [{name: app, image: '%s'}]}}}}
+        """
+            .formatted(
+                kind.equals("Job") ? "batch" : "apps",
+                kind,
+                spec,
+                kind.equals("Job") ? "Never" : "Always",
+                image));
+  }
+
+  private static JsonObject job(String image) {
+    return workload("Job", image, "backoffLimit: 0");
+  }
+
+  private static JsonObject statefulSet(String image) {
+    return workload("StatefulSet", image, "selector: {matchLabels: {app: StatefulSet}}");
+  }
+
+  private JsonObject live(ApiKind kind) {
+    return member.find(kind, namespace, "app").orElseGet(JsonObject::new);
+  }
+
+  /** Syncs until the workload has a pod with this image, and returns it. */
+  private CtlFetchedObject awaitPod(String kind, String image) throws InterruptedException {
+    List<CtlFetchedObject> pods = new ArrayList<>();
+    FederationCluster.await(
+        "a pod with the image " + image,
+        () -> {
+          sync(newAgent());
+          return pods.addAll(
+              CtlFetchedObject.list(
+                      member.connection(), ResourceDiscovery.PODS, namespace, "app=" + kind)
+                  .stream()
+                  .filter(pod ->
+                      pod.object("spec")
+                          .objects("containers")
+                          .getFirst()
+                          .string("image", "")
+                          .equals(image))
+                  .toList());
+        });
+    return pods.getFirst();
+  }
+
+  private void setStatus(CtlFetchedObject pod, String status) {
+    member.mergePatch(pod.path() + "/status", yaml("status: " + status));
+  }
+
+  @Test
+  void replacesAChangedJobOnceItHasFinishedAndBeforeOtherWorkloads() throws InterruptedException {
+    update(statefulSet("first"), job("first"));
+    CtlFetchedObject pod = awaitPod("Job", "first");
+    String first = uid(live(ApiKind.JOB));
+    assertThat(update(statefulSet("second"), job("")).state()).isEqualTo(WorkHealth.State.FAILED);
+    setStatus(pod, "{phase: Running}");
+    assertThat(update(statefulSet("second"), job("second")).message())
+        .contains("previous Job to finish");
+    assertThat(uid(live(ApiKind.JOB))).isEqualTo(first);
+    assertThat(FederationFixture.image(live(ApiKind.STATEFUL_SET))).isEqualTo("first");
+
+    setStatus(pod, "{phase: Succeeded}");
+    awaitPod("Job", "second");
+    assertThat(FederationFixture.image(live(ApiKind.STATEFUL_SET))).isEqualTo("second");
+
+    // The second Job's pod never starts.
+    JsonObject kept = job("third");
+    putAnnotation(kept, FederationNames.KEEP_ANNOTATION, "true");
+    update(kept);
+    awaitPod("Job", "third");
+    assertThat(update(job("fourth")).state()).isEqualTo(WorkHealth.State.FAILED);
+    assertThat(FederationFixture.image(live(ApiKind.JOB))).isEqualTo("third");
+  }
+
+  @Test
+  void deletesOnlyTheStatefulSetPodOfAnAbandonedRevision() throws InterruptedException {
+    update(statefulSet("good"));
+    CtlFetchedObject good = awaitPod("StatefulSet", "good");
+    update(statefulSet("bad"));
+    FederationCluster.await(
+        "the advice", () -> sync(newAgent()).message().contains("outdated pod app-0"));
+    assertThat(awaitPod("StatefulSet", "good").hasSameUid(good)).isTrue();
+
+    setStatus(good, "{phase: Running, conditions: [{type: Ready, status: 'True'}]}");
+    awaitPod("StatefulSet", "bad");
+    update(statefulSet("good"));
+    awaitPod("StatefulSet", "good");
+  }
+
+  @Test
+  void aManifestWithoutANameIsNeitherAppliedNorPruned() {
+    update(map("a"), map("b"));
+    for (String metadata : List.of("{}", "{name: ' '}", "{generateName: x}")) {
+      JsonObject nameless = map("").put("metadata", yaml(metadata).put("namespace", namespace));
+      work.json()
+          .ensureObject("spec")
+          .ensureObject("workload")
+          .ensureList("manifests")
+          .add(nameless);
+    }
+    assertThat(sync(newAgent()).message()).contains("metadata.name is required");
+    JsonObject inventory = member.find(ApiKind.APPLIED_WORK, "", namespace).orElseThrow();
+    JsonArray stored = inventory.ensureObject("status").ensureList("appliedResources").deepCopy();
+    assertThat(stored).hasSize(3);
+
+    stored.add(JsonObject.of("kind", "ConfigMap", "namespace", namespace, "name", ""));
+    member.updateStatus(ApiKind.APPLIED_WORK, inventory, JsonObject.of("appliedResources", stored));
+    assertThat(update(map("a"))).isEqualTo(WorkHealth.HEALTHY);
+    assertThat(maps()).containsExactly("a");
   }
 
   @Test

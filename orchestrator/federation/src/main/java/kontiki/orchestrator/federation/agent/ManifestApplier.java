@@ -19,11 +19,12 @@ import kontiki.orchestrator.federation.api.ApiKind;
 import kontiki.orchestrator.federation.api.ClusterClient;
 import kontiki.orchestrator.federation.api.FederationNames;
 import kontiki.orchestrator.federation.api.ManifestId;
+import kontiki.orchestrator.federation.api.Work;
 import kontiki.orchestrator.federation.api.WorkHealth;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies and deletes the objects of one Work, and no others. Not thread-safe. */
+/** Applies and deletes the objects of one Work, and their stuck pods. Not thread-safe. */
 final class ManifestApplier {
   private static final Logger LOG = LoggerFactory.getLogger(ManifestApplier.class);
 
@@ -47,7 +48,8 @@ final class ManifestApplier {
     this.namespaces = namespaces;
   }
 
-  Result apply(ResourceDiscovery.Resource resource, JsonObject manifest) {
+  /** Without {@code mayDelete}, it neither replaces a Job nor deletes a stuck pod. */
+  Result apply(ResourceDiscovery.Resource resource, JsonObject manifest, boolean mayDelete) {
     ManifestId id = ManifestId.of(manifest);
     if (!isAllowed(id)) {
       return new Result(
@@ -70,10 +72,23 @@ final class ManifestApplier {
       Optional<String> autoscaler = autoscaler(id, live);
       if (!new LastApply(manifest, resourceVersion(live), autoscaler.isPresent())
           .equals(lastApplies.get(id))) {
-        live = member.apply(path, configuration(manifest, live, autoscaler.isPresent()));
+        JsonObject desired = configuration(manifest, live, autoscaler.isPresent());
+        try {
+          live = member.apply(path, desired);
+        } catch (ApiException e) {
+          if (e.code() == 422 && mayDelete && JobReplacer.canReplace(live, desired)) {
+            return new Result(false, true, JobReplacer.replace(member, live, desired));
+          }
+          throw e;
+        }
         lastApplies.put(id, new LastApply(manifest, resourceVersion(live), autoscaler.isPresent()));
       }
       WorkHealth health = HealthChecker.check(member, new CtlFetchedObject(resource, live));
+      if (id.is(ApiKind.STATEFUL_SET) && health.state() == WorkHealth.State.PROGRESSING) {
+        health =
+            StuckPodDeleter.check(member, new CtlFetchedObject(resource, live), mayDelete)
+                .orElse(health);
+      }
       return new Result(
           true,
           true,
@@ -83,6 +98,15 @@ final class ManifestApplier {
     } catch (ApiException e) {
       return new Result(false, !live.isEmpty(), WorkHealth.ofError(e));
     }
+  }
+
+  /** Reports an object without applying it. */
+  Result postpone(ResourceDiscovery.Resource resource, ManifestId id, String reason) {
+    return new Result(
+        false,
+        isAllowed(id)
+            && member.connection().find(resource.path(id.namespace(), id.name())).isPresent(),
+        WorkHealth.progressing(reason));
   }
 
   /** Deletes an object that was removed from the Work, unless it must be kept. */
@@ -110,6 +134,12 @@ final class ManifestApplier {
             "ownerReferences")
         .forEach(metadata::remove);
     putAnnotation(configuration, FederationNames.OWNER_ANNOTATION, work);
+    if (ManifestId.of(manifest).is(ApiKind.JOB)) {
+      putAnnotation(
+          configuration,
+          FederationNames.SPEC_HASH_ANNOTATION,
+          Work.hash(List.of(child(manifest, "spec"))));
+    }
     if (autoscaled) {
       // Omitting the field would reset it if the autoscaler has not written it yet.
       configuration.ensureObject("spec").put("replicas", live.at("spec", "replicas"));

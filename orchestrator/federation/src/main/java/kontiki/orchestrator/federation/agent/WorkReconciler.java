@@ -30,7 +30,7 @@ public final class WorkReconciler {
           "the cluster has an update that the hub does not know, so nothing was changed; apply the"
               + " current manifests with --overwrite");
   private static final Set<String> POD_KINDS =
-      Set.of("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "Job", "CronJob", "Pod");
+      Set.of("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "CronJob", "Pod");
 
   /** A manifest and its resource, which is null if the cluster does not serve its kind. */
   private record Item(
@@ -39,12 +39,19 @@ public final class WorkReconciler {
       return ManifestId.of(manifest);
     }
 
-    /** Namespaces and CRDs come first, and pods after their configuration. */
+    /** Namespaces and CRDs come first, then configuration, then Jobs, and then other workloads. */
     int applyOrder() {
       if (id().is(ApiKind.NAMESPACE) || id().is(ApiKind.CRD)) {
         return 0;
       }
-      return POD_KINDS.contains(id().kind()) ? 2 : 1;
+      if (id().is(ApiKind.JOB)) {
+        return 2;
+      }
+      return POD_KINDS.contains(id().kind()) ? 3 : 1;
+    }
+
+    boolean canApply() {
+      return resource != null && !id().name().isBlank();
     }
 
     JsonObject identifier() {
@@ -82,15 +89,14 @@ public final class WorkReconciler {
       }
       List<Item> items = resolve(work.manifests());
       List<JsonObject> identifiers =
-          items.stream().filter(item -> item.resource() != null).map(Item::identifier).toList();
+          items.stream().filter(Item::canApply).map(Item::identifier).toList();
       // Record the objects before creating them, so that a crash cannot lose track of one.
       inventory.add(identifiers);
-      for (Item item : items) {
-        status.add(item.identifier(), apply(item, items));
-      }
+      // Without a history, a removal looks the same as a restored hub.
+      boolean mayDelete = !work.history().isEmpty();
+      applyAll(items, mayDelete, status);
       if (status.health().isHealthy()) {
-        // Without a history, a removal looks the same as a restored hub.
-        if (!work.history().isEmpty()) {
+        if (mayDelete) {
           prune(inventory, items);
         }
         inventory.replace(identifiers);
@@ -101,15 +107,31 @@ public final class WorkReconciler {
     }
   }
 
-  private ManifestApplier.Result apply(Item item, List<Item> items) {
-    ResourceDiscovery.Resource resource = item.resource();
-    if (resource != null && !item.id().name().isEmpty()) {
-      return applier.apply(resource, item.manifest());
+  /** Workloads are not updated without the Jobs beside them, which may be their migrations. */
+  private void applyAll(List<Item> items, boolean mayDelete, WorkStatusBuilder status) {
+    ManifestId outdatedJob = null;
+    for (Item item : items) {
+      ResourceDiscovery.Resource resource = item.resource();
+      ManifestApplier.Result result;
+      if (resource == null) {
+        result = notServed(item, items);
+      } else if (!item.canApply()) {
+        result =
+            new ManifestApplier.Result(
+                false, false, WorkHealth.failed("metadata.name is required"));
+      } else if (outdatedJob != null && POD_KINDS.contains(item.id().kind())) {
+        result = applier.postpone(resource, item.id(), "waiting for the update of " + outdatedJob);
+      } else {
+        result = applier.apply(resource, item.manifest(), mayDelete);
+      }
+      if (item.id().is(ApiKind.JOB) && result.exists() && !result.applied()) {
+        outdatedJob = item.id();
+      }
+      status.add(item.identifier(), result);
     }
-    if (resource != null) {
-      return new ManifestApplier.Result(
-          false, false, WorkHealth.failed("metadata.name is required"));
-    }
+  }
+
+  private ManifestApplier.Result notServed(Item item, List<Item> items) {
     discovery = null;
     String message =
         "the cluster does not serve this kind in " + text(item.manifest(), "apiVersion");
@@ -125,6 +147,8 @@ public final class WorkReconciler {
   private void prune(WorkInventory inventory, List<Item> items) {
     Set<ManifestId> removed = new LinkedHashSet<>(inventory.identifiers().keySet());
     items.forEach(item -> removed.remove(item.id()));
+    // A stored identifier may have no name, and its path would be that of the collection.
+    removed.removeIf(id -> id.name().isBlank());
     if (removed.isEmpty()) {
       return;
     }

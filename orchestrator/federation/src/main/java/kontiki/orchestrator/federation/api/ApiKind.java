@@ -21,6 +21,8 @@ public enum ApiKind {
   CSR("certificates.k8s.io", "v1", "CertificateSigningRequest", false),
   CONTROLLER_REVISION("apps", "v1", "ControllerRevision", true),
   HPA("autoscaling", "v2", "HorizontalPodAutoscaler", true),
+  JOB("batch", "v1", "Job", true),
+  STATEFUL_SET("apps", "v1", "StatefulSet", true),
   LEASE("coordination.k8s.io", "v1", "Lease", true),
   NAMESPACE("", "v1", "Namespace", false),
   SECRET("", "v1", "Secret", true),

@@ -24,6 +24,9 @@ public final class FederationNames {
   /** On an object in a member: "true" prevents the agent from deleting it. */
   public static final String KEEP_ANNOTATION = GROUP + "/keep";
 
+  /** On a Job in a member: the hash of the spec that the agent last applied. */
+  public static final String SPEC_HASH_ANNOTATION = GROUP + "/spec-hash";
+
   /** The ClusterProfile property with a member's pod CIDRs, separated by commas. */
   public static final String POD_CIDRS_PROPERTY = "pod-cidrs." + GROUP;
 

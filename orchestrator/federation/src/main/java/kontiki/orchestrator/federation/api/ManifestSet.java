@@ -63,6 +63,11 @@ public record ManifestSet(long revision, JsonObject spec) {
         && LabelSelector.of(spec.objectAt("failover", "standbySelector")).matches(labels);
   }
 
+  /** Returns whether a cluster is selected or a standby. */
+  public boolean mayUse(JsonObject labels) {
+    return selects(labels) || isStandby(labels);
+  }
+
   public Duration failoverDelay() {
     return Duration.ofSeconds(child(spec, "failover").integer("afterSeconds", 300));
   }
@@ -80,6 +85,11 @@ public record ManifestSet(long revision, JsonObject spec) {
   /** Checks what does not depend on a cluster. */
   public void validate() {
     checkSize(spec);
+    checkSelector(child(spec, "clusterSelector"));
+    checkSelector(child(spec, "failover", "standbySelector"));
+    for (String field : List.of("waves", "patches")) {
+      spec.objects(field).forEach(item -> checkSelector(child(item, "clusterSelector")));
+    }
     List<JsonObject> manifests = withNamespaces();
     checkManifests(manifests);
     for (JsonObject patch : spec.objects("patches")) {
@@ -123,6 +133,17 @@ public record ManifestSet(long revision, JsonObject spec) {
     return manifests;
   }
 
+  /** The API server drops a label without a value, and the selector would match more clusters. */
+  private static void checkSelector(JsonObject selector) {
+    child(selector, "matchLabels")
+        .forEach((key, value) -> {
+          if (value == null) {
+            throw new IllegalArgumentException(
+                "the label " + key + " in a selector has no value; give it one, or remove it");
+          }
+        });
+  }
+
   private static void checkSize(Object tree) {
     if (Json.write(tree).length > MAX_KIB * 1024) {
       throw new IllegalArgumentException(
@@ -138,9 +159,14 @@ public record ManifestSet(long revision, JsonObject spec) {
     Set<ManifestId> seen = new HashSet<>();
     for (JsonObject manifest : manifests) {
       ManifestId id = ManifestId.of(manifest);
-      if (text(manifest, "apiVersion").isEmpty() || id.kind().isEmpty() || id.name().isEmpty()) {
+      if (text(manifest, "apiVersion").isBlank() || id.kind().isBlank() || id.name().isBlank()) {
         throw new IllegalArgumentException(
-            "manifest " + (seen.size() + 1) + " needs apiVersion, kind and metadata.name");
+            "manifest "
+                + (seen.size() + 1)
+                + " needs apiVersion, kind and metadata.name"
+                + (manifest.at("metadata", "generateName") == null
+                    ? ""
+                    : "; generateName is not supported"));
       }
       if (!seen.add(id)) {
         throw new IllegalArgumentException(id + " appears twice in the manifests");

@@ -84,7 +84,8 @@ public record Work(JsonObject json) {
     return new Work(next);
   }
 
-  private static String hash(List<JsonObject> manifests) {
+  /** Returns a hash that does not depend on the order of keys. */
+  public static String hash(List<JsonObject> manifests) {
     return Sha256.hex(Json.write(sorted(JsonArray.copyOf(manifests))));
   }
 

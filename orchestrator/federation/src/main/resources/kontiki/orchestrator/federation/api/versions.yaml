@@ -20,10 +20,10 @@ Work:
       workload:
         type: object
         properties:
-          manifests: &manifests
+          manifests:
             description: Plain Kubernetes objects.
             type: array
-            items: {type: object, x-kubernetes-embedded-resource: true, x-kubernetes-preserve-unknown-fields: true}
+            items: &manifest {type: object, x-kubernetes-embedded-resource: true, x-kubernetes-preserve-unknown-fields: true}
 AppliedWork:
   columns:
     - {name: Age, type: date, jsonPath: .metadata.creationTimestamp}
@@ -70,8 +70,12 @@ ManifestSet:
   spec:
     type: object
     required: [clusterSelector, manifests]
+    x-kubernetes-validations:
+      - rule: (has(self.allowSecrets) && self.allowSecrets) || !self.manifests.exists(m, m.kind == 'Secret' && m.apiVersion == 'v1')
+        reason: FieldValueForbidden
+        message: a Secret would not be encrypted at rest on the hub; create it in each cluster, or set spec.allowSecrets
     properties:
-      manifests: *manifests
+      manifests: {description: Plain Kubernetes objects., type: array, maxItems: 300, items: *manifest}
       namespace: {type: string, description: The namespace of manifests that specify none.}
       allowSecrets: {type: boolean, description: 'Allows Secrets, although the hub stores them unencrypted.'}
       overwriteSequence:
