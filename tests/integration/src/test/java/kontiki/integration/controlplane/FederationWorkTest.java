@@ -266,6 +266,7 @@ class FederationWorkTest {
     assertThat(stored).hasSize(3);
 
     stored.add(JsonObject.of("kind", "ConfigMap", "namespace", namespace, "name", ""));
+    stored.add(JsonObject.of("kind", "ConfigMap", "name", "a"));
     member.updateStatus(ApiKind.APPLIED_WORK, inventory, JsonObject.of("appliedResources", stored));
     assertThat(update(map("a"))).isEqualTo(WorkHealth.HEALTHY);
     assertThat(maps()).containsExactly("a");

@@ -150,7 +150,7 @@ public final class DataLossChecker {
 
   private void addPvc(JsonObject pvc) {
     String volume = text(pvc, "spec", "volumeName");
-    if (volume.isEmpty()) {
+    if (!Target.isSegment(volume)) {
       return;
     }
     if (volumes.size() == MAX_VOLUMES) {
@@ -192,10 +192,12 @@ public final class DataLossChecker {
                 reference.string("kind", "PersistentVolumeClaim"),
                 namespace,
                 text(reference, "name"));
-    Optional<Resource> resource = cluster.resources().find(ref.resource());
-    return resource.isEmpty() || ref.name().isEmpty()
-        ? Optional.empty()
-        : read(resource.get().path(ref.namespace(), ref.name()));
+    return cluster
+        .resources()
+        .find(ref.resource())
+        .filter(resource ->
+            Target.isSegment(ref.name()) && (!resource.namespaced() || Target.isSegment(namespace)))
+        .flatMap(resource -> read(resource.path(ref.namespace(), ref.name())));
   }
 
   /** Returns an object without fields if it could not be read. */

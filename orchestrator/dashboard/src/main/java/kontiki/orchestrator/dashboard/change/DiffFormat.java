@@ -77,8 +77,10 @@ record DiffFormat(boolean reveal, int maxCharacters) {
   }
 
   private static @Nullable String text(@Nullable Object value) {
-    return value == null
-        ? null
-        : Yaml.write(SecretOutputRedactor.maskMarked(value)).replaceFirst("\n\\z", "");
+    Object shown = SecretOutputRedactor.maskMarked(value);
+    if (SecretOutputRedactor.REDACTED.equals(shown)) {
+      return SecretOutputRedactor.REDACTED; // YAML would quote it.
+    }
+    return shown == null ? null : Yaml.write(shown).replaceFirst("\n\\z", "");
   }
 }

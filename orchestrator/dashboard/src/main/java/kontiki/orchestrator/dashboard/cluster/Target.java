@@ -18,11 +18,16 @@ public record Target(Resource resource, String namespace, String name) {
     return namespace.isEmpty() ? namespace : requireSegment("namespace", namespace);
   }
 
+  /** Returns whether a name or namespace can be part of an object's path. */
+  public static boolean isSegment(String value) {
+    return !value.isBlank()
+        && !value.matches("\\.{1,2}")
+        && !value.contains("/")
+        && !value.contains("%");
+  }
+
   private static String requireSegment(String what, String value) {
-    if (value.isBlank()
-        || value.matches("\\.{1,2}")
-        || value.contains("/")
-        || value.contains("%")) {
+    if (!isSegment(value)) {
       throw new IllegalArgumentException("the " + what + " is missing or invalid");
     }
     return value;

@@ -53,8 +53,8 @@ final class StuckPodDeleter {
             Optional.of(
                 WorkHealth.progressing(
                     ("waiting for the outdated pod %s to be ready; if it cannot start, delete the"
-                         + " pod in that cluster, which also deletes its emptyDir and ephemeral"
-                         + " volumes")
+                            + " pod in that cluster, which also deletes its emptyDir and ephemeral"
+                            + " volumes")
                         .formatted(pod.name())));
       }
     }

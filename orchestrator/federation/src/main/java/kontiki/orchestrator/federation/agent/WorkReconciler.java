@@ -159,6 +159,8 @@ public final class WorkReconciler {
       resources.stream()
           .filter(
               resource -> resource.group().equals(id.group()) && resource.kind().equals(id.kind()))
+          // A CRD may have been recreated with another scope.
+          .filter(resource -> resource.namespaced() != id.namespace().isEmpty())
           .findFirst()
           .ifPresent(resource -> applier.delete(resource, id));
     }

@@ -4,6 +4,7 @@ import static kontiki.orchestrator.federation.api.ObjectFields.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -94,8 +95,13 @@ class ImportPlanTest {
     JsonObject entry = report.exports().getFirst();
     entry.put("externalIPs", JsonArray.of("192.0.2.1")).put("type", "NodePort");
     assertThat(plan(report).derivedService()).isEqualTo(plan(report(1, HTTP)).derivedService());
-    entry.put("name", "../web");
-    assertThat(MergedService.merge(List.of(report))).isEmpty();
+    for (String field : List.of("name", "namespace")) {
+      for (String value : Arrays.asList(null, "", " ", "../web")) {
+        entry.put(field, value);
+        assertThat(MergedService.merge(List.of(report))).isEmpty();
+      }
+      entry.put(field, "web");
+    }
   }
 
   @Test
