@@ -100,6 +100,23 @@ class CtlSafetyTest {
     assertThat(ok("get secret/s -o yaml")).contains(ENCODED);
   }
 
+  @Test
+  void hidesSecretsInsideOtherObjects() throws IOException {
+    String revision =
+        """
+        {apiVersion: apps/v1, kind: ControllerRevision, metadata: {name: r, labels: {step: %s}}, revision: 1,
+         data: {manifests: [{apiVersion: v1, kind: Secret, stringData: {password: %s}}]}}
+        """;
+    ok("apply -f " + file(revision.formatted("first", SECRET)));
+    ok("apply -f " + file(revision.formatted("second", SECRET)));
+    for (String verb : List.of("describe", "history", "history -o json")) {
+      assertThat(ok(verb + " controllerrevision/r"))
+          .as(verb)
+          .contains("second")
+          .doesNotContain(SECRET);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -6,6 +6,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import kontiki.orchestrator.api.internal.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -24,8 +25,6 @@ public final class SecretOutputRedactor {
 
   /** Shorter values would match parts of any word. */
   private static final int MIN_SEARCHED_LENGTH = 4;
-
-  private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
   /** An entry of a Secret's data, or a text that can contain one. */
   private record Field(JsonObject parent, String key, boolean isData) {
@@ -121,7 +120,7 @@ public final class SecretOutputRedactor {
       boolean patchesSecret = "Secret".equals(object.at("target", "kind"));
       object.forEach((key, value) -> {
         if ((patchesSecret && key.equals("patch"))
-            || (key.equals(LAST_APPLIED)
+            || (key.equals(LastAppliedAnnotation.KEY)
                 && value instanceof String json
                 && hasSecretValues(json))) {
           fields.add(new Field(object, key, false));

@@ -60,10 +60,16 @@ public final class ObjectDiff {
   /** Returns the changes without Secret values, and ignores the order of named list items. */
   static List<Change> between(JsonObject before, JsonObject after) {
     ObjectDiff changes = new ObjectDiff(false);
-    changes.diffObjects("", before, after);
-    boolean secret =
-        "Secret".equals(after.string("kind")) || "Secret".equals(before.string("kind"));
-    return changes.found.stream().map(change -> secret ? redact(change) : change).toList();
+    changes.diffObjects("", SecretOutputRedactor.mark(before), SecretOutputRedactor.mark(after));
+    boolean secret = SecretOutputRedactor.isSecret(before) || SecretOutputRedactor.isSecret(after);
+    return changes.found.stream()
+        .map(change -> secret ? redact(change) : change)
+        .map(change ->
+            new Change(
+                change.path(),
+                SecretOutputRedactor.maskMarked(change.before()),
+                SecretOutputRedactor.maskMarked(change.after())))
+        .toList();
   }
 
   static JsonArray toJson(List<Change> changes) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import kontiki.orchestrator.api.internal.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -75,8 +76,7 @@ record RolloutRevision(long number, JsonObject template, JsonObject annotations)
     if (workload.kind().equals("Deployment")) {
       JsonObject restored = difference(workload.object("metadata", "annotations"), annotations);
       for (String key : List.copyOf(restored.keys())) {
-        if (key.startsWith(DEPLOYMENT_ANNOTATIONS)
-            || key.equals("kubectl.kubernetes.io/last-applied-configuration")) {
+        if (key.startsWith(DEPLOYMENT_ANNOTATIONS) || key.equals(LastAppliedAnnotation.KEY)) {
           restored.remove(key);
         }
       }

@@ -42,7 +42,7 @@ public final class ObjectDescriber {
     JsonObject object =
         SecretOutputRedactor.isSecret(original)
             ? SecretOutputRedactor.summarize(original)
-            : original;
+            : SecretOutputRedactor.mask(original);
     ObjectDescriber text = new ObjectDescriber();
     JsonObject metadata = object.object("metadata");
     JsonObject meta = metadata == null ? new JsonObject() : metadata;
