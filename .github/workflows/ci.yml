@@ -23,7 +23,7 @@ jobs:
       volumes: [/tmp]
     steps:
       - name: Install basic tools
-        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git procps python3
+        run: apt-get update && apt-get install -y --no-remove --no-install-recommends bzip2 ca-certificates curl git procps python3
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # The API check and the upgrade test build earlier releases.

@@ -65,6 +65,7 @@ public final class Main implements Runnable {
   }
 
   public static void main(String[] arguments) {
+    CallerLocale.restore();
     // Firewall rules and protocols need ASCII digits and decimal points, whatever the host's
     // locale.
     Locale.setDefault(Locale.ROOT);

@@ -193,7 +193,7 @@ public final class ClusterStarter {
               "packages are missing: run again with --yes, or 'apt-get install " + names + "'"));
       return false;
     }
-    SystemPackages.install(missing);
+    SystemPackages.install(missing, command::warn);
     printer.step("installed packages: " + names);
     return true;
   }

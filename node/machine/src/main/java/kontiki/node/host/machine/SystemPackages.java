@@ -1,15 +1,14 @@
 package kontiki.node.host.machine;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.host.images.ContainerdHostFeatures;
@@ -58,7 +57,6 @@ public final class SystemPackages {
           "procps", "procps-ng");
 
   private static final Path ROOT = Path.of("/");
-  private static final Path POLICY_RC_D = Path.of("/usr/sbin/policy-rc.d");
 
   private SystemPackages() {}
 
@@ -129,45 +127,18 @@ public final class SystemPackages {
     return Files.exists(Path.of("/usr/bin/apt-get"));
   }
 
-  /** Installs packages without starting their services, since each node runs its own containerd. */
-  public static void install(List<String> packages) throws IOException, InterruptedException {
-    boolean createdPolicy = false;
-    if (!Files.exists(POLICY_RC_D)) {
-      Files.writeString(POLICY_RC_D, "#!/bin/sh\nexit 101\n");
-      Files.setPosixFilePermissions(POLICY_RC_D, PosixFilePermissions.fromString("rwxr-xr-x"));
-      createdPolicy = true;
-    }
-    try {
-      aptGet(List.of("update", "-qq"));
-      List<String> install =
-          new ArrayList<>(List.of("install", "-y", "-qq", "--no-install-recommends"));
-      install.addAll(packages);
-      aptGet(install);
-    } finally {
-      if (createdPolicy) {
-        Files.deleteIfExists(POLICY_RC_D);
-      }
-    }
+  /**
+   * Installs packages with apt.
+   *
+   * @param warnings receives the conditions that delay the installation or do not stop it
+   */
+  public static void install(List<String> packages, Consumer<String> warnings)
+      throws IOException, InterruptedException {
+    new AptInstaller(Path.of("/usr/sbin/policy-rc.d"), Map.of(), warnings).install(packages);
     List<String> stillMissing = missing().stream().filter(packages::contains).toList();
     if (!stillMissing.isEmpty()) {
       throw new IOException(
           "still missing after apt-get install: " + String.join(" ", stillMissing));
     }
-  }
-
-  private static void aptGet(List<String> arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("apt-get"));
-    command.addAll(arguments);
-    Path log = Files.createTempFile("kontiki-apt", ".log");
-    ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("DEBIAN_FRONTEND", "noninteractive");
-    builder.redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
-    int code = builder.start().waitFor();
-    if (code != 0) {
-      throw new IOException(
-          String.join(" ", command) + " failed (" + code + "); its output is in " + log);
-    }
-    Files.delete(log);
   }
 }
