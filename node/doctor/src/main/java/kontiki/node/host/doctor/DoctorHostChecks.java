@@ -86,7 +86,7 @@ final class DoctorHostChecks {
         "not installed: " + missing,
         SystemPackages.canInstall()
             ? "apt-get install " + missing
-            : "install your distribution's equivalents of these Debian packages");
+            : SystemPackages.installHint(SystemPackages.missing()));
   }
 
   private CheckResult kernel() throws IOException {

@@ -183,7 +183,8 @@ public final class ClusterStarter {
     }
     String names = String.join(" ", missing);
     if (!SystemPackages.canInstall()) {
-      command.reportProblems(List.of(SystemPackages.installHint(missing)));
+      command.reportProblems(
+          List.of("packages are missing: " + SystemPackages.installHint(missing)));
       return false;
     }
     command.out().println("The cluster requires these distribution packages: " + names);

@@ -35,6 +35,7 @@ public final class SystemPackages {
   private static final List<RequiredPackage> REQUIRED =
       List.of(
           program("containerd", "containerd"),
+          program("containerd", "ctr"),
           program("runc", "runc"),
           new RequiredPackage(
               "containernetworking-plugins",
@@ -47,7 +48,7 @@ public final class SystemPackages {
           program("procps", "sysctl"),
           program("util-linux", "nsenter"));
 
-  /** The packages that Fedora and RHEL name differently from Debian. */
+  /** The packages that Fedora names differently from Debian. */
   private static final Map<String, String> DNF_NAMES =
       Map.of(
           "iptables", "iptables-nft",
@@ -82,7 +83,9 @@ public final class SystemPackages {
     List<String> missing = new ArrayList<>();
     REQUIRED.stream()
         .filter(required -> required.find(root).isEmpty())
-        .forEach(required -> missing.add(required.name()));
+        .map(RequiredPackage::name)
+        .distinct()
+        .forEach(missing::add);
     try {
       if (withAppArmor
           && ContainerdHostFeatures.kernelHasAppArmor(root)
@@ -95,18 +98,34 @@ public final class SystemPackages {
     return List.copyOf(missing);
   }
 
-  /** Returns the error message for a host without apt-get. */
+  /** Returns what to do on a host without apt-get. */
   public static String installHint(List<String> missing) {
     return installHint(ROOT, missing);
   }
 
   static String installHint(Path root, List<String> missing) {
-    if (!Files.exists(root.resolve("usr/bin/dnf"))) {
-      return "packages are missing: install your distribution's " + String.join(" ", missing);
+    // RHEL and its rebuilds also have dnf, but lack some of these packages.
+    if (Files.exists(root.resolve("etc/fedora-release"))) {
+      return missing.stream()
+          .map(name -> DNF_NAMES.getOrDefault(name, name))
+          .collect(Collectors.joining(" ", "run 'dnf install ", "'"));
     }
     return missing.stream()
-        .map(name -> DNF_NAMES.getOrDefault(name, name))
-        .collect(Collectors.joining(" ", "packages are missing: run 'dnf install ", "'"));
+        .flatMap(SystemPackages::programs)
+        .collect(
+            Collectors.joining(
+                ", ", "install ", ", from your distribution or from their projects' releases"));
+  }
+
+  private static Stream<String> programs(String name) {
+    return switch (name) {
+      case "containernetworking-plugins" -> Stream.of("the CNI plugins (in /opt/cni/bin)");
+      case "apparmor" -> Stream.of("apparmor_parser");
+      default ->
+          REQUIRED.stream()
+              .filter(required -> required.name().equals(name))
+              .map(required -> required.anyOf().getFirst().replaceFirst(".*/", ""));
+    };
   }
 
   /** Returns the path of busybox. */

@@ -21,7 +21,7 @@ class SystemPackagesTest {
   void supportsFedoraPathsAndNames() throws IOException {
     put("usr/libexec/cni/bridge", "");
     put("usr/sbin/busybox", "");
-    put("usr/bin/dnf", "");
+    put("etc/fedora-release", "");
     List<String> missing = SystemPackages.missing(root, true);
     assertThat(SystemPackages.installHint(root, missing))
         .endsWith(
@@ -38,5 +38,15 @@ class SystemPackagesTest {
     assertThat(SystemPackages.missing(root, false)).doesNotContain("apparmor");
     put("sbin/apparmor_parser", "");
     assertThat(SystemPackages.missing(root, true)).doesNotContain("apparmor");
+  }
+
+  @Test
+  void namesProgramsOnOtherDistributions() throws IOException {
+    for (String program :
+        "dnf containerd iptables conntrack busybox ip sysctl nsenter".split(" ", -1)) {
+      put("usr/bin/" + program, "");
+    }
+    assertThat(SystemPackages.installHint(root, SystemPackages.missing(root, true)))
+        .startsWith("install containerd, ctr, runc, the CNI plugins (in /opt/cni/bin), nft, from");
   }
 }

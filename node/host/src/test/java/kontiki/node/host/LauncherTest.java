@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the launcher script, laid out as in the package, with this JVM and class path. */
-class LauncherLocaleTest {
+class LauncherTest {
   /** The shell produces the bytes, so that the locale of this JVM does not matter. */
   private static final String SCRIPT =
       """
@@ -32,23 +32,38 @@ class LauncherLocaleTest {
   })
   void keepsNonAsciiTextAndTheCallersLocale(String variables, String expectedLocale)
       throws IOException, InterruptedException {
+    install(System.getProperty("java.home") + "/bin/java");
+    assertThat(run(SCRIPT, variables)).contains("<grün>", "<" + expectedLocale + ">");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"up, /usr/bin:/sbin:/usr/local/sbin:/usr/local/bin:/usr/sbin", "ctl, /usr/bin:/sbin"})
+  void onlyClusterCommandsGetTheSystemDirectories(String command, String expectedPath)
+      throws IOException, InterruptedException {
+    install(Files.writeString(installation.resolve("java"), "#!/bin/sh\necho $PATH\n").toString());
+    assertThat(run("chmod +x java; PATH=/usr/bin:/sbin /bin/sh kontiki $0", command))
+        .isEqualTo(expectedPath + "\n");
+  }
+
+  private void install(String java) throws IOException {
     Files.copy(
         Path.of(System.getProperty("kontiki.root"), "kontiki"), installation.resolve("kontiki"));
     Path run = Files.createDirectory(installation.resolve("run"));
-    Files.writeString(run.resolve("java"), System.getProperty("java.home") + "/bin/java\n");
+    Files.writeString(run.resolve("java"), java + "\n");
     Files.writeString(
         run.resolve("args"),
         "--enable-native-access=ALL-UNNAMED -cp \"%s\""
             .formatted(System.getProperty("java.class.path")));
+  }
 
+  private String run(String script, String argument) throws IOException, InterruptedException {
     Process process =
-        new ProcessBuilder("sh", "-c", SCRIPT, variables)
+        new ProcessBuilder("sh", "-ec", script, argument)
             .directory(installation.toFile())
             .redirectErrorStream(true)
             .start();
-
-    assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
-        .contains("<grün>", "<" + expectedLocale + ">");
-    assertThat(process.waitFor()).isZero();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 }
