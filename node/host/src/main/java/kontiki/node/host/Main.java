@@ -119,6 +119,7 @@ public final class Main implements Runnable {
     }
     // Picocli's built-in converter uses reflection, which costs a few milliseconds.
     line.registerConverter(Path.class, Path::of);
+    line.getSubcommands().values().forEach(HostCommand::rejectEmptyBooleans);
     line.setOut(out);
     line.setErr(err);
     // The terminal writers would escape the help's color codes.

@@ -266,7 +266,7 @@ final class ChaosKubernetesCluster implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException(
-          "interrupted: stop the cluster with 'kontiki down --data-dir " + data + "'", e);
+          "interrupted: delete the cluster with 'kontiki down --data-dir " + data + "'", e);
     }
   }
 

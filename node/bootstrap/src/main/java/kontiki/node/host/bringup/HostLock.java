@@ -2,14 +2,16 @@ package kontiki.node.host.bringup;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
-import kontiki.node.host.machine.DirectoryTrees;
+import kontiki.node.host.service.SystemdServiceControl;
 import kontiki.pki.ca.internal.files.LockFiles;
 import org.jspecify.annotations.Nullable;
 
@@ -19,50 +21,89 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostLock implements AutoCloseable {
 
-  private static final Path FILE = ClusterDataDirLayout.HOST_LOCK;
-  private static final Path DIRECTORY = Objects.requireNonNull(FILE.getParent());
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
+  private static final String BUSY =
+      "another kontiki command is changing this host (up, down, init, join, reset, upgrade, backup"
+          + " or secrets)";
 
+  private final Path file;
   private final FileChannel channel;
 
-  private HostLock(FileChannel channel) {
+  private HostLock(Path file, FileChannel channel) {
+    this.file = file;
     this.channel = channel;
   }
 
   /** Acquires the lock, or throws if another process holds it. */
-  public static HostLock acquire() throws IOException {
-    while (true) {
-      Files.createDirectories(DIRECTORY);
-      FileChannel channel = LockFiles.open(FILE);
-      Object opened = fileKey();
-      FileLock lock = channel.tryLock();
-      if (lock == null) {
-        channel.close();
-        throw new IOException(
-            "another kontiki command is changing this host (up, down, init, join, reset, upgrade,"
-                + " backup or secrets): wait for it to finish");
+  public static HostLock acquire() throws IOException, InterruptedException {
+    return acquire(ClusterDataDirLayout.HOST_LOCK, Duration.ZERO, _ -> {});
+  }
+
+  /**
+   * Waits for the lock, and tells {@code progress} if it has to. A command that systemd runs does
+   * not wait, because the holder may be waiting for systemd.
+   */
+  public static HostLock await(Consumer<String> progress) throws IOException, InterruptedException {
+    Duration timeout = SystemdServiceControl.isInsideUnit() ? Duration.ZERO : TIMEOUT;
+    return acquire(ClusterDataDirLayout.HOST_LOCK, timeout, progress);
+  }
+
+  static HostLock acquire(Path file, Duration timeout, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (boolean isFirst = true; ; isFirst = false) {
+      Optional<FileChannel> locked = tryLock(file);
+      if (locked.isPresent()) {
+        return new HostLock(file, locked.get());
       }
-      // The previous holder may have deleted the file after it was opened here.
-      if (opened != null && opened.equals(fileKey())) {
-        return new HostLock(channel);
+      if (System.nanoTime() - deadline >= 0) {
+        throw new IOException(BUSY + ": wait for it to finish");
       }
-      channel.close();
+      if (isFirst) {
+        progress.accept("waiting: " + BUSY);
+      }
+      Thread.sleep(Duration.ofMillis(100));
     }
   }
 
-  private static @Nullable Object fileKey() throws IOException {
-    return Files.exists(FILE)
-        ? Files.readAttributes(FILE, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS).fileKey()
-        : null;
+  private static Optional<FileChannel> tryLock(Path file) throws IOException {
+    while (true) {
+      Files.createDirectories(Objects.requireNonNull(file.getParent()));
+      Object before = fileKey(file);
+      FileChannel channel;
+      try {
+        channel = LockFiles.open(file);
+      } catch (NoSuchFileException deletedByPreviousHolder) {
+        continue;
+      }
+      boolean isLocked = channel.tryLock() != null;
+      // The previous holder may have deleted the file after it was opened here.
+      if (isLocked && before != null && before.equals(fileKey(file))) {
+        return Optional.of(channel);
+      }
+      channel.close();
+      if (!isLocked) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  private static @Nullable Object fileKey(Path file) throws IOException {
+    try {
+      return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    } catch (NoSuchFileException none) {
+      return null;
+    }
   }
 
   @Override
   public void close() throws IOException {
-    if (!Files.exists(ClusterDataDirLayout.ACTIVE_SPEC)) {
-      Files.deleteIfExists(FILE);
-      if (Files.isDirectory(DIRECTORY) && DirectoryTrees.isEmpty(DIRECTORY)) {
-        Files.delete(DIRECTORY);
+    try (channel) {
+      if (!Files.exists(ClusterDataDirLayout.ACTIVE_SPEC)) {
+        Files.deleteIfExists(file);
+        // This fails if the directory has the files of a named cluster or of the next holder.
+        var _ = Objects.requireNonNull(file.getParent()).toFile().delete();
       }
     }
-    channel.close();
   }
 }

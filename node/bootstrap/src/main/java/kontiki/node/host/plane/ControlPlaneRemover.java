@@ -98,7 +98,7 @@ public final class ControlPlaneRemover {
             name
                 + " is still running: run '"
                 + ProgramName.NAME
-                + " reset' there instead; nothing was changed");
+                + " reset' there instead, which also deletes its data; nothing was changed");
       }
       members.leave(lost.getFirst().getPeerURLs(0));
       String node = nodeName(lost.getFirst(), nodes, name).orElse(name);

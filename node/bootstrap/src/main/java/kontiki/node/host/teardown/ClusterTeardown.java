@@ -7,7 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
@@ -16,7 +23,6 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
 import kontiki.node.host.cluster.LocalNode;
-import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.firewall.HostFirewallAllowRules;
 import kontiki.node.host.machine.ClusterCgroups;
 import kontiki.node.host.machine.ClusterProcessFinder;
@@ -48,6 +54,7 @@ public final class ClusterTeardown {
   private final ClusterDataDirLayout layout;
   private final ClusterProcessFinder processes;
   private final Consumer<String> progress;
+  private final List<String> podFailures = new ArrayList<>();
 
   /** {@code progress} receives a message after each step. */
   public ClusterTeardown(ClusterSpec spec, Consumer<String> progress) {
@@ -78,7 +85,12 @@ public final class ClusterTeardown {
     ClusterCgroups.remove(spec.slot());
     NodeBridgeNetwork.remove(spec);
     restoreHost(spec.slot(), progress);
-    progress.accept("network, mounts and cgroups removed");
+    progress.accept("network, mounts and cgroups released");
+  }
+
+  /** Returns a message for each node whose pods {@link #run} had to kill without a grace period. */
+  public List<String> podFailures() {
+    return List.copyOf(podFailures);
   }
 
   /** Removes a cluster's firewall and NAT rules, and restores the host's kernel settings. */
@@ -149,24 +161,32 @@ public final class ClusterTeardown {
   /** Stops the pods of all nodes in parallel, and returns the IDs of all their sandboxes. */
   private TreeSet<String> stopPods(long graceLimitSeconds)
       throws IOException, InterruptedException {
-    List<TeardownPodStopper> stoppers = new ArrayList<>();
-    List<Thread> threads = new ArrayList<>();
-    for (LocalNode place : spec.localNodes()) {
-      TeardownPodStopper stopper =
-          new TeardownPodStopper(
-              layout.runtimeSocket(place.name()),
-              graceLimitSeconds,
-              step -> progress.accept(place.name() + ": " + step));
-      if (processes.component(ContainerdSetup.componentName(place.name())).isPresent()) {
-        threads.add(Thread.ofVirtual().start(stopper));
-      }
-      stoppers.add(stopper);
-    }
-    for (Thread thread : threads) {
-      thread.join();
-    }
     TreeSet<String> sandboxes = new TreeSet<>();
-    stoppers.forEach(stopper -> sandboxes.addAll(stopper.sandboxes()));
+    Map<String, Future<Set<String>>> stops = new TreeMap<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (LocalNode place : spec.localNodes()) {
+        String node = place.name();
+        if (processes.component(ContainerdSetup.componentName(node)).isPresent()) {
+          Consumer<String> steps = step -> progress.accept(node + ": " + step);
+          stops.put(
+              node,
+              threads.submit(
+                  new TeardownPodStopper(layout.runtimeSocket(node), graceLimitSeconds, steps)));
+        }
+      }
+    }
+    for (Map.Entry<String, Future<Set<String>>> stop : stops.entrySet()) {
+      try {
+        sandboxes.addAll(stop.getValue().get());
+      } catch (ExecutionException failed) {
+        if (graceLimitSeconds > 0
+            && !RuntimeLeftoverCleanup.sandboxes(layout, stop.getKey()).isEmpty()) {
+          podFailures.add(
+              "the pods on %s could not be stopped gracefully, and were killed: %s"
+                  .formatted(stop.getKey(), failed.getCause()));
+        }
+      }
+    }
     if (!sandboxes.isEmpty()) {
       progress.accept("pods stopped");
     }
@@ -184,11 +204,7 @@ public final class ClusterTeardown {
       throw new IOException(
           "process "
               + remainingProcesses().getFirst().pid()
-              + " did not exit: try '"
-              + ProgramName.NAME
-              + " "
-              + spec.teardownCommand()
-              + "' again");
+              + " did not exit: run this command again");
     }
   }
 

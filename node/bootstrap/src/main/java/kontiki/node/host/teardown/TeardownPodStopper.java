@@ -3,7 +3,7 @@ package kontiki.node.host.teardown;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import kontiki.node.cri.CriClient;
@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops every pod of one container runtime, gracefully first. Failures are left to the forced
- * cleanup that follows, so an unhealthy runtime never aborts a teardown.
+ * Stops every pod of one container runtime, gracefully first, and returns the IDs of the sandboxes.
+ * Throws if the runtime cannot be reached. The forced cleanup that follows kills what remains.
  */
-final class TeardownPodStopper implements Runnable {
+final class TeardownPodStopper implements Callable<Set<String>> {
 
   private static final Logger LOG = LoggerFactory.getLogger(TeardownPodStopper.class);
 
@@ -34,7 +34,7 @@ final class TeardownPodStopper implements Runnable {
   }
 
   @Override
-  public void run() {
+  public Set<String> call() throws InterruptedException {
     try (CriClient runtime = CriClient.open(socket)) {
       new NodeTeardownContainerStopper(runtime, graceLimitSeconds).run(progress);
       List<PodSandbox> pods = runtime.listPodSandboxes(PodSandboxFilter.getDefaultInstance());
@@ -45,14 +45,8 @@ final class TeardownPodStopper implements Runnable {
       for (Thread thread : threads) {
         thread.join();
       }
-    } catch (CriException unavailable) {
-      LOG.debug(
-          "the container runtime does not respond: socket={} reason={}",
-          socket,
-          unavailable.getMessage());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
     }
+    return sandboxes;
   }
 
   private void stopSandbox(CriClient runtime, String sandbox) {
@@ -63,10 +57,5 @@ final class TeardownPodStopper implements Runnable {
     } catch (CriException failed) {
       LOG.debug("cannot stop pod: sandbox={} reason={}", sandbox, failed.getMessage());
     }
-  }
-
-  /** Returns the IDs of all sandboxes that the runtime had. */
-  Set<String> sandboxes() {
-    return new TreeSet<>(sandboxes);
   }
 }

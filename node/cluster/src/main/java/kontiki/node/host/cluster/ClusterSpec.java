@@ -183,9 +183,9 @@ public record ClusterSpec(
     return ports;
   }
 
-  /** Returns the subcommand that stops the cluster on this host and deletes its data. */
-  public String teardownCommand() {
-    return network.isHostNode() ? "reset" : slot().subcommand("down");
+  /** Returns a sentence with the command that deletes this cluster's data. */
+  public String teardownAdvice() {
+    return HostClusters.LOCAL.teardownAdvice(this);
   }
 
   public Stream<Integer> memberNumbers() {

@@ -37,6 +37,27 @@ public record HostClusters(Path defaultActiveSpec, Path defaultRoot) {
   }
 
   /**
+   * Returns the flag that selects a data directory, with a leading space, unless it is standard.
+   */
+  public String dataDirFlag(ClusterSpec cluster) {
+    ClusterSlot slot = cluster.slot();
+    Path standard = slot.isNamed() ? namedRoot().resolve(slot.name()) : defaultRoot;
+    return cluster.dataDirectory().equals(standard) ? "" : " --data-dir " + cluster.dataDirectory();
+  }
+
+  /**
+   * The command selects this cluster even when it is stopped, and never the default one instead.
+   */
+  String teardownAdvice(ClusterSpec cluster) {
+    String flag = dataDirFlag(cluster);
+    return cluster.network().isHostNode()
+        ? "'%s reset%s' deletes the cluster's data on this host, including volumes"
+            .formatted(ProgramName.NAME, flag)
+        : "'%s%s' deletes the cluster and all its data, including volumes"
+            .formatted(cluster.slot().command("down"), flag);
+  }
+
+  /**
    * Returns the data directory of a named cluster, which need not exist.
    *
    * @throws IOException if the name and the given directory belong to different clusters
@@ -53,9 +74,10 @@ public record HostClusters(Path defaultActiveSpec, Path defaultRoot) {
               .formatted(name, current.get(), directory));
     }
     List<ClusterSpec> clusters = new ArrayList<>(active());
+    clusters.removeIf(other -> !other.dataDirectory().equals(directory));
     ClusterSpec.read(new ClusterDataDirLayout(directory).spec()).ifPresent(clusters::add);
     for (ClusterSpec other : clusters) {
-      if (other.dataDirectory().equals(directory) && !other.slot().name().equals(name)) {
+      if (!other.slot().name().equals(name)) {
         throw new IOException(
             "%s belongs to %s, not to %s: choose another --data-dir"
                 .formatted(directory, other.slot().description(), name));
@@ -145,6 +167,13 @@ public record HostClusters(Path defaultActiveSpec, Path defaultRoot) {
           .map(ClusterSpec::dataDirectory)
           .filter(root -> !root.equals(cluster.dataDirectory()))
           .forEach(otherRoots::add);
+    }
+    // A stopped cluster in another data directory is known only by its files.
+    for (Path up = cluster.dataDirectory().getParent(); up != null; up = up.getParent()) {
+      ClusterDataDirLayout outer = new ClusterDataDirLayout(up);
+      if (Files.exists(outer.spec()) && Files.exists(outer.pki())) {
+        otherRoots.add(up);
+      }
     }
     for (Path root : otherRoots) {
       if (cluster.dataDirectory().startsWith(root)) {

@@ -1,6 +1,8 @@
 package kontiki.node.host.cluster;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -11,7 +13,12 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.client.KubeConfig;
 
 /**
@@ -56,36 +63,76 @@ public final class UserKubeconfig {
    * home directory of the sudo user or the current user.
    */
   public static Path locate() throws IOException {
-    String named = System.getenv("KUBECONFIG");
-    if (named != null && !named.isBlank()) {
-      return Path.of(named.split(":")[0]).toAbsolutePath();
-    }
-    return home().resolve(".kube").resolve("config");
+    return locate(System.getenv(), "getent");
   }
 
-  private static Path home() throws IOException {
-    String user = System.getenv("SUDO_USER");
-    if (user != null && !user.isEmpty() && !user.equals("root")) {
-      for (String line : Files.readAllLines(Path.of("/etc/passwd"))) {
-        String[] fields = line.split(":", -1);
-        if (fields[0].equals(user) && fields.length > 5) {
+  static Path locate(Map<String, String> environment, String getent) throws IOException {
+    for (String named : environment.getOrDefault("KUBECONFIG", "").split(":", -1)) {
+      if (!named.isBlank()) {
+        return Path.of(named).toAbsolutePath();
+      }
+    }
+    return home(environment, getent).resolve(".kube").resolve("config");
+  }
+
+  /** Returns whether sudo may have dropped a KUBECONFIG that the user's next command will use. */
+  public static boolean isVariableHidden(Map<String, String> environment) {
+    return environment.containsKey("SUDO_USER") && !environment.containsKey("KUBECONFIG");
+  }
+
+  private static Path home(Map<String, String> environment, String getent) throws IOException {
+    String user = environment.getOrDefault("SUDO_USER", "");
+    if (!user.isEmpty() && !user.equals("root")) {
+      // Users from LDAP or SSSD are not in /etc/passwd.
+      try (InputStream entry =
+          new ProcessBuilder(getent, "passwd", user).start().getInputStream()) {
+        String[] fields = new String(entry.readAllBytes(), StandardCharsets.UTF_8).split(":", -1);
+        if (fields.length > 5) {
           return Path.of(fields[5]);
         }
       }
     }
-    String home = System.getenv("HOME");
-    return Path.of(home == null || home.isEmpty() ? System.getProperty("user.home") : home);
+    String home = environment.getOrDefault("HOME", "");
+    return Path.of(home.isEmpty() ? System.getProperty("user.home") : home);
   }
 
   /**
    * Validates the file, so that problems are found before anything is created.
    *
-   * @throws IOException if the file exists and is not a valid kubeconfig; it is left unchanged
+   * @throws IOException if the file is not a valid kubeconfig, or uses the context's name for a
+   *     cluster on another host; it is left unchanged
    */
-  public void check() throws IOException {
-    if (Files.exists(file)) {
-      load(file);
+  public void check(String context) throws IOException {
+    if (!Files.exists(file)) {
+      return;
     }
+    if (!Files.isRegularFile(file)) {
+      throw new IOException(file + " is not a regular file: set KUBECONFIG to another file");
+    }
+    if (isOtherCluster(load(file), context)) {
+      throw new IOException(
+          "%s already uses the name %s for another cluster: set KUBECONFIG to another file, or use another --name; it was not changed"
+              .formatted(file, context));
+    }
+  }
+
+  /** The entries of {@code up} all have the context's name, and a server on loopback. */
+  private static boolean isOtherCluster(KubeConfig config, String name) {
+    JsonObject document = document(config);
+    return field(document, "context", name, "cluster").anyMatch(cluster -> !cluster.equals(name))
+        || field(document, "cluster", name, "server")
+            .anyMatch(server -> !server.matches("https://(127[.]0[.]0[.]1|localhost):.*"));
+  }
+
+  private static JsonObject document(KubeConfig config) {
+    return Yaml.parseObject(
+        config.yaml().getBytes(StandardCharsets.UTF_8), JsonLimits.REQUEST, _ -> {});
+  }
+
+  private static Stream<String> field(JsonObject document, String kind, String name, String key) {
+    return document.objects(kind + "s").stream()
+        .filter(entry -> entry.string("name", "").equals(name))
+        .map(entry -> entry.ensureObject(kind).string(key, ""));
   }
 
   private static KubeConfig load(Path file) throws IOException {
@@ -114,6 +161,7 @@ public final class UserKubeconfig {
    * @param otherContexts those of the host's other clusters; a file with one is not the original
    */
   public void merge(KubeConfig added, List<String> otherContexts) throws IOException {
+    check(added.currentContext());
     KubeConfig before = KubeConfig.empty();
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
     Owner owner = Owner.of(directory);
@@ -144,7 +192,8 @@ public final class UserKubeconfig {
       return;
     }
     KubeConfig before = load(file);
-    if (before.contexts().contains(changed.currentContext())) {
+    if (before.contexts().contains(changed.currentContext())
+        && !isOtherCluster(before, changed.currentContext())) {
       Owner owner = Owner.of(file);
       before.merge(changed).write(file);
       owner.applyTo(file);
@@ -162,7 +211,7 @@ public final class UserKubeconfig {
       return;
     }
     KubeConfig current = load(file);
-    if (!current.contexts().contains(context)) {
+    if (!current.contexts().contains(context) || isOtherCluster(current, context)) {
       return;
     }
     Owner owner = Owner.of(file);
@@ -172,15 +221,25 @@ public final class UserKubeconfig {
           remaining.withCurrentContext(
               otherContexts.stream().filter(current.contexts()::contains).findFirst().orElse(""));
     }
-    if (Files.exists(backup()) && sameEntries(remaining)) {
+    boolean isUnchanged = Files.exists(backup()) && sameEntries(remaining);
+    if (isUnchanged && Files.isSymbolicLink(file)) {
+      Files.write(file, Files.readAllBytes(backup()));
+      Files.delete(backup());
+    } else if (isUnchanged) {
       Files.move(
           backup(), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } else if (remaining.contexts().isEmpty() && !Files.exists(backup())) {
+    } else if (isEmpty(remaining) && !Files.exists(backup())) {
       Files.delete(file);
     } else {
       remaining.write(file);
       owner.applyTo(file);
     }
+  }
+
+  private static boolean isEmpty(KubeConfig config) {
+    JsonObject document = document(config);
+    return Stream.of("contexts", "clusters", "users")
+        .allMatch(key -> document.objects(key).isEmpty());
   }
 
   /** Returns whether the entries still match the backup, ignoring the current context. */

@@ -103,4 +103,11 @@ class HostClustersTest {
     assertThatThrownBy(() -> host.checkCanStart(spec("east", 1, "new")))
         .hasMessageContaining("cannot share its host");
   }
+
+  @Test
+  void refusesADirectoryInsideAStoppedCluster() throws IOException {
+    Files.createDirectories(save(spec("east", 1, "custom")).layout().pki());
+    assertThatThrownBy(() -> host.checkCanStart(spec("west", 2, "custom/west")))
+        .hasMessageContaining("would be deleted with the cluster in");
+  }
 }

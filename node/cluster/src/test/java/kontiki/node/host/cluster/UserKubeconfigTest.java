@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import kontiki.orchestrator.client.KubeConfig;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,7 +108,7 @@ class UserKubeconfigTest {
     Files.createDirectories(file.getParent());
     Files.writeString(file, "not: [yaml");
     UserKubeconfig user = new UserKubeconfig(file);
-    assertThatThrownBy(user::check)
+    assertThatThrownBy(() -> user.check("kontiki"))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file + " is not a valid kubeconfig");
     assertThatThrownBy(() -> user.merge(ADDED, List.of())).isInstanceOf(IOException.class);
@@ -133,5 +134,60 @@ class UserKubeconfigTest {
     assertThat(KubeConfig.load(file).currentContext()).isEqualTo(last);
     user.remove(last, List.of());
     assertThat(Files.readString(file)).isEqualTo(OTHERS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"work", "kontiki"})
+  void neverReplacesOrRemovesAnotherClusterOfTheSameName(String context) throws IOException {
+    String original =
+        OTHERS
+            .replace("work\n  context:", "CONTEXT\n  context:")
+            .replace("work", "kontiki")
+            .replace("CONTEXT", context);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, original);
+
+    assertThatThrownBy(() -> new UserKubeconfig(file).merge(ADDED, List.of()))
+        .hasMessageContaining("already uses the name kontiki");
+    new UserKubeconfig(file).renew(ADDED);
+    new UserKubeconfig(file).remove("kontiki", List.of());
+
+    assertThat(file).hasContent(original);
+  }
+
+  @Test
+  void restoresTheTargetOfALink() throws IOException {
+    Path target = Files.writeString(directory.resolve("target"), OTHERS);
+    Path link = Files.createSymbolicLink(directory.resolve("link"), target);
+    new UserKubeconfig(link).merge(ADDED, List.of());
+    new UserKubeconfig(link).remove("kontiki", List.of());
+    assertThat(link).isSymbolicLink();
+    assertThat(target).hasContent(OTHERS);
+  }
+
+  @Test
+  void keepsAFileThatHasOnlyTheUsersCredentials() throws IOException {
+    new UserKubeconfig(file).merge(ADDED, List.of());
+    KubeConfig user = KubeConfig.parse("users: [{name: me, user: {token: secret}}]", directory);
+    KubeConfig.load(file).merge(user).write(file);
+    new UserKubeconfig(file).remove("kontiki", List.of());
+    assertThat(file).content().contains("secret");
+  }
+
+  @Test
+  void refusesADevice() {
+    assertThatThrownBy(() -> new UserKubeconfig(Path.of("/dev/null")).check("kontiki"))
+        .hasMessageContaining("not a regular file");
+  }
+
+  @Test
+  void findsTheSudoUserInAnyUserDatabase() throws IOException {
+    Path getent = directory.resolve("getent");
+    Files.writeString(getent, "#!/bin/sh\necho \"$2:*:5000:5000::/net/$1/$2:/bin/sh\"\n");
+    Files.setPosixFilePermissions(getent, PosixFilePermissions.fromString("rwx------"));
+    assertThat(UserKubeconfig.locate(Map.of("SUDO_USER", "ada"), getent.toString()))
+        .isEqualTo(Path.of("/net/passwd/ada/.kube/config"));
+    assertThat(UserKubeconfig.locate(Map.of("KUBECONFIG", ":/a:/b"), getent.toString()))
+        .isEqualTo(Path.of("/a"));
   }
 }

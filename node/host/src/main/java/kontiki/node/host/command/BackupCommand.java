@@ -209,12 +209,17 @@ public final class BackupCommand extends GroupCommand {
       if (reportProblems(PreflightChecks.basicProblems(directory))) {
         return Main.FAILED;
       }
-      try (HostLock _ = HostLock.acquire()) {
+      try (HostLock _ = HostLock.await(printer::step)) {
         Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(name, directory);
         if (existing.isPresent()) {
           throw new IOException(
-              "there is a cluster in %s: '%s %s' stops it and deletes its data; nothing was changed"
-                  .formatted(directory, ProgramName.NAME, existing.get().teardownCommand()));
+              "there is a cluster in %s, so nothing was changed: %s"
+                  .formatted(directory, existing.get().teardownAdvice()));
+        }
+        Path pki = new ClusterDataDirLayout(directory).pki();
+        if (Files.exists(pki)) {
+          throw new IOException(
+              pki + " already exists: move it away, because the backup has its own CAs");
         }
         return restore(directory, starter, printer);
       }

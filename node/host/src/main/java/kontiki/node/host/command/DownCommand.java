@@ -32,15 +32,15 @@ import picocli.CommandLine.Option;
     name = "down",
     mixinStandardHelpOptions = true,
     description = {
-      "Stop the cluster and remove its processes, namespaces, interfaces, rules, mounts, cgroups,",
-      "files and kubeconfig context. Pods get SIGTERM and their grace period first.",
+      "Stop the cluster and delete all its data, including volumes. Pods get SIGTERM and their",
+      "grace period first. Also removes its network, mounts, cgroups and kubeconfig context.",
       "Also works on a partly created or crashed cluster. Requires root."
     },
     footer = {
       "",
       "Examples:",
       "  sudo " + ProgramName.IN_HELP + " down",
-      "  sudo " + ProgramName.IN_HELP + " down --name east   remove only the cluster east",
+      "  sudo " + ProgramName.IN_HELP + " down --name east   delete only the cluster east",
       "  sudo "
           + ProgramName.IN_HELP
           + " down --keep-data   keep objects, volumes and images for the next 'up'"
@@ -75,7 +75,7 @@ public final class DownCommand extends HostCommand {
     if (SystemdServiceControl.isInsideUnit() && !unitStopsCluster(directory, printer)) {
       return 0;
     }
-    try (HostLock _ = HostLock.acquire()) {
+    try (HostLock _ = HostLock.await(printer::step)) {
       Optional<ClusterSpec> existing = ClusterLocator.find(directory);
       if (existing.isPresent()) {
         // If this cluster is stopped, another one may have taken its namespaces and interfaces.
@@ -109,7 +109,7 @@ public final class DownCommand extends HostCommand {
       throw new IOException(
           "this host is part of a cluster: 'down --keep-data' stops it until the next 'up', and '"
               + ProgramName.NAME
-              + " reset' removes it permanently");
+              + " reset' deletes its data, including volumes");
     }
     ClusterSlot slot = cluster.slot();
     if (!slot.isNamed()) {
@@ -120,15 +120,19 @@ public final class DownCommand extends HostCommand {
     boolean isContextRemoved =
         cluster.kubeconfig().isEmpty() || removeContext(slot, cluster.kubeconfig().get());
     if (isContextRemoved && cluster.kubeconfig().isPresent()) {
-      printer.step("context " + slot.context() + " removed from " + cluster.kubeconfig().get());
+      String state = keepData ? " is no longer in " : " removed from ";
+      printer.step("context " + slot.context() + state + cluster.kubeconfig().get());
     }
     teardown.removeFiles(keepData);
+    String up = slot.command("up") + HostClusters.LOCAL.dataDirFlag(cluster);
     out()
         .println(
-            cluster.network().isHostNode()
-                ? "This node is stopped; '" + ProgramName.NAME + " up' starts it again."
+            keepData
+                ? "%s is stopped; '%s' starts it again."
+                    .formatted(cluster.network().isHostNode() ? "This node" : "The cluster", up)
                 : "The cluster is removed.");
-    return isContextRemoved ? 0 : Main.FAILED;
+    boolean podsFailed = reportProblems(teardown.podFailures());
+    return isContextRemoved && !podsFailed ? 0 : Main.FAILED;
   }
 
   /** Removes the context. A corrupt kubeconfig is reported but does not stop the teardown. */

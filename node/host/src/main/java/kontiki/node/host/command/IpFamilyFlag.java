@@ -4,7 +4,6 @@ import java.io.IOException;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.IpFamilyMode;
 import kontiki.node.host.cluster.NetworkSpec;
-import kontiki.node.host.cluster.ProgramName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -40,11 +39,8 @@ final class IpFamilyFlag {
           "the cluster in "
               + cluster.dataDirectory()
               + " was created with another --ip-family, which cannot be changed: omit the flag, or"
-              + " remove the cluster with '"
-              + ProgramName.NAME
-              + " "
-              + cluster.teardownCommand()
-              + "' and start over");
+              + " start over; "
+              + cluster.teardownAdvice());
     }
   }
 }

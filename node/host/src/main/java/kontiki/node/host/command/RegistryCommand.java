@@ -27,6 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 
 /** {@code kontiki registry}: shows and changes how nodes reach image registries. */
@@ -100,6 +101,14 @@ public final class RegistryCommand extends HostCommand {
   }
 
   private ClusterSpec cluster() throws IOException {
+    ParseResult parsed = spec.commandLine().getParseResult();
+    for (String flag : List.of("--name", "--data-dir")) {
+      if (parsed.hasSubcommand()
+          && parsed.hasMatchedOption(flag)
+          && parsed.subcommand().hasMatchedOption(flag)) {
+        throw usageError("option '" + flag + "' should be specified only once");
+      }
+    }
     Path directory = ClusterFlags.existingDirectory(clusterName, dataDirectory);
     return ClusterLocator.find(directory)
         .orElseThrow(() ->

@@ -63,7 +63,7 @@ import picocli.CommandLine.Option;
           + ProgramName.IN_HELP
           + " status' shows the components; 'sudo "
           + ProgramName.IN_HELP
-          + " down' removes the cluster."
+          + " down' deletes the cluster and all its data."
     })
 public final class UpCommand extends HostCommand {
 
@@ -142,7 +142,7 @@ public final class UpCommand extends HostCommand {
       SupervisorProcess.replace(prepared);
       return 0;
     }
-    try (HostLock _ = HostLock.acquire()) {
+    try (HostLock _ = HostLock.await(printer::step)) {
       return start(directory, starter, printer);
     }
   }
@@ -188,7 +188,7 @@ public final class UpCommand extends HostCommand {
       return 0;
     }
     if (!cluster.network().isHostNode()) {
-      new UserKubeconfig(UserKubeconfig.locate()).check();
+      new UserKubeconfig(UserKubeconfig.locate()).check(cluster.slot().context());
     }
     if (!starter.runPreflight(cluster, existing.isPresent())) {
       return Main.FAILED;
@@ -315,11 +315,9 @@ public final class UpCommand extends HostCommand {
               + existing.members()
               + " --nodes "
               + existing.nodes()
-              + ": remove it with '"
-              + ProgramName.NAME
-              + " "
-              + existing.teardownCommand()
-              + "' before you start another one");
+              + ", which cannot be changed: omit these flags, or start another cluster with --name."
+              + " To start over, "
+              + existing.teardownAdvice());
     }
     ProcessMode current =
         existing.processes() == ProcessMode.UNSPECIFIED
@@ -340,6 +338,9 @@ public final class UpCommand extends HostCommand {
     out()
         .println(
             String.format(Locale.ROOT, "%n%s after %.1f s. Now try:", ready, printer.seconds()));
+    if (UserKubeconfig.isVariableHidden(System.getenv())) {
+      out().println("  unset KUBECONFIG    # sudo hid it, so it may select another cluster");
+    }
     out()
         .println(
             """
@@ -350,15 +351,16 @@ public final class UpCommand extends HostCommand {
               ./kontiki dashboard
 
             kubectl works too. './kontiki %s' diagnoses host and network problems.
-            './kontiki %s' shows the components; './kontiki %s' removes the cluster.\
+            './kontiki %s' shows the components.
+            %s.\
             """
+                .replace("./kontiki", ProgramName.NAME)
                 .formatted(
                     cluster.outbound() ? "nginx" : "kontiki/kubia",
                     cluster.outbound() ? 80 : 8080,
                     IpAddresses.inUrl(cluster.localNodes().getFirst().address()),
                     cluster.slot().subcommand("doctor"),
                     cluster.slot().subcommand("status"),
-                    cluster.teardownCommand())
-                .replace("./kontiki", ProgramName.NAME));
+                    cluster.teardownAdvice()));
   }
 }

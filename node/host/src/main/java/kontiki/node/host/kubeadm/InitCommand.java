@@ -61,7 +61,9 @@ import picocli.CommandLine.ParameterException;
       "  sudo " + ProgramName.IN_HELP + " init --upload-certs      for several control planes",
       "  sudo " + ProgramName.IN_HELP + " init --config FILE        see 'kontiki config print'",
       "",
-      "Running it again changes nothing. 'sudo " + ProgramName.IN_HELP + " reset' undoes it."
+      "Running it again changes nothing. 'sudo "
+          + ProgramName.IN_HELP
+          + " reset' deletes the cluster's data."
     })
 public final class InitCommand extends HostCommand {
 
@@ -311,11 +313,8 @@ public final class InitCommand extends HostCommand {
       throw new IOException(
           "this host has another cluster in "
               + existing.get().dataDirectory()
-              + ": remove it with '"
-              + ProgramName.NAME
-              + " "
-              + existing.get().teardownCommand()
-              + "' first");
+              + ", which must be removed first: "
+              + existing.get().teardownAdvice());
     }
     if (existing.isEmpty()) {
       String services = serviceCidr == null ? ClusterNetworkDefaults.SERVICE_CIDR : serviceCidr;
@@ -330,9 +329,8 @@ public final class InitCommand extends HostCommand {
       throw new IOException(
           "this control plane was created with different flags (see "
               + existing.get().layout().spec()
-              + "): omit them, or start over with '"
-              + ProgramName.NAME
-              + " reset'");
+              + "): omit them, or start over; "
+              + existing.get().teardownAdvice());
     }
     return previous;
   }
@@ -357,9 +355,8 @@ public final class InitCommand extends HostCommand {
         || loadBalancerPool != null && !loadBalancerPool.equals(ingress.loadBalancerPool())) {
       throw new IOException(
           "this control plane was created with different values for --gateway and"
-              + " --load-balancer-pool: omit them, or start over with '"
-              + ProgramName.NAME
-              + " reset'");
+              + " --load-balancer-pool: omit them, or start over; "
+              + existing.teardownAdvice());
     }
   }
 

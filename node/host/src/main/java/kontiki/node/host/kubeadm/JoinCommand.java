@@ -70,7 +70,7 @@ import picocli.CommandLine.Parameters;
       "    --discovery-token-ca-cert-hash sha256:...",
       "Add --control-plane --certificate-key ... to join as an additional control plane.",
       "",
-      "'sudo " + ProgramName.IN_HELP + " reset' undoes it."
+      "'sudo " + ProgramName.IN_HELP + " reset' undoes it, and deletes this host's cluster data."
     })
 public final class JoinCommand extends HostCommand {
   /** The arguments that a first join needs, from the command line or a configuration file. */
@@ -202,11 +202,8 @@ public final class JoinCommand extends HostCommand {
                   : "used by")
               + " the cluster in "
               + existing.dataDirectory()
-              + ": run '"
-              + ProgramName.NAME
-              + " "
-              + existing.teardownCommand()
-              + "' first");
+              + ", which it must leave first: "
+              + existing.teardownAdvice());
     }
   }
 

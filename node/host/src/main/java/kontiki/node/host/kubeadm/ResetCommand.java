@@ -83,6 +83,9 @@ public final class ResetCommand extends HostCommand {
     if (lost != null && !selected.containsAll(CommandPhase.of(spec))) {
       throw usageError("--lost cannot be combined with phases");
     }
+    if (lost != null && lost.isBlank()) {
+      throw usageError("--lost is empty: name the node");
+    }
     PrintWriter out = out();
     StepPrinter printer = new StepPrinter(out);
     Path directory = dataDir.directory();
@@ -98,8 +101,8 @@ public final class ResetCommand extends HostCommand {
       ClusterSpec cluster = existing.get();
       if (!cluster.network().isHostNode()) {
         throw new IOException(
-            "the cluster in %s was created by '%s up': remove it with '%s down'"
-                .formatted(directory, ProgramName.NAME, ProgramName.NAME));
+            "the cluster in %s was created by '%s up': %s"
+                .formatted(directory, ProgramName.NAME, cluster.teardownAdvice()));
       }
       if (lost != null) {
         return removeLostNode(cluster, lost, out);
@@ -127,11 +130,12 @@ public final class ResetCommand extends HostCommand {
       printer.step("disabled kontiki.service");
     }
     if (!selected.contains(CommandPhase.CLEAN)) {
-      return "Pods and data are still here: run '" + ProgramName.NAME + " reset' to remove them.";
+      return "Pods and data are still here: " + cluster.teardownAdvice() + ".";
     }
     SystemdServiceControl.stopUnit();
     ClusterTeardown teardown = new ClusterTeardown(cluster, printer::step);
     teardown.run();
+    teardown.podFailures().forEach(this::warn);
     teardown.removeFiles(false);
     String node = cluster.network().node();
     others.ifPresent(servers -> deleteNode(servers, node));
@@ -175,8 +179,8 @@ public final class ResetCommand extends HostCommand {
       if (!force) {
         throw new IOException(
             failure.getMessage()
-                + "; nothing was changed. To remove this host anyway, run 'reset --force' here, and"
-                + " then "
+                + "; nothing was changed. To remove this host anyway and delete its data, run"
+                + " 'reset --force' here, and then "
                 + out,
             failure);
       }
@@ -199,7 +203,7 @@ public final class ResetCommand extends HostCommand {
       return "This host has left the cluster, which keeps running on its other control planes.";
     }
     return cluster.hasControlPlane()
-        ? "The cluster is removed. Run 'reset' on the hosts that had joined it, too."
+        ? "The cluster is removed. On the hosts that had joined it, 'reset' deletes their data too."
         : "This host has left the cluster. On a control plane, run 'kubectl delete node "
             + cluster.network().node()
             + "'.";

@@ -58,12 +58,8 @@ final class StagingDirectory implements AutoCloseable {
     Optional<ClusterSpec> existing = ClusterSpec.read(layout.spec());
     if (existing.isPresent()) {
       throw new IOException(
-          "there is already a cluster in %s. If an earlier migration created it, start it with '%s init'. To migrate again, delete it with '%s %s'"
-              .formatted(
-                  layout.root(),
-                  ProgramName.NAME,
-                  ProgramName.NAME,
-                  existing.get().teardownCommand()));
+          "there is already a cluster in %s. If an earlier migration created it, start it with '%s init'. To migrate again, start over: %s"
+              .formatted(layout.root(), ProgramName.NAME, existing.get().teardownAdvice()));
     }
   }
 

@@ -55,7 +55,8 @@ final class HostNetworkSetup {
             new IOException(
                 "no interface on this host has the address "
                     + address
-                    + " any more: restore it, or start over with 'kontiki reset'"));
+                    + " any more: restore it, or start over with 'kontiki reset', which deletes the"
+                    + " cluster's data on this host"));
   }
 
   /** Removes the rules, the routes, the pod bridge and the cluster DNS address. */

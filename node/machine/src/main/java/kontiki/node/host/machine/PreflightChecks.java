@@ -248,10 +248,7 @@ public final class PreflightChecks {
         List<String> missing = ClusterCgroups.missingV2Controllers();
         if (!missing.isEmpty()) {
           problems.add(
-              "cgroup v2 lacks the controllers "
-                  + String.join(", ", missing)
-                  + ": unmount the cgroup v1 hierarchies, or boot with"
-                  + " 'systemd.unified_cgroup_hierarchy=1'");
+              missingControllersProblem(missing, Files.readString(Path.of("/proc/self/cgroup"))));
         }
       }
       case NONE ->
@@ -259,6 +256,18 @@ public final class PreflightChecks {
               "no cgroups are mounted at /sys/fs/cgroup: mount cgroup v2 with 'mount -t cgroup2"
                   + " none /sys/fs/cgroup'");
     }
+  }
+
+  /** {@code ownCgroups} is the text of /proc/self/cgroup, which lists the v1 controllers. */
+  static String missingControllersProblem(List<String> missing, String ownCgroups) {
+    boolean isMemoryOff = missing.equals(List.of("memory")) && !ownCgroups.contains(":memory:");
+    return "cgroup v2 lacks the controllers %s: %s"
+        .formatted(
+            String.join(", ", missing),
+            isMemoryOff
+                ? "add 'cgroup_enable=memory' to the kernel command line, and reboot"
+                : "unmount the cgroup v1 hierarchies, or boot with"
+                    + " 'systemd.unified_cgroup_hierarchy=1'");
   }
 
   private void checkPorts() throws IOException {
@@ -308,7 +317,7 @@ public final class PreflightChecks {
       problems.add(
           leftover
               + " already exists: run '"
-              + spec.slot().command("down")
+              + spec.slot().command("down --keep-data")
               + "' to clean up after an earlier run");
     }
     String network = spec.slot().nodePrefix(IpFamily.IPV4);

@@ -29,4 +29,12 @@ class PreflightChecksTest {
     assertThat(PreflightChecks.nftProblem(old.toString()).orElseThrow())
         .contains("Error: no numgen", "--proxy-mode iptables");
   }
+
+  @Test
+  void distinguishesADisabledMemoryControllerFromCgroupV1() {
+    assertThat(PreflightChecks.missingControllersProblem(List.of("memory"), "0::/\n"))
+        .contains("cgroup_enable=memory");
+    assertThat(PreflightChecks.missingControllersProblem(List.of("memory"), "1:memory:/\n0::/\n"))
+        .contains("unmount the cgroup v1");
+  }
 }

@@ -23,6 +23,7 @@ public final class ClusterLocator {
 
   /** Returns the given data directory, or else the running cluster's, or else the default. */
   public static Path dataDirectory(@Nullable Path given) throws IOException {
+    checkNotEmpty(given);
     if (given != null) {
       return given.toAbsolutePath().normalize();
     }
@@ -31,7 +32,15 @@ public final class ClusterLocator {
 
   /** Like {@link #dataDirectory(Path)}, but for the named cluster if there is a name. */
   public static Path dataDirectory(@Nullable String name, @Nullable Path given) throws IOException {
+    checkNotEmpty(given);
     return name == null ? dataDirectory(given) : HostClusters.LOCAL.dataDirectory(name, given);
+  }
+
+  /** An unset variable must not select the working directory. */
+  private static void checkNotEmpty(@Nullable Path given) throws IOException {
+    if (given != null && given.toString().isBlank()) {
+      throw new IOException("--data-dir is empty: name a directory, or omit the flag");
+    }
   }
 
   /** Returns the default cluster if it has processes or a network on this host. */
@@ -64,11 +73,7 @@ public final class ClusterLocator {
               + directory
               + ": '"
               + ProgramName.NAME
-              + " "
-              + running.get().teardownCommand()
-              + " --data-dir "
-              + running.get().dataDirectory()
-              + "' removes it; nothing was changed");
+              + " down --keep-data' stops it; nothing was changed");
     }
   }
 
@@ -81,6 +86,11 @@ public final class ClusterLocator {
   public static Optional<ClusterSpec> find(Path directory) throws IOException {
     Optional<ClusterSpec> saved = ClusterSpec.read(new ClusterDataDirLayout(directory).spec());
     if (saved.isPresent()) {
+      // The spec in a copy of a data directory would direct every change to the original.
+      Path original = saved.get().dataDirectory();
+      if (!Files.exists(original) || !Files.isSameFile(original, directory)) {
+        throw movedError(directory, original);
+      }
       return saved;
     }
     return HostClusters.LOCAL.active().stream()
@@ -128,12 +138,14 @@ public final class ClusterLocator {
           directory + " belongs to a cluster on another host: choose another one with --data-dir");
     }
     if (spec.isPresent() && !spec.get().dataDirectory().equals(directory)) {
-      throw new IOException(
-          directory
-              + " was created as "
-              + spec.get().dataDirectory()
-              + " and its files refer to that path: move it back");
+      throw movedError(directory, spec.get().dataDirectory());
     }
+  }
+
+  private static IOException movedError(Path directory, Path original) {
+    return new IOException(
+        "%s was created as %s and its files refer to that path: move it back; nothing was changed"
+            .formatted(directory, original));
   }
 
   /** Ignores imported CAs and node settings, which may exist before the cluster does. */

@@ -115,6 +115,6 @@ class ClusterLocatorTest {
     assertThatThrownBy(
             () -> ClusterLocator.checkNoOtherCluster(directory.resolve("other"), running))
         .hasMessageContaining("is in " + directory + ", not in " + directory.resolve("other"))
-        .hasMessageContaining("'./kontiki down --data-dir " + directory + "' removes it");
+        .hasMessageContaining("'./kontiki down --keep-data' stops it");
   }
 }

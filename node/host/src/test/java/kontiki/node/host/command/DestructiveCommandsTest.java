@@ -1,0 +1,239 @@
+package kontiki.node.host.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import kontiki.node.host.Main;
+import kontiki.node.host.cluster.ClusterSlot;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ExternalTrafficSettings;
+import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.machine.PreflightChecks;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks that commands delete only what was named. They run in namespaces with an empty /var/lib,
+ * so that a fault cannot reach the host's clusters. No cluster is started.
+ */
+class DestructiveCommandsTest {
+  private static final Path ROOT = Path.of(System.getProperty("kontiki.root"));
+  private static final String HIDE_HOST =
+      """
+      mount --make-rprivate /
+      cut -d ' ' -f 2 /proc/self/mounts | grep ^/var/lib/kontiki | tac | xargs -r umount -l || true
+      mount -t sysfs none /sys
+      for directory in /var/lib /run /etc/systemd; do
+        [ ! -d $directory ] || mount -t tmpfs none $directory
+      done
+      """;
+
+  /** Command lines, and a part of their output. None changes a file. '~' is a space. */
+  private static final String HARMLESS =
+      """
+      down --name=                                     | a cluster name has
+      down --name ~                                    | a cluster name has
+      down --name a --name b                           | only once
+      down a                                           | Unmatched argument
+      down --name missing                              | nothing to do
+      down --data-dir=                                 | --data-dir is empty
+      down --data-dir ~                                | --data-dir is empty
+      down --name a --data-dir=                        | --data-dir is empty
+      down --data-dir . --data-dir ../b                | only once
+      down --name a --data-dir ../b                    | belongs to the cluster b
+      down --name a --data-dir /var/lib/link-to-b      | belongs to the cluster b
+      down --name a --data-dir /var/lib/other          | nothing to do
+      down --data-dir /var/lib/other                   | not a Kontiki data directory
+      down --data-dir ..                               | not a Kontiki data directory
+      down --data-dir /var/lib/copy-of-b               | was created as
+      down --name b --data-dir /var/lib/copy-of-b      | was created as
+      down --name a --keep-data=                       | use true or false
+      down --name a --keep-data --keep-data            | only once
+      down --name a --grace-period=                    | --grace-period
+      down --data-dir /var/lib/node                    | reset' deletes its data
+      up --name a --nodes 2                            | down --name a' deletes the cluster and all its data
+      up --data-dir /var/lib/custom --nodes 2          | down --name c --data-dir /var/lib/custom' deletes
+      up --data-dir=                                   | --data-dir is empty
+      reset --yes --data-dir=                          | --data-dir is empty
+      reset --yes --data-dir /var/lib/other            | not a Kontiki data directory
+      reset --yes --data-dir /var/lib/copy-of-b        | was created as
+      reset --yes --data-dir .                         | down --name a' deletes
+      reset --yes --data-dir . --data-dir ../b         | only once
+      reset --data-dir /var/lib/node                   | confirm the prompt
+      reset --yes= --data-dir /var/lib/node            | use true or false
+      reset --yes --data-dir /var/lib/node --lost=     | --lost is empty
+      reset --yes --data-dir /var/lib/node phase ~     | unknown phase
+      reset --yes --data-dir /var/lib/node --skip-phases= | --skip-phases
+      backup restore /none --data-dir=                 | --data-dir is empty
+      backup restore /none --name a                    | down --name a' deletes
+      backup restore /none --name d --data-dir ../b    | belongs to the cluster b
+      backup restore /none --data-dir /var/lib/other   | not a Kontiki data directory
+      backup restore /none --data-dir /var/lib/imported --passphrase-file /var/lib/other/file | move it away
+      backup create /var/lib/other/file --name a       | already exists
+      upgrade apply --yes --data-dir=                  | --data-dir is empty
+      upgrade apply --yes --data-dir /var/lib/copy-of-b | was created as
+      migrate node --data-dir=                         | --data-dir is empty
+      migrate --check=                                 | use true or false
+      registry remove --name a --proxy --local=        | use true or false
+      registry remove --proxy --data-dir=              | --data-dir is empty
+      registry remove --proxy --data-dir /var/lib/copy-of-b | was created as
+      registry remove --name a --registry-ca=          | error
+      registry remove --name a --registry-mirror=      | error
+      registry remove --name a --registry-credentials= | error
+      registry set --name a --registry-mirror=         | error
+      registry --name a set --name b --insecure-registry r.test | only once
+      """;
+
+  @Test
+  void deletesOnlyTheNamedCluster() throws Exception {
+    assertThat(
+            isolated(
+                "mkdir -p /var/lib/kontiki-clusters/a; cd /var/lib/kontiki-clusters/a; exec \"$@\"",
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "-Dkontiki.root=" + ROOT,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Commands.class.getName()))
+        .endsWith("exit 0");
+  }
+
+  @Test
+  void purgeLeavesMountedVolumesAlone() throws Exception {
+    String script =
+        """
+        cd /var/lib
+        mkdir -p kontiki/volume kontiki-clusters/a kontiki-etcd share
+        touch kontiki-clusters/a/file share/file
+        mount --bind share kontiki/volume
+        sh "$1" remove && test -e kontiki-clusters/a/file
+        sh "$1" purge && ls share/file && ls -d kontiki*
+        """;
+    assertThat(isolated(script, ROOT + "/node/packaging/debian/postrm"))
+        .endsWith("mounted in it\nshare/file\nkontiki\nexit 0");
+  }
+
+  @Test
+  void messagesThatAdviseDownOrResetSayThatDataIsDeleted() throws IOException {
+    Pattern advice = Pattern.compile("[' ](down|reset)( --force)?'|\\.command\\(\"down\"\\)");
+    List<String> silent = new ArrayList<>();
+    for (String tree : List.of("node", "orchestrator", "pki", "kvstore")) {
+      try (Stream<Path> files = Files.walk(ROOT.resolve(tree))) {
+        for (Path file :
+            files.filter(one -> one.toString().matches(".*/src/main/.*[.]java")).toList()) {
+          if (!file.endsWith("SystemdUnit.java")) { // a comment in a generated file
+            Stream.of(Files.readString(file).split(";\n"))
+                .filter(text -> !text.contains("teardownAdvice()"))
+                .filter(text -> advice.matcher(text).find() && !text.contains("delete"))
+                .forEach(text -> silent.add(file.getFileName() + ": " + text));
+          }
+        }
+      }
+    }
+    assertThat(silent).as("use ClusterSpec.teardownAdvice").isEmpty();
+  }
+
+  /** Runs a script, and returns its output followed by its exit code. */
+  private static String isolated(String script, String... arguments) throws Exception {
+    assumeTrue(PreflightChecks.isRoot(), "needs root");
+    List<String> command =
+        new ArrayList<>(
+            List.of("unshare", "--mount", "--net", "sh", "-ec", HIDE_HOST + script, "sh"));
+    command.addAll(List.of(arguments));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    return new String(process.getInputStream().readAllBytes(), UTF_8) + "exit " + process.waitFor();
+  }
+
+  /** Runs inside the namespaces, in the data directory of the cluster a. */
+  static final class Commands {
+    private static final Path LIB = Path.of("/var/lib");
+
+    private Commands() {}
+
+    public static void main(String[] arguments) throws IOException {
+      createFiles();
+      List<String> faults = new ArrayList<>();
+      for (String line : HARMLESS.lines().toList()) {
+        Map<Path, String> before = files();
+        String output = run(line.substring(0, line.indexOf('|')));
+        if (!output.contains(line.substring(line.indexOf('|') + 2)) || !files().equals(before)) {
+          faults.add(line + "\n" + output);
+        }
+      }
+      assertThat(faults).isEmpty();
+
+      Map<Path, String> expected = files();
+      assertThat(run("down --name b --keep-data"))
+          .contains("The cluster is stopped", "up --name b")
+          .doesNotContain("removed");
+      assertThat(files()).isEqualTo(expected);
+      assertThat(run("down --name b")).contains("The cluster is removed");
+      expected.keySet().removeIf(file -> file.startsWith(LIB.resolve("kontiki-clusters/b")));
+      assertThat(files()).isEqualTo(expected);
+    }
+
+    private static void createFiles() throws IOException {
+      NetworkSpec network = NetworkSpec.DEVELOPMENT;
+      save("kontiki", network);
+      save("kontiki-clusters/a", network.inSlot(new ClusterSlot("a", 1)));
+      ClusterSpec b = save("kontiki-clusters/b", network.inSlot(new ClusterSlot("b", 2)));
+      save("custom", network.inSlot(new ClusterSlot("c", 3)));
+      save(
+          "node",
+          new NetworkSpec(
+              "node",
+              "192.0.2.1",
+              "192.0.2.1:6443",
+              List.of(),
+              network.podCidr(),
+              network.serviceCidr(),
+              network.domain(),
+              "",
+              ""));
+      b.write(Files.createDirectory(LIB.resolve("copy-of-b")).resolve("cluster.json"));
+      Files.createSymbolicLink(LIB.resolve("link-to-b"), b.dataDirectory());
+      for (String directory : List.of("other", "imported/pki/apiserver")) {
+        Files.writeString(Files.createDirectories(LIB.resolve(directory)).resolve("file"), "data");
+      }
+    }
+
+    private static ClusterSpec save(String path, NetworkSpec network) throws IOException {
+      Path directory = Files.createDirectories(LIB.resolve(path));
+      ExternalTrafficSettings traffic = ExternalTrafficSettings.development(network);
+      ClusterSpec spec = ClusterSpec.create(directory, 1, 1, ProcessMode.SHARED, network, traffic);
+      spec.write(spec.layout().spec());
+      return spec;
+    }
+
+    private static Map<Path, String> files() throws IOException {
+      Map<Path, String> contents = new TreeMap<>();
+      try (Stream<Path> files = Files.walk(LIB)) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          contents.put(file, Files.readString(file));
+        }
+      }
+      return contents;
+    }
+
+    private static String run(String line) {
+      StringWriter text = new StringWriter();
+      PrintWriter out = new PrintWriter(text, true);
+      Stream<String> words = Stream.of(line.strip().split(" ")).map(word -> word.replace('~', ' '));
+      Main.run(out, out, words.toArray(String[]::new));
+      return text.toString();
+    }
+  }
+}
