@@ -7,7 +7,7 @@ outbound() {
   check 'images of nginx, PostgreSQL and Redis are built from Debian packages' debian_images
   new_switch
   new_machine laptop 10.201.0.1
-  check 'a test host serves them, and the laptop drops forwarded packets' laptop_and_test_host
+  check 'a test host serves them, and the laptop drops forwarded packets' laptop_and_test_host nginx:{latest,debian} postgres:debian redis:debian
   on_laptop host_settings >"$work/laptop.before"
   check 'a firewall that Kontiki does not manage is reported, with commands that fix it' own_firewall
   check 'up with a mirror' on_laptop "$kontiki" up --yes --nodes 2 --registry-mirror $mirror
@@ -41,15 +41,17 @@ host_settings() {
 }
 host_restored() { diff "$work/laptop.before" <(on_laptop host_settings); }
 
-debian_images() {
+nginx_image() {
   COMMAND="mkdir -p /run /var/log/nginx /var/lib/nginx /var/www/html; cp /usr/share/nginx/html/index.html /var/www/html;\
  echo 'user app; daemon off; events {} http { server { listen 80; root /var/www/html; } }' >/etc/nginx/nginx.conf; exec nginx" \
-    "$root/.ci/image" nginx "$work/nginx.tar" nginx &&
-    "$root/.ci/image" postgres "$work/postgres.tar" postgresql &&
+    "$root/.ci/image" nginx "$work/nginx.tar" nginx
+}
+debian_images() {
+  nginx_image && "$root/.ci/image" postgres "$work/postgres.tar" postgresql &&
     "$root/.ci/image" redis "$work/redis.tar" redis-server
 }
 
-laptop_and_test_host() {
+laptop_and_test_host() { # laptop_and_test_host IMAGE...
   local image
   printf 'version: 0.1\nstorage: {filesystem: {rootdirectory: %s}}\nhttp: {addr: "10.201.0.254:5000"}\n' \
     "$work/mirror" >"$work/mirror.yaml"
@@ -57,7 +59,7 @@ laptop_and_test_host() {
   nsenter --net --target "$switch" docker-registry serve "$work/mirror.yaml" >>"$work/registry.log" 2>&1 &
   echo $! >"$work/registry.pid"
   within 20 on_test_host curl -sf http://10.201.0.254:5000/v2/ || return 1
-  for image in nginx:latest nginx:debian postgres:debian redis:debian; do
+  for image; do
     on_test_host skopeo copy --quiet --dest-tls-verify=false --dest-compress-level 1 \
       "oci-archive:$work/${image%:*}.tar" "docker://10.201.0.254:5000/library/$image" || return 1
   done
@@ -165,8 +167,10 @@ mode_changes() {
     within 20 says nginx fetch_in_pod default $mirror/v2/_catalog
 }
 
-readme_commands() { # readme_commands NUMBER: runs that code block of the README's quick start
+readme_block() { # readme_block NUMBER: writes that code block of the README's quick start to /var/lib/quick-start
   awk -v wanted="$1" '/^## / { inside = $0 == "## Quick start" } inside && /^```/ { fence++; next }
     inside && fence == 2 * wanted - 1' "$root/README.md" >"$work/laptop/quick-start"
-  on_laptop sh -ec "sudo() { \"\$@\"; }; cd '$root'; . /var/lib/quick-start"
+}
+readme_commands() { # readme_commands NUMBER
+  readme_block "$1" && on_laptop sh -ec "sudo() { \"\$@\"; }; cd '$root'; . /var/lib/quick-start"
 }
