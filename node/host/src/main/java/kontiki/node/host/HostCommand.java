@@ -3,32 +3,13 @@ package kontiki.node.host;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Base class for the commands of this module. The output streams flush after each line. */
 public abstract class HostCommand implements Callable<Integer> {
   @Spec protected CommandSpec spec = CommandSpec.create();
-
-  /** Picocli reads an empty value as false, so "--keep-data=$UNSET" would delete the data. */
-  static void rejectEmptyBooleans(CommandLine line) {
-    if (line.getCommandSpec().userObject() instanceof HostCommand) {
-      line.getCommandSpec()
-          .preprocessor((arguments, command, _, _) -> {
-            for (OptionSpec option : command.options()) {
-              String name = option.longestName();
-              if (option.typeInfo().isBoolean() && arguments.contains(name + "=")) {
-                throw new ParameterException(line, name + " has an empty value: use true or false");
-              }
-            }
-            return false;
-          });
-      line.getSubcommands().values().forEach(HostCommand::rejectEmptyBooleans);
-    }
-  }
 
   public final PrintWriter out() {
     return spec.commandLine().getOut();

@@ -119,7 +119,9 @@ public final class Main implements Runnable {
     }
     // Picocli's built-in converter uses reflection, which costs a few milliseconds.
     line.registerConverter(Path.class, Path::of);
-    line.getSubcommands().values().forEach(HostCommand::rejectEmptyBooleans);
+    if (named.filter(entry -> entry.isLongRunning() || entry.name().equals("kv")).isEmpty()) {
+      BooleanFlags.install(line);
+    }
     line.setOut(out);
     line.setErr(err);
     // The terminal writers would escape the help's color codes.

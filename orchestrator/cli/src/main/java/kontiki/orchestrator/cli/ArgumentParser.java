@@ -1,7 +1,6 @@
 package kontiki.orchestrator.cli;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.patch.MergePatch;
@@ -11,7 +10,6 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.TypeConversionException;
 
 /** Parses the argument forms that several commands share. */
 public final class ArgumentParser {
@@ -30,15 +28,6 @@ public final class ArgumentParser {
           spec.commandLine(), "expected one name, and '--' before the container's command");
     }
     return positional.subList(1, positional.size());
-  }
-
-  /** Parses a boolean flag's value. Accepts kubectl's forms, and rejects an empty value. */
-  static boolean bool(String text) {
-    return switch (text.toLowerCase(Locale.ROOT)) {
-      case "true", "t", "1" -> true;
-      case "false", "f", "0" -> false;
-      default -> throw new TypeConversionException("'" + text + "' is not true or false");
-    };
   }
 
   /** Parses the values of a flag such as {@code --labels a=b,c=d}. An empty value adds none. */

@@ -104,10 +104,7 @@ public final class CtlCommand implements Runnable {
     subcommands.forEach(subcommand ->
         commandSpec.addSubcommand(
             subcommand.name(),
-            new CommandLine(subcommand.type())
-                .setOverwrittenOptionsAllowed(true)
-                .registerConverter(boolean.class, ArgumentParser::bool)
-                .registerConverter(Boolean.class, ArgumentParser::bool)));
+            new CommandLine(subcommand.type()).setOverwrittenOptionsAllowed(true)));
   }
 
   @Override

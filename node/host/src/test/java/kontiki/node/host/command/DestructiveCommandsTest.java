@@ -46,7 +46,7 @@ class DestructiveCommandsTest {
       down --name=                                     | a cluster name has
       down --name ~                                    | a cluster name has
       down --name a --name b                           | only once
-      down a                                           | Unmatched argument
+      down a                                           | unexpected argument
       down --name missing                              | nothing to do
       down --data-dir=                                 | --data-dir is empty
       down --data-dir ~                                | --data-dir is empty

@@ -36,7 +36,7 @@ final class ProjectQuotas {
         }
       }
       throw new IOException(
-          "all quota project IDs %s for volume %s are in use: recreate its PVC"
+          "all quota project IDs %s for volume %s are in use: copy its data to a new PVC"
               .formatted(candidateProjects(handle), handle));
     }
   }

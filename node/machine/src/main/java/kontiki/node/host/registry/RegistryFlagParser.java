@@ -118,15 +118,23 @@ public final class RegistryFlagParser {
   }
 
   private static String login(JsonObject entry) {
-    String encoded = entry.string("auth", "");
+    String encoded = field(entry, "auth").replaceAll("[\r\n]", "");
     if (encoded.isEmpty()) {
-      return entry.string("username", "") + ":" + entry.string("password", "");
+      return field(entry, "username") + ":" + field(entry, "password");
     }
     try {
       return new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException malformed) {
       throw new IllegalArgumentException("an 'auth' field of the file is not base64", malformed);
     }
+  }
+
+  /** Docker reads the names of these fields in any case. */
+  private static String field(JsonObject entry, String name) {
+    return entry.keys().stream()
+        .filter(name::equalsIgnoreCase)
+        .map(key -> entry.string(key, ""))
+        .reduce("", (_, last) -> last);
   }
 
   /** The password may span several lines, because Google's registries use a JSON key. */

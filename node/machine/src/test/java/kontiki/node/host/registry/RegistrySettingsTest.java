@@ -37,9 +37,9 @@ class RegistrySettingsTest {
     String config =
         """
         \uFEFF{"auths": {"https://index.docker.io/v1/": {"auth": "%s"},\r
-          "Registry.example.com:5000": {"username": "u", "password": "p"}, "helper.example": {}}}\r
+          "Registry.example.com:5000": {"Username": "u", "password": "p"}, "helper.example": {}}}\r
         """
-            .formatted(Base64.getEncoder().encodeToString("me:a:b".getBytes(UTF_8)));
+            .formatted(Base64.getEncoder().encodeToString("me:a:b".getBytes(UTF_8)) + "\\n");
     RegistrySettings settings = inputs(config).credentials("-");
     assertThat(settings.all(Kind.CREDENTIALS))
         .containsExactly(entry("docker.io", "me:a:b"), entry("registry.example.com:5000", "u:p"));
