@@ -3,7 +3,6 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import kontiki.orchestrator.api.internal.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
@@ -79,23 +78,20 @@ final class ApplyCommand extends AbstractCtlCommand {
       document.ensureObject("metadata").ensureObject("annotations");
       LastAppliedAnnotation.update(document, document);
     }
-    JsonObject after = document;
-    if (!write.isClientDryRun()) {
-      String as = likeKubectl && before != null ? takeOver(session, path, before) : manager;
-      String query = write.query(as) + "&fieldValidation=Strict&force=" + force;
-      try {
-        after = session.send("PATCH", path + query, PatchType.APPLY.contentType(), document);
-      } catch (ApiException e) {
-        if (!e.isConflict() || force || document.stringAt("metadata", "resourceVersion") != null) {
-          throw e;
-        }
-        throw new IllegalStateException(
-            ObjectPrinter.name(document)
-                + ": "
-                + e.getMessage()
-                + "\nTo overwrite these fields, add --force-conflicts.",
-            e);
+    JsonObject after;
+    if (write.isClientDryRun()) {
+      after = document;
+    } else if (before == null || !likeKubectl) {
+      after = send(session, path, document, force);
+    } else if (write.isDryRun()) {
+      // A dry run cannot take over kubectl's fields, so it overwrites them, but no others.
+      after = send(session, path, document, true);
+      if (!force && KubectlFieldOwnership.othersLostFields(before, after, manager)) {
+        after = send(session, path, document, false);
       }
+    } else {
+      takeOver(session, path, before);
+      after = send(session, path, document, force);
     }
     if (!write.printsObjects()) {
       write.report(
@@ -105,21 +101,32 @@ final class ApplyCommand extends AbstractCtlCommand {
     return after;
   }
 
-  /**
-   * Takes over the fields that kubectl has applied, and returns the manager to apply as. A dry run
-   * may not change their owner. It applies as kubectl, which has no conflict with these fields.
-   */
-  private String takeOver(CtlApiConnection session, String path, JsonObject live) {
+  private JsonObject send(
+      CtlApiConnection session, String path, JsonObject document, boolean forced) {
+    String query = write.query(manager) + "&fieldValidation=Strict&force=" + forced;
+    try {
+      return session.send("PATCH", path + query, PatchType.APPLY.contentType(), document);
+    } catch (ApiException e) {
+      if (!e.isConflict() || forced || document.stringAt("metadata", "resourceVersion") != null) {
+        throw e;
+      }
+      throw new IllegalStateException(
+          "%s: %s\nTo overwrite these fields, add --force-conflicts."
+              .formatted(ObjectPrinter.name(document), e.getMessage()),
+          e);
+    }
+  }
+
+  /** Takes over the fields that kubectl has applied. */
+  private void takeOver(CtlApiConnection session, String path, JsonObject live) {
     JsonObject current = live;
     for (int attempt = 1; ; attempt++) {
-      Optional<JsonObject> patch = KubectlFieldOwnership.transferPatch(current, manager);
-      if (patch.isEmpty() || write.isDryRun()) {
-        return patch.isEmpty() ? manager : KubectlFieldOwnership.SERVER_SIDE;
-      }
       try {
-        session.send(
-            "PATCH", path + write.query(manager), PatchType.MERGE.contentType(), patch.get());
-        return manager;
+        KubectlFieldOwnership.transferPatch(current, manager)
+            .ifPresent(patch ->
+                session.send(
+                    "PATCH", path + write.query(manager), PatchType.MERGE.contentType(), patch));
+        return;
       } catch (ApiException e) {
         if (!e.isConflict() || attempt == MAX_TAKEOVER_ATTEMPTS) {
           throw e;

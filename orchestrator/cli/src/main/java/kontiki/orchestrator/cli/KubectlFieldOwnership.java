@@ -12,11 +12,8 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * can then change or remove them. Pure.
  */
 final class KubectlFieldOwnership {
-  /** The field manager of {@code kubectl apply --server-side}. */
-  static final String SERVER_SIDE = "kubectl";
-
   private static final Set<String> APPLIERS =
-      Set.of("Apply " + SERVER_SIDE, "Update kubectl-client-side-apply");
+      Set.of("Apply kubectl", "Update kubectl-client-side-apply");
 
   private KubectlFieldOwnership() {}
 
@@ -47,6 +44,14 @@ final class KubectlFieldOwnership {
             "metadata",
             JsonObject.of(
                 "managedFields", kept, "resourceVersion", metadata.get("resourceVersion"))));
+  }
+
+  /** Returns whether a write changed the fields of any manager but this one and kubectl's. */
+  static boolean othersLostFields(JsonObject before, JsonObject after, String manager) {
+    List<JsonObject> remaining = after.ensureObject("metadata").objects("managedFields");
+    return before.ensureObject("metadata").objects("managedFields").stream()
+        .filter(entry -> !isApplier(entry) && !owner(entry).equals("Apply " + manager))
+        .anyMatch(entry -> !remaining.contains(entry));
   }
 
   /** Client-side apply can run under any manager's name, but always writes its annotation. */

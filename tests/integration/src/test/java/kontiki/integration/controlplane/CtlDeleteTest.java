@@ -84,7 +84,8 @@ class CtlDeleteTest {
           configmaps                       | 1 | a b | specify the names
           configmaps -l _                  | 1 | a b | --selector is empty
           configmap a --dry-run=           | 2 | a b | is not none, client or server
-          configmap a --wait=              | 2 | a b | has an empty value
+          configmap a --force=             | 2 | a b | has an empty value
+          configmap a --wait=              | 2 | a b | is not true or false
           configmaps -l ~                  | 1 | a b | --selector is empty
           configmaps --all -n _            | 2 | a b | --namespace is empty
           configmaps --all -l version=v1   | 1 | a b | at the same time

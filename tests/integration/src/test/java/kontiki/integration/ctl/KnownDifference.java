@@ -21,7 +21,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
       "^delete .*--output=(?i)(json|yaml|jsonpath(-file)?=\\S{2,}) ";
 
   private static final String EMPTY_VALUE =
-      "--(filename|from-file|context|port|restart|sort-by|types|image)=\\s|^delete"
+      "--(filename|from-file|context|port|restart|sort-by|types|image|env|annotations)=\\s|^delete"
           + " .*--(namespace|selector)=\\s";
 
   static final List<KnownDifference> ALL =
@@ -61,7 +61,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
               "that kubectl would ignore",
               refused(
                   "Unmatched argument|unexpected argument|expected one name|error parsing"
-                      + " jsonpath|find any field|--raw cannot|either --from-file or the|unknown"
+                      + " jsonpath|find any field|--raw cannot|either one --from-file|unknown"
                       + " field|replicas, but there")),
           new KnownDifference(
               "`top pods -A`", refused("metrics not available").and(line("--all-namespaces"))),

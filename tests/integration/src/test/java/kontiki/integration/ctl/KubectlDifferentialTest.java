@@ -127,13 +127,16 @@ class KubectlDifferentialTest {
       for (int step = 0; step < programs.length(); step++) {
         List<String> apply = List.of("apply", "-f", files + "/app-" + (step % 3 + 1) + ".yaml");
         Map<String, JsonObject> before = tested.objects();
+        Outcome dryRun = tested.ctl(with(apply, "--dry-run=server"));
+        assertThat(dryRun.out())
+            .as(dryRun.err())
+            .startsWith("configmap/app c")
+            .hasLineCount(step % 3 == 2 ? 3 : 2);
         Outcome outcome =
             switch (programs.charAt(step)) {
               case 'c' -> tested.ctl(apply);
               case 'k' -> tested.kubectl(apply);
-              default ->
-                  tested.kubectl(
-                      Stream.concat(apply.stream(), Stream.of("--server-side")).toList());
+              default -> tested.kubectl(with(apply, "--server-side"));
             };
         OutcomeComparison result =
             new OutcomeComparison(
@@ -144,6 +147,19 @@ class KubectlDifferentialTest {
             .isTrue();
       }
     }
+  }
+
+  @Test
+  void applyReportsConflictsWithOtherManagers() throws Exception {
+    List<String> apply = List.of("apply", "-f", files + "/app-2.yaml");
+    tested.kubectl(apply);
+    tested.kubectl(List.of("scale", "deployment/app", "--replicas=5"));
+    for (String flag : List.of("--dry-run=server", "--dry-run=none")) {
+      assertThat(tested.ctl(with(apply, flag)).err())
+          .contains(".spec.replicas", "--force-conflicts");
+    }
+    assertThat(tested.ctl(with(apply, "--force-conflicts")).out())
+        .contains("deployment.apps/app configured");
   }
 
   @Test
@@ -164,6 +180,10 @@ class KubectlDifferentialTest {
   void knownDifferencesAreDocumented() throws IOException {
     String page = Files.readString(Path.of(System.getProperty("kontiki.root"), "docs/ctl.md"));
     assertThat(KnownDifference.ALL).allSatisfy(known -> assertThat(page).contains(known.name()));
+  }
+
+  private static List<String> with(List<String> arguments, String flag) {
+    return Stream.concat(arguments.stream(), Stream.of(flag)).toList();
   }
 
   private static void addFlags(CommandSpec command, Set<String> flags) {

@@ -19,6 +19,9 @@ public record ResourceArgument(ResourceDiscovery.Resource resource, Optional<Str
    */
   public static List<ResourceArgument> parse(ResourceDiscovery discovery, List<String> arguments) {
     if (arguments.stream().anyMatch(argument -> argument.contains("/"))) {
+      if (arguments.size() > 1 && arguments.getFirst().contains(",")) {
+        throw new IllegalArgumentException("a list of types cannot be combined with TYPE/NAME");
+      }
       return arguments.stream().map(argument -> typeAndName(discovery, argument)).toList();
     }
     Stream<String> types = Stream.of(arguments.getFirst().split(",", -1)).distinct();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import kontiki.orchestrator.api.tree.Json;
@@ -115,17 +116,18 @@ final class CreateSecretCommand {
 
     @Option(
         names = "--from-file",
-        converter = EmptyAsAbsent.class,
         paramLabel = "[" + KEY + "=]FILE",
         description = "A Docker config.json, instead of the other options.")
-    private @Nullable String file;
+    private List<String> files = List.of();
 
     @Override
     public Integer call() throws IOException {
-      if (file != null) {
-        if (spec.commandLine().getParseResult().matchedOptions().stream()
-            .anyMatch(option -> option.longestName().startsWith("--docker-"))) {
-          throw usageError("specify either --from-file or the --docker flags");
+      if (!files.isEmpty()) {
+        String file = files.getFirst();
+        if (files.size() > 1
+            || spec.commandLine().getParseResult().matchedOptions().stream()
+                .anyMatch(option -> option.longestName().startsWith("--docker-"))) {
+          throw usageError("specify either one --from-file or the --docker flags");
         }
         Path path = Path.of(file.startsWith(KEY + "=") ? file.substring(KEY.length() + 1) : file);
         return create(TYPE, Map.of(KEY, CreateDataFromOptions.content(path)));

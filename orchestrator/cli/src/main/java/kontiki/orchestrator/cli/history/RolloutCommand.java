@@ -154,13 +154,14 @@ public final class RolloutCommand {
     void run(CtlApiConnection session, CtlFetchedObject workload) {
       List<RolloutRevision> revisions = RolloutRevision.of(session, workload);
       String title = ObjectPrinter.name(workload.json());
+      if (revisions.isEmpty() && number >= 0) {
+        String revision = number == 0 ? "" : "with revision #" + number;
+        println(title + " " + revision + "\nNo rollout history found.");
+        return;
+      }
       if (number != 0) {
         String template = Yaml.write(RolloutRevision.find(revisions, number).template());
         println(title + " with revision #" + number + "\nPod Template:\n" + template.indent(2));
-        return;
-      }
-      if (revisions.isEmpty()) {
-        println(title + " \nNo rollout history found.");
         return;
       }
       println(title + " \nREVISION  CHANGE-CAUSE");
