@@ -1,11 +1,17 @@
 package kontiki.orchestrator.compose;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.compose.load.ComposeException;
@@ -51,8 +57,11 @@ abstract class AbstractComposeCommand implements Callable<Integer> {
     return parent.projectName(this::warn);
   }
 
-  final List<String> externalPvcNames() {
-    return parent.externalVolumes(this::warn).stream().map(ObjectNames::resourceName).toList();
+  /** Returns nothing if the project is given only by its name. */
+  final Optional<ComposeProject> loadForRemoval() {
+    return parent.hasOnlyName()
+        ? Optional.empty()
+        : Optional.of(parent.loader(this::warn).loadUnchecked());
   }
 
   final ProjectClient connect(KubeconfigOptions kubeconfig, String project) throws IOException {
@@ -81,11 +90,19 @@ abstract class AbstractComposeCommand implements Callable<Integer> {
     return plans;
   }
 
-  /** Prints YAML or JSON, which escape control characters themselves. */
+  static String json(JsonObject document) {
+    return new String(Json.writeIndented(document), UTF_8).strip() + "\n";
+  }
+
+  /** Falls back to JSON, which is valid YAML, if escaping would change an unquoted value. */
+  static String yaml(JsonObject document) {
+    String yaml = Yaml.write(document);
+    return TerminalWriter.escape(yaml).equals(yaml) ? yaml : json(document);
+  }
+
   final void printDocument(String text) throws IOException {
-    PrintWriter raw = TerminalWriter.raw(out());
-    raw.print(text);
-    if (raw.checkError()) {
+    out().print(text);
+    if (TerminalWriter.raw(out()).checkError()) {
       throw new IOException("cannot write the output");
     }
   }

@@ -77,10 +77,12 @@ public final class ComposeCommand implements Runnable {
   }
 
   ProjectLoader loader(Consumer<String> warnings) {
-    ProjectLoader.Options options =
-        new ProjectLoader.Options(
-            files, envFiles, Optional.ofNullable(directory), Optional.ofNullable(name), profiles);
-    return new ProjectLoader(options, Path.of("").toAbsolutePath(), System.getenv(), warnings);
+    return new ProjectLoader(options(), Path.of("").toAbsolutePath(), System.getenv(), warnings);
+  }
+
+  private ProjectLoader.Options options() {
+    return new ProjectLoader.Options(
+        files, envFiles, Optional.ofNullable(directory), Optional.ofNullable(name), profiles);
   }
 
   /** With {@code -p}, no file is needed. */
@@ -88,8 +90,11 @@ public final class ComposeCommand implements Runnable {
     return name == null ? loader(warnings).name() : ProjectLoader.checkName(name);
   }
 
-  /** With only {@code -p}, no file is read. */
-  List<String> externalVolumes(Consumer<String> warnings) {
-    return name != null && files.isEmpty() ? List.of() : loader(warnings).externalVolumes();
+  /**
+   * Returns whether the project is given only by its name, so that no file is read. Fails for an
+   * empty path.
+   */
+  boolean hasOnlyName() {
+    return options().files().isEmpty() && name != null;
   }
 }

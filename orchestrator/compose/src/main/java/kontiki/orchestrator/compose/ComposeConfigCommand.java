@@ -1,12 +1,8 @@
 package kontiki.orchestrator.compose;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.util.List;
-import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.yaml.Yaml;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -30,10 +26,7 @@ final class ComposeConfigCommand extends AbstractComposeCommand {
       throw new ParameterException(spec.commandLine(), "--format must be yaml or json");
     }
     JsonObject model = load(List.of()).toJson();
-    printDocument(
-        format.equals("yaml")
-            ? Yaml.write(model)
-            : new String(Json.writeIndented(model), UTF_8).strip() + "\n");
+    printDocument(format.equals("yaml") ? yaml(model) : json(model));
     return 0;
   }
 }

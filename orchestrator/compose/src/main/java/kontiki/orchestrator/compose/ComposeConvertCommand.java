@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.translate.ProjectObject;
 import kontiki.orchestrator.compose.translate.ProjectTranslator;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
+import kontiki.orchestrator.compose.translate.ProjectTranslator.LiveState;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -40,14 +40,17 @@ final class ComposeConvertCommand extends AbstractComposeCommand {
               "only 'up' acts on a failed update");
         });
     Stream<JsonObject> objects =
-        translate(project, translation.resolve(BindMounts.HOST, Map.of()), translation.strict)
+        translate(
+                project,
+                translation.resolve(BindMounts.HOST, Map.of(), LiveState.NONE),
+                translation.strict)
             .stream()
             .flatMap(plan -> plan.objects().stream())
             .map(ProjectObject::json)
             .distinct();
     printDocument(
         Stream.concat(Stream.of(ProjectTranslator.namespace(project.name())), objects)
-            .map(Yaml::write)
+            .map(AbstractComposeCommand::yaml)
             .collect(Collectors.joining("---\n")));
     return 0;
   }

@@ -5,15 +5,16 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.run.ImageBuilder;
+import kontiki.orchestrator.compose.run.ImageChecker;
 import kontiki.orchestrator.compose.run.ProjectApplier;
 import kontiki.orchestrator.compose.run.ProjectClient;
 import kontiki.orchestrator.compose.run.ProjectRemover;
@@ -21,11 +22,13 @@ import kontiki.orchestrator.compose.run.ProjectRollout;
 import kontiki.orchestrator.compose.run.ServiceTable;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
+import kontiki.orchestrator.compose.translate.ProjectTranslator.LiveState;
 import kontiki.orchestrator.compose.translate.ServicePlan;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** {@code kontiki compose up}: builds, applies and waits for a project. */
 @Command(
@@ -36,6 +39,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  kontiki compose up",
       "  kontiki compose up web --no-build",
+      "  kontiki compose up --pull always",
       "  kontiki compose -f stack.yaml -p shop up --remove-orphans"
     })
 final class ComposeUpCommand extends AbstractComposeCommand {
@@ -73,6 +77,29 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       description = "Delete services that are no longer in the files.")
   private boolean removeOrphans;
 
+  @Option(
+      names = "--force-recreate",
+      description =
+          "Replace the pods of the given services, or of all, even if nothing has changed.")
+  private boolean forceRecreate;
+
+  private boolean pullAll;
+
+  @Option(
+      names = "--pull",
+      paramLabel = "POLICY",
+      description =
+          "'always' pulls the images first, and replaces the pods whose image has changed (default:"
+              + " policy, which follows pull_policy).")
+  void pull(String policy) {
+    if (!policy.matches("always|policy")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--pull must be always or policy; for other values, set pull_policy in the file");
+    }
+    pullAll = policy.equals("always");
+  }
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     ComposeProject project = load(translation.services);
@@ -81,11 +108,11 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       BindMounts mode = local ? BindMounts.LOCAL : BindMounts.COPY;
       // Translate first, so that errors appear before a long build.
       List<ServicePlan> plans =
-          translate(project, translation.resolve(mode, Map.of()), translation.strict);
+          translate(
+              project, translation.resolve(mode, Map.of(), LiveState.NONE), translation.strict);
       Map<String, String> imageIds = build ? buildImages(project, client, local) : Map.of();
-      if (!imageIds.isEmpty()) {
-        plans = translate(project, translation.resolve(mode, imageIds), translation.strict);
-      }
+      LiveState live = client.liveState(servicesToRecreate(client, plans));
+      plans = translate(project, translation.resolve(mode, imageIds, live), translation.strict);
       out().println("Applying the project to the namespace " + client.namespace());
       ProjectApplier applier = new ProjectApplier(client, plans);
       applier.prepare();
@@ -107,6 +134,21 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       printAddresses(client, plans);
       return 0;
     }
+  }
+
+  private Set<String> servicesToRecreate(ProjectClient client, List<ServicePlan> plans)
+      throws InterruptedException {
+    Set<String> services =
+        new HashSet<>(
+            new ImageChecker(client, InstantSource.system(), timeout.duration(), out(), this::warn)
+                .outdatedServices(plans, pullAll));
+    if (forceRecreate) {
+      services.addAll(
+          translation.services.isEmpty()
+              ? plans.stream().map(ServicePlan::name).toList()
+              : translation.services.stream().map(ObjectNames::dnsLabel).toList());
+    }
+    return services;
   }
 
   private Map<String, String> buildImages(
@@ -153,12 +195,7 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       throws InterruptedException {
     ProjectRemover remover =
         new ProjectRemover(client, InstantSource.system(), timeout.duration(), out());
-    Set<String> orphans = new TreeSet<>(remover.services());
-    project
-        .allServices()
-        .entries()
-        .keySet()
-        .forEach(name -> orphans.remove(ObjectNames.dnsLabel(name)));
+    Set<String> orphans = remover.orphans(project);
     if (removeOrphans) {
       remover.removeServices(orphans);
     } else if (!orphans.isEmpty()) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import kontiki.orchestrator.compose.translate.ProjectTranslator;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
+import kontiki.orchestrator.compose.translate.ProjectTranslator.LiveState;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -56,8 +57,9 @@ final class TranslationOptions {
     volumeSize = size;
   }
 
-  ProjectTranslator.Options resolve(BindMounts defaultMode, Map<String, String> imageIds) {
+  ProjectTranslator.Options resolve(
+      BindMounts defaultMode, Map<String, String> imageIds, LiveState live) {
     return new ProjectTranslator.Options(
-        Objects.requireNonNullElse(bindMounts, defaultMode), volumeSize, imageIds);
+        Objects.requireNonNullElse(bindMounts, defaultMode), volumeSize, imageIds, live);
   }
 }

@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import kontiki.node.host.Main;
+import kontiki.orchestrator.api.tree.Json;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
@@ -44,11 +46,19 @@ class ComposeCommandTest {
   }
 
   private String run(int code, String command) {
+    return runOffline(code, command + " --kubeconfig=" + kubeconfig);
+  }
+
+  /** EMPTY and BLANK stand for such arguments. */
+  private static String runOffline(int code, String command) {
     StringWriter output = new StringWriter();
     PrintWriter writer = new PrintWriter(output, true);
-    int actual =
-        Main.run(writer, writer, (command + " --kubeconfig=" + kubeconfig).split(" +", -1));
-    assertThat(actual).as("%s", output).isEqualTo(code);
+    String[] arguments =
+        Stream.of(command.split(" +", -1))
+            .map(word -> word.replace("EMPTY", "").replace("BLANK", " "))
+            .toArray(String[]::new);
+    int actual = Main.run(writer, writer, arguments);
+    assertThat(actual).as("%s: %s", command, output).isEqualTo(code);
     return output.toString();
   }
 
@@ -76,6 +86,98 @@ class ComposeCommandTest {
         .containsExactly("persistentvolumeclaim/data");
     down("--volumes");
     assertThat(names("pvc")).isEmpty();
+  }
+
+  @Test
+  void downDeletesOnlyWhatTheFilesEnable() throws IOException {
+    String yaml =
+        """
+        volumes: {app: {}, shared: {}, debug: {}, old: {}}
+        services:
+          app: {image: a, scale: 0, volumes: ['app:/a', 'shared:/b'], env_file: app.env}
+          debug: {image: a, scale: 0, volumes: ['debug:/a', 'shared:/b'], profiles: [debug]}
+        """;
+    Path variables = Files.createFile(file.resolveSibling("app.env"));
+    up(0, yaml + "  old: {image: a, scale: 0, volumes: ['old:/a']}", "app debug old");
+    Files.writeString(file, yaml);
+    Files.delete(variables);
+    String compose = "compose -f " + file + " -p " + project;
+    assertThat(run(0, compose + " --profile EMPTY down"))
+        .contains("old is kept", "volumes and their data");
+    run(0, compose + " down --volumes");
+    assertThat(shortNames("deployments")).containsExactly("debug", "old");
+    assertThat(shortNames("pvc")).containsExactly("debug", "old", "shared");
+    run(0, compose + " --profile debug down --volumes --remove-orphans");
+    assertThat(shortNames("deployments,pvc")).containsExactly("old");
+  }
+
+  private List<String> shortNames(String kinds) {
+    return names(kinds).stream().map(name -> name.substring(name.indexOf('/') + 1)).toList();
+  }
+
+  @Test
+  void anUnclearArgumentDeletesNothing() throws IOException {
+    up(0, WITH_VOLUME + "volumes: {data: {}}");
+    String all = "deployments,services,networkpolicies,pvc";
+    List<String> before = names(all);
+    Files.writeString(file, "name: " + project + "\nservices: {new: {image: a, scale: 0}}");
+    """
+    1 -f FILE -p EMPTY down -v --remove-orphans
+    1 -f FILE -p BLANK down -v --remove-orphans
+    1 -p NAME,a=b down -v
+    2 -p other -p NAME down -v
+    1 -p NAME -f EMPTY down -v
+    1 -p NAME -f BLANK down -v
+    1 -p NAME -f FILE.absent down -v
+    1 -f FILE -f EMPTY down -v --remove-orphans
+    1 -f FILE --env-file EMPTY down -v --remove-orphans
+    1 -f FILE --project-directory EMPTY down -v --remove-orphans
+    1 -p NAME --project-directory EMPTY down -v
+    1 -p NAME down -v --context EMPTY
+    2 -p NAME down -v EMPTY
+    2 -p NAME down -v db
+    2 -p NAME down -v -n other
+    2 -p NAME down -v --volumes=false
+    0 -f FILE -f FILE down -v
+    0 -f FILE down -v --remove-orphans=false
+    1 -f FILE up --remove-orphans EMPTY
+    1 -f FILE up --remove-orphans BLANK
+    1 -f FILE up --force-recreate EMPTY
+    2 -f FILE up --remove-orphans --pull EMPTY
+    """
+        .lines()
+        .forEach(line ->
+            run(
+                line.charAt(0) - '0',
+                "compose"
+                    + line.substring(1).replace("FILE", file.toString()).replace("NAME", project)));
+    assertThat(names(all)).isEqualTo(before);
+  }
+
+  @Test
+  void forceRecreateChangesOnlyTheGivenServices() throws IOException {
+    String yaml =
+        "services: {db: {image: a, scale: 0}, web: {image: a, scale: 0, depends_on: [db]}}";
+    up(0, yaml);
+    up(0, yaml, "--force-recreate web");
+    up(0, yaml);
+    assertThat(
+            run(0, "ctl get deployments -o jsonpath={.items[*].metadata.generation} -n " + project))
+        .isEqualToIgnoringNewLines("1 2");
+  }
+
+  @Test
+  void outputEscapesControlCharacters() throws IOException {
+    Files.writeString(
+        file, "services: {web: {image: a, environment: {A: \"\\x9b2J\", B: \"a\\u202e\"}}}");
+    String compose = "compose -p shop -f " + file;
+    String json = runOffline(0, compose + " config --format json");
+    String yaml = runOffline(0, compose + " config");
+    assertThat(json + yaml + runOffline(0, compose + " convert"))
+        .doesNotContainPattern("[^\\n -~]");
+    Files.writeString(file, yaml);
+    assertThat(Json.parseObject(runOffline(0, compose + " config --format json")))
+        .isEqualTo(Json.parseObject(json));
   }
 
   @Test

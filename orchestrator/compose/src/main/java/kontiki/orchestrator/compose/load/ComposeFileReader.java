@@ -22,6 +22,7 @@ final class ComposeFileReader {
   private final Consumer<String> warnings;
   private final Interpolator interpolator;
   private final Map<Path, String> texts = new HashMap<>(); // A pipe can be read only once.
+  private final SizeLimit size = new SizeLimit();
   private int documents;
 
   ComposeFileReader(Path workingDirectory, Consumer<String> warnings) {
@@ -61,7 +62,9 @@ final class ComposeFileReader {
         ComposeNode extended =
             document.update(
                 "services",
-                services -> services.map((_, service) -> extend(service, services, variables, 0)));
+                services ->
+                    services.map(
+                        (_, service) -> size.add(extend(service, services, variables, 0))));
         model = ComposeMerger.merge(model, extended.without("include"), KeySchema.ROOT);
       }
     }
@@ -153,8 +156,9 @@ final class ComposeFileReader {
         .update("env_file", files -> files.withItems(missing));
   }
 
-  private static ComposeNode inherit(ComposeNode names, Map<String, String> variables) {
-    return names.map((name, value) -> value.or(value.withValue(variables.get(name))));
+  private ComposeNode inherit(ComposeNode names, Map<String, String> variables) {
+    return names.map(
+        (name, value) -> value.isSet() ? value : size.add(value.withValue(variables.get(name))));
   }
 
   private static ComposeNode addDefaults(
@@ -191,8 +195,9 @@ final class ComposeFileReader {
   }
 
   private EnvFileParser envFile(Path file) {
-    return new EnvFileParser(
-        displayName(file), texts.computeIfAbsent(file, ProjectFiles::readText), interpolator);
+    String text = texts.computeIfAbsent(file, ProjectFiles::readText);
+    size.addLines(text, new SourceLocation(displayName(file), 1, ""));
+    return new EnvFileParser(displayName(file), text, interpolator);
   }
 
   private String displayName(Path file) {

@@ -10,10 +10,14 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * A loaded project.
  *
  * @param model the selected services, each after its dependencies, and the resources that they use
- * @param allServices all services, including those that were not selected
+ * @param fullModel all services and resources, including those that were not selected
  */
 public record ComposeProject(
-    ComposeNode model, Path directory, Map<String, String> variables, ComposeNode allServices) {
+    ComposeNode model, Path directory, Map<String, String> variables, ComposeNode fullModel) {
+  public ComposeNode allServices() {
+    return fullModel.get("services");
+  }
+
   public String name() {
     return model.get("name").text();
   }
@@ -24,7 +28,9 @@ public record ComposeProject(
 
   /** Returns the name of the image that a service runs or builds. */
   public String image(String service) {
-    return allServices.get(service, "image").text(name() + "-" + service.toLowerCase(Locale.ROOT));
+    return allServices()
+        .get(service, "image")
+        .text(name() + "-" + service.toLowerCase(Locale.ROOT));
   }
 
   /** Returns the model with dollar signs doubled, so that it can be loaded again. */

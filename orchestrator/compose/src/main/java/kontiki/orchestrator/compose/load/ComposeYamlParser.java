@@ -36,6 +36,7 @@ final class ComposeYamlParser {
   private final String file;
   private final Iterator<Event> events;
   private final Map<Anchor, ComposeNode> anchors = new HashMap<>();
+  private final SizeLimit keys = new SizeLimit();
   private int values;
   private int line = 1;
 
@@ -117,7 +118,11 @@ final class ComposeYamlParser {
               .formatted(MAX_VALUES, MAX_DEPTH));
     }
     node.items().forEach(item -> count(item, depth + 1));
-    node.entries().values().forEach(entry -> count(entry, depth + 1));
+    node.entries()
+        .forEach((key, entry) -> {
+          keys.add(key.length(), entry.location());
+          count(entry, depth + 1);
+        });
   }
 
   private static ComposeNode tagged(SourceLocation location, Optional<String> tag) {

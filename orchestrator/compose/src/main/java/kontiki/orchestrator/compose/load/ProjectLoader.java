@@ -18,7 +18,18 @@ public final class ProjectLoader {
       List<Path> envFiles,
       Optional<Path> directory,
       Optional<String> name,
-      List<String> profiles) {}
+      List<String> profiles) {
+    /** An unset shell variable must not select the project of the working directory. */
+    public Options {
+      if (Stream.of(files, envFiles, directory.stream().toList())
+          .flatMap(List::stream)
+          .anyMatch(path -> path.toString().isBlank())) {
+        throw new ComposeException(
+            "--file, --env-file or --project-directory is empty; give a path, or leave the option"
+                + " out");
+      }
+    }
+  }
 
   private static final String NAME_VARIABLE = "COMPOSE_PROJECT_NAME";
   private static final Path STANDARD_INPUT = Path.of("/dev/stdin");
@@ -89,24 +100,26 @@ public final class ProjectLoader {
   /** Loads the given services and their dependencies, or else all that the profiles enable. */
   public ComposeProject load(List<String> services) {
     ComposeNode model = readModel();
-    List<String> profiles =
-        options.profiles().isEmpty()
-            ? split(variables.getOrDefault("COMPOSE_PROFILES", ""), ",")
-            : options.profiles();
-
-    return new ComposeProject(
-        ServiceSelector.select(model, profiles, services),
-        directory,
-        Map.copyOf(variables),
-        model.get("services"));
+    return project(ServiceSelector.select(model, profiles(), services), model);
   }
 
-  /** Returns the names of all external volumes, whichever services and profiles use them. */
-  public List<String> externalVolumes() {
-    return readModel().get("volumes").entries().values().stream()
-        .filter(volume -> volume.get("external").isTrue())
-        .map(volume -> volume.get("name").text())
-        .toList();
+  /**
+   * Loads the services that the profiles enable, and all resources. It does not check that they can
+   * run, so a project can be deleted after its env files are.
+   */
+  public ComposeProject loadUnchecked() {
+    ComposeNode model = readModel();
+    return project(ServiceSelector.selectUnchecked(model, profiles()), model);
+  }
+
+  private ComposeProject project(ComposeNode selected, ComposeNode model) {
+    return new ComposeProject(selected, directory, Map.copyOf(variables), model);
+  }
+
+  private List<String> profiles() {
+    return options.profiles().isEmpty()
+        ? split(variables.getOrDefault("COMPOSE_PROFILES", ""), ",")
+        : options.profiles();
   }
 
   private ComposeNode readModel() {

@@ -42,6 +42,12 @@ final class ServiceSelector {
     return result;
   }
 
+  /** Returns the model without the services that the profiles do not enable. */
+  static ComposeNode selectUnchecked(ComposeNode model, List<String> profiles) {
+    ServiceSelector selector = new ServiceSelector(model.get("services"), profiles);
+    return model.update("services", all -> all.filter((name, _) -> selector.isEnabled(name)));
+  }
+
   private ComposeNode select(List<String> names) {
     Set<String> defined = services.entries().keySet();
     if (defined.isEmpty() || defined.size() > MAX_SERVICES) {

@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
@@ -15,6 +18,12 @@ import kontiki.orchestrator.compose.load.ComposeNode;
  * @param loadCommand {@code kontiki image load} with its options
  */
 public record ImageBuilder(String program, List<String> loadCommand) {
+  /** The variables that would change what the builder itself does. */
+  private static final Pattern BUILDER_VARIABLE =
+      Pattern.compile(
+          "(?i)PATH|HOME|USER|TMPDIR|GO(DEBUG|GC|MAXPROCS|MEMLIMIT|TRACEBACK)|GCONV_PATH|BASH_ENV|ENV|.*_PROXY"
+              + "|_?(LD|GLIBC|XDG|SSL_CERT|SSH_AUTH|GIT_(SSH|CONFIG|EXEC|ASKPASS|PROXY)|DOCKER|BUILDKIT|BUILDX|BUILDAH|PODMAN|CONTAINERS?|STORAGE|REGISTRY_AUTH)(_.*)?");
+
   /** Returns the first builder on a search path. */
   public static Optional<String> find(String searchPath) {
     return Stream.of("docker", "podman", "buildah")
@@ -32,17 +41,19 @@ public record ImageBuilder(String program, List<String> loadCommand) {
     Path inline = scratch.resolve("Dockerfile");
     try {
       Files.writeString(inline, build.get("dockerfile_inline").text());
-      run(build, buildCommand(build, image, idFile, inline), "see its output above");
+      run(build, buildProcess(build, image, idFile, inline), "see its output above");
       run(
           build,
           program.endsWith("buildah")
-              ? List.of(program, "push", "--quiet", "--", image, "docker-archive:" + archive)
-              : List.of(program, "save", "--output", archive.toString(), "--", image),
+              ? new ProcessBuilder(
+                  program, "push", "--quiet", "--", image, "docker-archive:" + archive)
+              : new ProcessBuilder(program, "save", "--output", archive.toString(), "--", image),
           "see its output above");
       run(
           build,
-          Stream.concat(loadCommand.stream(), Stream.of("--name=" + image, archive.toString()))
-              .toList(),
+          new ProcessBuilder(
+              Stream.concat(loadCommand.stream(), Stream.of("--name=" + image, archive.toString()))
+                  .toList()),
           "loading an image needs root, and the cluster's --data-dir");
       return Files.readString(idFile).strip();
     } finally {
@@ -52,7 +63,7 @@ public record ImageBuilder(String program, List<String> loadCommand) {
     }
   }
 
-  private List<String> buildCommand(ComposeNode build, String image, Path idFile, Path inline) {
+  ProcessBuilder buildProcess(ComposeNode build, String image, Path idFile, Path inline) {
     String context = build.get("context").text();
     String dockerfile = build.get("dockerfile").text(inline.toString());
     List<String> command =
@@ -72,21 +83,34 @@ public record ImageBuilder(String program, List<String> loadCommand) {
         command.add("--" + key.replace('_', '-') + "=" + build.get(key).text());
       }
     }
+    // Every local user can read a command line, and arguments are often tokens.
+    Map<String, String> variables = new HashMap<>();
     build
         .get("args")
         .entries()
-        .forEach((name, value) -> command.add("--build-arg=" + name + "=" + value.text()));
+        .forEach((name, value) -> {
+          if (value.text().equals(System.getenv(name))
+              || (name.matches("\\w+") && !BUILDER_VARIABLE.matcher(name).matches())) {
+            variables.put(name, value.text());
+            command.add("--build-arg=" + name);
+          } else {
+            command.add("--build-arg=" + name + "=" + value.text());
+          }
+        });
     build
         .get("labels")
         .entries()
         .forEach((name, value) -> command.add("--label=" + name + "=" + value.text()));
     command.add(context);
-    return command;
+    ProcessBuilder process = new ProcessBuilder(command);
+    process.environment().putAll(variables);
+    return process;
   }
 
-  private static void run(ComposeNode build, List<String> command, String advice)
+  private static void run(ComposeNode build, ProcessBuilder builder, String advice)
       throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).inheritIO().start();
+    List<String> command = builder.command();
+    Process process = builder.inheritIO().start();
     try {
       int code = process.waitFor();
       if (code != 0) {

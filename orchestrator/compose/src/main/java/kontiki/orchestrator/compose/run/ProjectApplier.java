@@ -17,6 +17,7 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
     client.ensureNamespace();
     plans.forEach(plan -> plan.external().forEach(this::checkExternal));
     plans.forEach(plan -> plan.objects().forEach(this::check));
+    plans.forEach(new VolumePlacer(client)::check);
     Set<String> external =
         plans.stream()
             .flatMap(plan -> plan.external().stream())

@@ -5,9 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
@@ -30,7 +35,11 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
 
   /** Lists only objects that have the project's label. */
   List<ProjectObject> list(ObjectKind kind) {
-    String selector = CtlApiConnection.urlEncode(ObjectNames.selector(project, List.of()));
+    return list(kind, ObjectNames.selector(project, List.of()));
+  }
+
+  List<ProjectObject> list(ObjectKind kind, String labelSelector) {
+    String selector = CtlApiConnection.urlEncode(labelSelector);
     return connection
         .get(kind.path(namespace()) + "?labelSelector=" + selector)
         .objects("items")
@@ -41,6 +50,28 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
 
   List<ProjectObject> list(List<ObjectKind> kinds) {
     return kinds.stream().flatMap(kind -> list(kind).stream()).toList();
+  }
+
+  /** Reads the workloads, and increases the revisions of the services to recreate. */
+  public ProjectTranslator.LiveState liveState(Set<String> recreated) {
+    Set<String> ready = new HashSet<>();
+    Map<String, Long> revisions = new HashMap<>();
+    for (ProjectObject workload : list(WORKLOADS)) {
+      String revision =
+          workload.text(
+              "spec", "template", "metadata", "annotations", ObjectNames.REVISION_ANNOTATION);
+      if (revision.matches("[0-9]{1,18}")) {
+        revisions.put(workload.name(), Long.parseLong(revision));
+      }
+      if (Stream.of("readyReplicas", "numberReady", "ready")
+          .anyMatch(field -> workload.number("status", field) > 0)) {
+        ready.add(ServiceStatus.templateHash(workload));
+      }
+      if (recreated.contains(workload.name())) {
+        revisions.merge(workload.name(), 1L, Long::sum);
+      }
+    }
+    return new ProjectTranslator.LiveState(revisions, ready);
   }
 
   Optional<ProjectObject> find(ProjectObject object) {
@@ -82,8 +113,11 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
 
   /** Removes the project's label from an object, so that {@code down} keeps it. */
   void release(ProjectObject object) {
-    JsonObject metadata =
-        JsonObject.of("labels", new JsonObject().put(ObjectNames.PROJECT_LABEL, null));
+    patchMetadata(
+        object, JsonObject.of("labels", new JsonObject().put(ObjectNames.PROJECT_LABEL, null)));
+  }
+
+  void patchMetadata(ProjectObject object, JsonObject metadata) {
     connection.send(
         "PATCH", path(object), "application/merge-patch+json", JsonObject.of("metadata", metadata));
   }
@@ -120,6 +154,20 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
         .findFirst();
   }
 
+  /** Returns the nodes that are ready; none if the user may not list nodes. */
+  List<CtlFetchedObject> readyNodes() {
+    try {
+      return CtlFetchedObject.list(connection, ResourceDiscovery.NODES, "", null).stream()
+          .filter(node -> "True".equals(node.condition("Ready").string("status")))
+          .toList();
+    } catch (ApiException e) {
+      if (e.isForbidden()) {
+        return List.of();
+      }
+      throw e;
+    }
+  }
+
   /** Returns whether all nodes use this host's files; false if the user may not list nodes. */
   public boolean nodesAreLocal() throws IOException {
     String bootId = Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
@@ -143,6 +191,10 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
   }
 
   private String path(ProjectObject object) {
+    if (object.name().isBlank()) {
+      throw new IllegalArgumentException(
+          "a " + object.kind() + " has no name, so its URL would be that of the collection");
+    }
     return object.kind().path(namespace()) + "/" + object.name();
   }
 

@@ -5,13 +5,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.compose.load.ComposeException;
+import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.translate.ObjectKind;
+import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectObject;
 
 /** Deletes a project's objects. The namespace stays, because it may hold other objects. */
@@ -26,7 +29,19 @@ public record ProjectRemover(
     return Stream.of(ProjectClient.WORKLOADS, POD_DEPENDENCIES, List.of(ObjectKind.SERVICE))
         .flatMap(kinds -> client.list(kinds).stream())
         .map(ProjectObject::service)
+        .filter(service -> !service.isEmpty())
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Returns the services in the cluster that the files do not have, under any profile. */
+  public Set<String> orphans(ComposeProject project) {
+    Set<String> orphans = services();
+    project
+        .allServices()
+        .entries()
+        .keySet()
+        .forEach(name -> orphans.remove(ObjectNames.dnsLabel(name)));
+    return orphans;
   }
 
   /** Deletes services, but not their volumes, and waits until their pods have stopped. */
@@ -34,6 +49,7 @@ public record ProjectRemover(
     Predicate<ProjectObject> selected = object -> services.contains(object.service());
     client.list(ProjectClient.WORKLOADS).stream().filter(selected).forEach(this::delete);
     client.list(ObjectKind.SERVICE).stream().filter(selected).forEach(this::delete);
+    ImageChecker.listPods(client).forEach(client::delete);
     awaitDeletion(ObjectKind.POD, selected);
     client.list(POD_DEPENDENCIES).stream().filter(selected).forEach(this::delete);
   }
@@ -42,8 +58,16 @@ public record ProjectRemover(
     return client.list(ObjectKind.PVC).stream().map(ProjectObject::name).toList();
   }
 
-  public void removeVolumesExcept(List<String> kept) throws InterruptedException {
-    Predicate<ProjectObject> selected = pvc -> !kept.contains(pvc.name());
+  /** Deletes PVCs and their data, except those that a remaining service mounts. */
+  public void removeVolumes(Set<String> names) throws InterruptedException {
+    Set<String> mounted =
+        client.list(ProjectClient.WORKLOADS).stream()
+            .flatMap(workload -> workload.objects("spec", "template", "spec", "volumes").stream())
+            .map(volume ->
+                Objects.toString(volume.stringAt("persistentVolumeClaim", "claimName"), ""))
+            .collect(Collectors.toSet());
+    Predicate<ProjectObject> selected =
+        pvc -> names.contains(pvc.name()) && !mounted.contains(pvc.name());
     client.list(ObjectKind.PVC).stream().filter(selected).forEach(this::delete);
     awaitDeletion(ObjectKind.PVC, selected);
   }

@@ -32,6 +32,7 @@ public final class ProjectRollout {
   private final Map<String, Instant> unhealthySince = new HashMap<>();
   private final Map<String, String> lastProgress = new HashMap<>();
   private final Set<String> applied = new HashSet<>();
+  private final Set<String> scheduled = new HashSet<>();
   private final Set<String> started = new HashSet<>();
   private final Set<String> ready = new HashSet<>();
   private final Map<String, String> failures = new LinkedHashMap<>();
@@ -87,6 +88,11 @@ public final class ProjectRollout {
         return;
       }
     }
+    if (existing == null && isChoosingNode(plan)) {
+      progress(plan, "waiting for the node of its volumes");
+      return;
+    }
+    new VolumePlacer(client).place(plan);
     if (existing != null && existing.hasFailed()) {
       // The cause may have been fixed since the last run, so retry without the kubelet's backoff.
       (existing.isJob() ? List.of(existing.workload()) : existing.failedPods())
@@ -96,13 +102,33 @@ public final class ProjectRollout {
     applied.add(plan.name());
   }
 
+  /** Pods that wait for new volumes at the same time could get them on different nodes. */
+  private boolean isChoosingNode(ServicePlan plan) {
+    List<String> members =
+        applier.plans().stream()
+            .filter(other -> VolumePlacer.inSameGroup(plan, other))
+            .map(ServicePlan::name)
+            .toList();
+    return members.stream().noneMatch(scheduled::contains)
+        && members.stream()
+            .anyMatch(other ->
+                applied.contains(other)
+                    && !started.contains(other)
+                    && !failures.containsKey(other));
+  }
+
   private void observe(ServicePlan plan, ServiceStatus status, boolean timedOut) {
     progress(plan, status.describe() + " (" + status.readyPods() + "/" + status.desired() + ")");
+    if (status.pods().stream().anyMatch(pod -> !pod.text("spec", "nodeName").isEmpty())) {
+      scheduled.add(plan.name());
+    }
     if (status.hasStarted()) {
       started.add(plan.name());
     }
     if (status.isReady()) {
       ready.add(plan.name());
+    } else if (status.hasRejectedPods() && status.workload().kind() == ObjectKind.DEPLOYMENT) {
+      fail(plan, status.describe() + stopCreatingPods(plan));
     } else if (status.hasFailed()) {
       fail(plan, status.describe() + rollBack(plan));
     } else if (isUnhealthy(plan, status)) {
@@ -144,6 +170,29 @@ public final class ProjectRollout {
         || ServiceStatus.templateHash(old).equals(ServiceStatus.templateHash(plan.workload()))) {
       return "";
     }
+    return restore(plan, old);
+  }
+
+  /** A ReplicaSet replaces rejected pods without backoff, unlike a DaemonSet or a Job. */
+  private String stopCreatingPods(ServicePlan plan) {
+    ProjectObject old = previous.get(plan.name());
+    String note = "; scaled to zero";
+    if (old != null
+        && old.number("status", "readyReplicas") > 0
+        && !ServiceStatus.templateHash(old).equals(ServiceStatus.templateHash(plan.workload()))) {
+      note = restore(plan, old);
+    } else {
+      JsonObject stopped = plan.workload().json().deepCopy();
+      stopped.ensureObject("spec").put("replicas", 0);
+      client.apply(new ProjectObject(ObjectKind.DEPLOYMENT, stopped));
+    }
+    client.list(ObjectKind.POD).stream()
+        .filter(pod -> pod.service().equals(plan.name()) && ServiceStatus.isRejected(pod))
+        .forEach(client::delete);
+    return note;
+  }
+
+  private String restore(ServicePlan plan, ProjectObject old) {
     JsonObject restored = plan.workload().json().deepCopy();
     restored.ensureObject("spec").put("template", old.json().at("spec", "template"));
     client.apply(new ProjectObject(old.kind(), restored));

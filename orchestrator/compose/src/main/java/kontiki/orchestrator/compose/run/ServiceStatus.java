@@ -25,6 +25,10 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
           "InvalidImageName",
           "CreateContainerConfigError");
 
+  /** Why a kubelet rejects every pod of a template. The controller replaces each one at once. */
+  private static final Set<String> REJECTION_REASONS =
+      Set.of("SysctlForbidden", "AppArmor", "PodTooLarge", "PodOSNotSupported");
+
   static List<ServiceStatus> list(ProjectClient client) {
     List<ProjectObject> workloads = client.list(ProjectClient.WORKLOADS);
     List<ProjectObject> pods = client.list(ObjectKind.POD);
@@ -93,7 +97,17 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
   }
 
   List<ProjectObject> failedPods() {
-    return pods.stream().filter(pod -> containers(pod).anyMatch(ServiceStatus::isFailing)).toList();
+    return pods.stream()
+        .filter(pod -> isRejected(pod) || containers(pod).anyMatch(ServiceStatus::isFailing))
+        .toList();
+  }
+
+  boolean hasRejectedPods() {
+    return pods.stream().anyMatch(ServiceStatus::isRejected);
+  }
+
+  static boolean isRejected(ProjectObject pod) {
+    return REJECTION_REASONS.contains(pod.text("status", "reason"));
   }
 
   private static boolean isFailing(JsonObject container) {
@@ -123,6 +137,9 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
                 pods.stream().flatMap(pod -> pod.condition("PodScheduled", "False").stream()))
             .map(condition -> condition.string("message", ""));
     return Stream.of(
+            pods.stream()
+                .filter(ServiceStatus::isRejected)
+                .map(pod -> pod.text("status", "message")),
             pods.stream().flatMap(ServiceStatus::containers).map(this::problem),
             conditions,
             pods.stream().map(pod -> pod.text("status", "message")))

@@ -13,6 +13,9 @@ public final class ObjectNames {
   /** Distinguishes the pods of the current template from older ones. */
   public static final String TEMPLATE_HASH_ANNOTATION = "compose.kontiki.io/template-hash";
 
+  /** Increases when {@code up} replaces the pods of a service whose keys have not changed. */
+  public static final String REVISION_ANNOTATION = "compose.kontiki.io/revision";
+
   /** The init container that copies an image's files into new volumes. */
   public static final String COPY_CONTAINER = "copy-image-files";
 

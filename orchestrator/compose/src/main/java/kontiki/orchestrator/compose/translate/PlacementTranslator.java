@@ -10,10 +10,10 @@ import kontiki.orchestrator.compose.load.ComposeNode;
 /** Translates {@code platform} and Swarm's placement rules into scheduling constraints. */
 final class PlacementTranslator {
   private static final Pattern CONSTRAINT = Pattern.compile("([\\w./-]++)\\s*+(==|!=)\\s*+(.+)");
-  private static final String HOSTNAME = "kubernetes.io/hostname";
+  static final String HOSTNAME = "kubernetes.io/hostname";
   private static final String OS = "kubernetes.io/os";
   private static final String ARCH = "kubernetes.io/arch";
-  private static final String REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
+  static final String REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 
   private PlacementTranslator() {}
 
@@ -43,7 +43,7 @@ final class PlacementTranslator {
       String label = nodeLabel(service, preference, preference.require("spread").text());
       pod.ensureList("topologySpreadConstraints")
           .add(
-              topologyTerm(service, label)
+              topologyTerm(service.labels(), label)
                   .put("maxSkew", 1)
                   .put("whenUnsatisfiable", "ScheduleAnyway"));
     }
@@ -52,15 +52,15 @@ final class PlacementTranslator {
       pod.ensureObject("affinity")
           .ensureObject("podAntiAffinity")
           .ensureList(REQUIRED)
-          .add(topologyTerm(service, HOSTNAME));
+          .add(topologyTerm(service.labels(), HOSTNAME));
     } else if (maximum.integer(0) > 1) {
       service.diagnostics().ignore(maximum, "the scheduler can enforce only a maximum of 1");
     }
   }
 
-  private static JsonObject topologyTerm(ServiceContext service, String label) {
+  static JsonObject topologyTerm(JsonObject podLabels, String label) {
     return JsonObject.of(
-        "topologyKey", label, "labelSelector", JsonObject.of("matchLabels", service.labels()));
+        "topologyKey", label, "labelSelector", JsonObject.of("matchLabels", podLabels));
   }
 
   private static JsonObject requirement(

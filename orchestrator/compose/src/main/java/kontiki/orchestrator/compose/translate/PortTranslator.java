@@ -63,8 +63,15 @@ final class PortTranslator {
                 + name
                 + "; rename the service or alias that has it");
       }
-      addService(
-          name, JsonObject.of("type", "LoadBalancer", "ports", List.copyOf(published.values())));
+      JsonObject spec =
+          JsonObject.of("type", "LoadBalancer", "ports", List.copyOf(published.values()));
+      if (!service.isReplicated()) {
+        // As in Docker, a single container sees its clients' addresses, and gets their connections
+        // whatever its health. Replicas are balanced as in Swarm's routing mesh, which does
+        // neither.
+        spec.put("externalTrafficPolicy", "Local").put("publishNotReadyAddresses", true);
+      }
+      addService(name, spec);
     }
   }
 

@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.load.KeySchema;
+import kontiki.orchestrator.compose.load.SizeLimit;
 
 /** Translates a project. The same files and options always give the same objects. */
 public final class ProjectTranslator {
@@ -19,7 +21,18 @@ public final class ProjectTranslator {
    * @param volumeSize the storage that each PVC requests
    * @param imageIds the IDs of built images by name, so that a new build replaces the pods
    */
-  public record Options(BindMounts bindMounts, String volumeSize, Map<String, String> imageIds) {}
+  public record Options(
+      BindMounts bindMounts, String volumeSize, Map<String, String> imageIds, LiveState live) {}
+
+  /**
+   * What the workloads in the cluster add to a translation.
+   *
+   * @param revisions a number by workload name, whose change replaces the pods
+   * @param readyTemplates the template hashes of the workloads that have a ready pod
+   */
+  public record LiveState(Map<String, Long> revisions, Set<String> readyTemplates) {
+    public static final LiveState NONE = new LiveState(Map.of(), Set.of());
+  }
 
   /** How the pods get the files of bind mounts. */
   public enum BindMounts {
@@ -49,9 +62,14 @@ public final class ProjectTranslator {
         .keySet()
         .forEach(key -> serviceOwners.put(ObjectNames.dnsLabel(key), key));
     List<ServicePlan> plans = new ArrayList<>();
-    for (String key : project.services().keySet()) {
-      plans.add(service(new ServiceContext(project, key, options, diagnostics), serviceOwners));
-    }
+    SizeLimit size = new SizeLimit();
+    VolumeGroups groups = new VolumeGroups(project);
+    List<ServiceContext> services =
+        project.services().keySet().stream()
+            .map(key -> new ServiceContext(project, key, options, diagnostics, size))
+            .toList();
+    services.forEach(service -> plans.add(service(service, serviceOwners, groups)));
+    WorkloadTranslator.warnOfDefaultRestart(services, diagnostics);
     return plans;
   }
 
@@ -65,7 +83,9 @@ public final class ProjectTranslator {
         JsonObject.of("name", ObjectNames.namespace(project)));
   }
 
-  private static ServicePlan service(ServiceContext service, Map<String, String> serviceOwners) {
+  private static ServicePlan service(
+      ServiceContext service, Map<String, String> serviceOwners, VolumeGroups groups) {
+    DockerOnlyValues.report(service);
     JsonObject container = ContainerTranslator.translate(service);
     JsonObject pod = PodTranslator.translate(service, container);
     VolumeTranslator volumes = new VolumeTranslator(service, pod, container);
@@ -79,9 +99,10 @@ public final class ProjectTranslator {
         new ServicePlan.Startup(
             dependencies(service),
             ContainerTranslator.healthTimeout(service.get("healthcheck")),
-            service.get("deploy", "update_config", "failure_action").is("rollback"));
+            service.get("deploy", "update_config", "failure_action").is("rollback"),
+            groups.of(service));
     return new ServicePlan(
-        WorkloadTranslator.translate(service, pod),
+        WorkloadTranslator.translate(service, pod, groups),
         supporting,
         volumes.external(),
         ports.privatePorts(),

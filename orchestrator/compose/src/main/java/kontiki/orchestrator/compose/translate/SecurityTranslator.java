@@ -2,12 +2,36 @@ package kontiki.orchestrator.compose.translate;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
 /** Translates a service's user and privileges. A restriction that cannot be kept is refused. */
 final class SecurityTranslator {
+  /** Docker sets these, so that every user can listen on low ports and use ping. */
+  private static final Map<String, String> DEFAULT_SYSCTLS =
+      Map.of(
+          "net.ipv4.ip_unprivileged_port_start", "0", "net.ipv4.ping_group_range", "0 2147483647");
+
+  /** The sysctls that every kubelet allows. */
+  private static final Set<String> SAFE_SYSCTLS =
+      Set.of(
+          "kernel.shm_rmid_forced",
+          "net.ipv4.ip_local_port_range",
+          "net.ipv4.ip_local_reserved_ports",
+          "net.ipv4.ip_unprivileged_port_start",
+          "net.ipv4.ping_group_range",
+          "net.ipv4.tcp_fin_timeout",
+          "net.ipv4.tcp_keepalive_intvl",
+          "net.ipv4.tcp_keepalive_probes",
+          "net.ipv4.tcp_keepalive_time",
+          "net.ipv4.tcp_rmem",
+          "net.ipv4.tcp_syncookies",
+          "net.ipv4.tcp_wmem");
+
   private SecurityTranslator() {}
 
   static void translate(ServiceContext service, JsonObject pod, JsonObject container) {
@@ -18,20 +42,7 @@ final class SecurityTranslator {
     for (ComposeNode group : service.get("group_add").items()) {
       id(service, group, group.text()).ifPresent(podContext.ensureList("supplementalGroups")::add);
     }
-    service
-        .get("sysctls")
-        .entries()
-        .forEach((name, value) ->
-            podContext
-                .ensureList("sysctls")
-                .add(JsonObject.of("name", name, "value", value.text())));
-    if (podContext.has("sysctls")) {
-      service
-          .diagnostics()
-          .warn(
-              service.get("sysctls"),
-              "the kubelet rejects the pod unless these sysctls are safe or explicitly allowed");
-    }
+    addSysctls(service, podContext);
     JsonObject context = new JsonObject();
     ComposeNode user = service.get("user");
     if (user.isSet()) {
@@ -55,6 +66,35 @@ final class SecurityTranslator {
     if (!context.isEmpty()) {
       container.put("securityContext", context);
     }
+  }
+
+  private static void addSysctls(ServiceContext service, JsonObject podContext) {
+    service
+        .get("sysctls")
+        .entries()
+        .forEach((name, value) -> {
+          podContext.ensureList("sysctls").add(JsonObject.of("name", name, "value", value.text()));
+          if (!SAFE_SYSCTLS.contains(name)) {
+            service
+                .diagnostics()
+                .warn(
+                    value,
+                    "Kontiki's kubelet rejects a pod with the unsafe sysctl "
+                        + name
+                        + "; remove it, or set it from a privileged container");
+          }
+        });
+  }
+
+  static void addDefaultSysctls(ServiceContext service, JsonObject pod) {
+    new TreeMap<>(DEFAULT_SYSCTLS)
+        .forEach((name, value) -> {
+          if (!service.get("network_mode").is("host") && !service.get("sysctls", name).isSet()) {
+            pod.ensureObject("securityContext")
+                .ensureList("sysctls")
+                .add(JsonObject.of("name", name, "value", value));
+          }
+        });
   }
 
   private static Optional<Long> id(ServiceContext service, ComposeNode key, String text) {

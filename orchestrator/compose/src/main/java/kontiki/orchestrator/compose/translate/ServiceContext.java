@@ -1,16 +1,19 @@
 package kontiki.orchestrator.compose.translate;
 
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
+import kontiki.orchestrator.compose.load.SizeLimit;
 
 /** One service, and what its translators need to know about the project. */
 record ServiceContext(
     ComposeProject project,
     String key,
     ProjectTranslator.Options options,
-    Diagnostics diagnostics) {
+    Diagnostics diagnostics,
+    SizeLimit size) {
   ComposeNode get(String... path) {
     return project.allServices().get(key).get(path);
   }
@@ -49,6 +52,7 @@ record ServiceContext(
 
   /** Creates an object with the service's labels and one top-level field. */
   ProjectObject newObject(ObjectKind kind, String name, String field, JsonObject content) {
+    size.add(Json.write(content).length, get().location());
     JsonObject metadata =
         JsonObject.of(
             "name", name, "namespace", ObjectNames.namespace(project.name()), "labels", labels());

@@ -26,8 +26,13 @@ public record ServicePlan(
    *
    * @param healthTimeout how long a running container may take to pass its health check
    * @param rollback whether to restore the previous pod template after a failed update
+   * @param volumeGroup the PVCs that must be on one node with the service's own, or none
    */
-  public record Startup(List<Dependency> dependencies, Duration healthTimeout, boolean rollback) {}
+  public record Startup(
+      List<Dependency> dependencies,
+      Duration healthTimeout,
+      boolean rollback,
+      List<String> volumeGroup) {}
 
   public String name() {
     return workload.name();

@@ -50,7 +50,7 @@ final class VolumeTranslator {
 
   /** Returns the name of a top-level resource, without the default prefix of the project. */
   static String objectName(ComposeProject project, String section, String key) {
-    ComposeNode resource = project.model().get(section, key);
+    ComposeNode resource = project.fullModel().get(section, key);
     boolean hasDefaultName =
         !resource.get("external").isTrue() && resource.get("name").is(project.name() + "_" + key);
     String name = hasDefaultName ? key : resource.get("name").text();

@@ -1,5 +1,8 @@
 package kontiki.orchestrator.compose.translate;
 
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
@@ -13,28 +16,32 @@ final class WorkloadTranslator {
 
   private WorkloadTranslator() {}
 
-  static ProjectObject translate(ServiceContext service, JsonObject pod) {
+  static ProjectObject translate(ServiceContext service, JsonObject pod, VolumeGroups groups) {
     ObjectKind kind = service.workloadKind();
     ComposeNode mode = service.get("deploy", "mode");
     if (mode.text().startsWith("global") && kind != ObjectKind.DAEMON_SET) {
       service.diagnostics().refuse(mode, "a Job cannot run once on each node; use replicated-job");
     }
     JsonObject spec = kind == ObjectKind.JOB ? jobSpec(service, pod) : longRunningSpec(service);
+    JsonObject podLabels = NetworkPolicyTranslator.podLabels(service);
     JsonObject template =
-        JsonObject.of(
-            "metadata",
-            JsonObject.of("labels", NetworkPolicyTranslator.podLabels(service)),
-            "spec",
-            pod);
+        JsonObject.of("metadata", JsonObject.of("labels", podLabels), "spec", pod);
     service.annotate(template, service.get("labels"));
     service.annotate(template, service.get("annotations"));
-    String hash =
-        ObjectNames.hash(
-            template
-                + service
-                    .options()
-                    .imageIds()
-                    .getOrDefault(service.project().image(service.key()), ""));
+    Long revision = service.options().live().revisions().get(service.name());
+    if (revision != null) {
+      template
+          .ensureObject("metadata")
+          .ensureObject("annotations")
+          .put(ObjectNames.REVISION_ANNOTATION, revision.toString());
+    }
+    // Earlier releases did not add these. They are no reason to replace a ready pod, which would
+    // lose the files outside its named volumes.
+    if (!service.options().live().readyTemplates().contains(hash(service, template))) {
+      SecurityTranslator.addDefaultSysctls(service, pod);
+      groups.addAffinity(service, pod, podLabels);
+    }
+    String hash = hash(service, template);
     template
         .ensureObject("metadata")
         .ensureObject("annotations")
@@ -43,6 +50,39 @@ final class WorkloadTranslator {
         service.newObject(kind, service.name(), "spec", spec.put("template", template));
     service.annotate(workload.json(), service.get("deploy", "labels"));
     return workload;
+  }
+
+  private static String hash(ServiceContext service, JsonObject template) {
+    return ObjectNames.hash(
+        template
+            + service
+                .options()
+                .imageIds()
+                .getOrDefault(service.project().image(service.key()), ""));
+  }
+
+  /** Docker Compose does not restart a container by default. Swarm does, as a Deployment does. */
+  static void warnOfDefaultRestart(List<ServiceContext> services, Diagnostics diagnostics) {
+    List<ServiceContext> affected =
+        services.stream()
+            .filter(service ->
+                service.workloadKind() != ObjectKind.JOB
+                    && !restartPolicy(service).isSet()
+                    && !isForSwarm(service))
+            .toList();
+    if (!affected.isEmpty()) {
+      diagnostics.warn(
+          affected.getFirst().get(),
+          "a service with no restart policy is restarted whenever it exits, unlike in Docker; set"
+              + " 'restart: unless-stopped', or deploy.mode to replicated-job to run it once, for: "
+              + affected.stream().map(ServiceContext::key).collect(Collectors.joining(", ")));
+    }
+  }
+
+  private static boolean isForSwarm(ServiceContext service) {
+    return !service.get("deploy", "placement").entries().isEmpty()
+        || Stream.of("mode", "endpoint_mode", "update_config", "restart_policy")
+            .anyMatch(key -> service.get("deploy", key).isSet());
   }
 
   private static ComposeNode restartPolicy(ServiceContext service) {

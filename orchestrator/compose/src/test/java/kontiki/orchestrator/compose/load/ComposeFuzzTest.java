@@ -17,6 +17,7 @@ import kontiki.orchestrator.compose.TestProject;
 import kontiki.orchestrator.compose.translate.Diagnostics;
 import kontiki.orchestrator.compose.translate.ProjectTranslator;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
+import kontiki.orchestrator.compose.translate.ProjectTranslator.LiveState;
 import kontiki.orchestrator.compose.translate.ServicePlan;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -61,14 +62,11 @@ class ComposeFuzzTest {
       model = ModelDefaults.apply(model.with("name", "fuzz"));
       ComposeProject project =
           new ComposeProject(
-              ServiceSelector.select(model, List.of("*"), List.of()),
-              DIRECTORY,
-              Map.of(),
-              model.get("services"));
+              ServiceSelector.select(model, List.of("*"), List.of()), DIRECTORY, Map.of(), model);
       for (ServicePlan plan :
           ProjectTranslator.translate(
               project,
-              new ProjectTranslator.Options(BindMounts.HOST, "1Gi", Map.of()),
+              new ProjectTranslator.Options(BindMounts.HOST, "1Gi", Map.of(), LiveState.NONE),
               new Diagnostics())) {
         plan.objects().forEach(object -> assertThat(Names.dnsSubdomain(object.name())).isEmpty());
       }

@@ -122,6 +122,33 @@ class ProjectLoaderTest {
     assertThat(project.load("web").services().keySet()).containsExactly("db", "web");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "extends: web",
+        "env_file: [{path: large.env, format: raw}]",
+        "env_file: many.env",
+        "environment: [LARGE]",
+        "x-a: *key"
+      })
+  void limitsWhatIsCopiedIntoServices(String keys) throws IOException {
+    String large = "LARGE=" + "x".repeat(900_000);
+    project
+        .write(".env", large)
+        .write("large.env", large)
+        .write(
+            "many.env",
+            IntStream.range(0, 10_000).mapToObj(i -> "V" + i + "=\n").collect(Collectors.joining()))
+        .web(
+            "ports: [1-1000], x-a: &key {? "
+                + (keys.startsWith("x-") ? "k".repeat(400_000) : "k")
+                + " : 1}",
+            IntStream.range(0, 400)
+                .mapToObj(i -> "  s" + i + ": {image: a, " + keys + "}\n")
+                .collect(Collectors.joining()));
+    assertThatThrownBy(project::load).hasMessageContaining("limit of 16 MiB");
+  }
+
   @Test
   void refusesInputPastTheLimits() {
     String aliases =

@@ -42,4 +42,18 @@ class ServiceStatusTest {
     assertThat(status.hasFailed()).isEqualTo(failed);
     assertThat(status.describe()).contains(description);
   }
+
+  @ParameterizedTest
+  @CsvSource({"SysctlForbidden, true", "Evicted, false"})
+  void failsAtTheFirstRejectedPod(String reason, boolean failed) {
+    ServiceStatus status =
+        new ServiceStatus(
+            object(ObjectKind.DEPLOYMENT, "spec: {replicas: 1}"),
+            List.of(
+                object(
+                    ObjectKind.POD,
+                    "status: {phase: Failed, message: why, reason: " + reason + "}")));
+    assertThat(status.hasFailed()).isEqualTo(failed);
+    assertThat(status.describe()).isEqualTo("why");
+  }
 }

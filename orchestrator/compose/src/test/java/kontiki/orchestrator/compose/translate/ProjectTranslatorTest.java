@@ -6,17 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.compose.TestProject;
 import kontiki.orchestrator.compose.load.KeySchema;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
+import kontiki.orchestrator.compose.translate.ProjectTranslator.LiveState;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProjectTranslatorTest {
@@ -28,11 +33,15 @@ class ProjectTranslatorTest {
   }
 
   private ServicePlan web(String keys, String... rest) throws IOException {
+    project.web(keys, rest);
+    return translate(LiveState.NONE).getFirst();
+  }
+
+  private List<ServicePlan> translate(LiveState live) {
     return ProjectTranslator.translate(
-            project.web(keys, rest).load(),
-            new ProjectTranslator.Options(BindMounts.COPY, "1Gi", Map.of()),
-            diagnostics)
-        .getFirst();
+        project.load(),
+        new ProjectTranslator.Options(BindMounts.COPY, "1Gi", Map.of(), live),
+        diagnostics);
   }
 
   /** Returns the objects as JSON without quotes. */
@@ -130,15 +139,100 @@ class ProjectTranslatorTest {
   @ValueSource(
       strings = {
         "stop_signal: SIGINT",
-        "restart: no",
+        "sysctls: [net.ipv4.ip_forward=1]",
+        "environment: ['ID={{.Task.Slot}}']",
+        "environment: ['ID={{index .Service.Labels \"a\"}}']",
+        "environment: ['URL=http://shop-web-1:80']",
+        "command: ping tasks.web",
         "container_name: my_web",
         "healthcheck: {retries: 1}",
         "networks: {default: {ipv4_address: 192.0.2.1}}",
         "volumes: [/cache]"
       })
   void warns(String keys) throws IOException {
-    web(keys);
+    web("restart: always, " + keys);
     assertThat(diagnostics.warnings()).singleElement().asString().startsWith("compose.yaml:3: ");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          scale: 1                                                     | 1
+          restart: no                                                  | 1
+          deploy: {resources: {limits: {cpus: 1}}}                     | 1
+          restart: unless-stopped                                      | 0
+          deploy: {mode: replicated-job}                               | 0
+          deploy: {update_config: {order: start-first}}                | 0
+          restart: always, sysctls: [net.ipv4.tcp_syncookies=0]        | 0
+          restart: always, environment: ["A={{.Title}} shop-cart-1"]   | 0
+          """)
+  void warnsOnlyIfDockerWouldDiffer(String keys, int warnings) throws IOException {
+    web(keys);
+    assertThat(diagnostics.warnings()).hasSize(warnings);
+  }
+
+  @Test
+  void refusesAVolumeForEachTask() throws IOException {
+    web("scale: 2, volumes: ['data:/data']", "volumes: {data: {name: 'data-{{.Task.Slot}}'}}");
+    assertThat(diagnostics.errors()).singleElement().asString().contains("would share one volume");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          network_mode: host                                  | sysctls
+          sysctls: [net.ipv4.ip_unprivileged_port_start=80]   | port_start,value:0
+          scale: 2, ports: [80]                               | externalTrafficPolicy
+          """)
+  void omitsADefault(String keys, String unexpected) throws IOException {
+    assertThat(text(web(keys))).doesNotContain(unexpected);
+  }
+
+  @Test
+  void servicesThatAreLinkedByVolumesRunOnOneNode() throws IOException {
+    project.web(
+        "volumes: ['c:/c', 'shared:/shared']",
+        "  db: {image: a, volumes: ['a:/a']}",
+        "  other: {image: a, volumes: ['d:/d', 'shared:/shared']}",
+        "  one: {image: a, profiles: [backup], volumes: ['a:/a', 'b:/b']}",
+        "  two: {image: a, profiles: [backup], volumes: ['b:/b', 'c:/c']}",
+        "volumes: {a: {}, b: {}, c: {}, d: {}, shared: {external: true}}");
+    List<ServicePlan> plans = translate(LiveState.NONE);
+    assertThat(plans.subList(0, 2))
+        .allSatisfy(plan -> {
+          assertThat(plan.startup().volumeGroup()).containsExactly("a", "b", "c");
+          assertThat(text(plan)).contains("podAffinity", "volume-group:a},annotations");
+        });
+    assertThat(text(plans.getLast())).doesNotContain("volume-group");
+  }
+
+  @Test
+  void keepsTheReadyPodsOfTheFirstRelease() throws IOException {
+    String released = "3935795d";
+    project.web(
+        "volumes: ['a:/a', 'b:/b', /cache], sysctls: [net.b=1, net.a=1]",
+        "volumes: {a: {}, b: {}}");
+    assertThat(text(translate(new LiveState(Map.of(), Set.of(released))).getFirst()))
+        .contains("template-hash:" + released, "claimName:a")
+        .doesNotContain("podAffinity", "ping_group_range");
+    assertThat(text(translate(new LiveState(Map.of("web", 1L), Set.of(released))).getFirst()))
+        .contains("claimName:a", "podAffinity", "ping_group_range")
+        .doesNotContain(released);
+  }
+
+  @Test
+  void limitsTheCopiesOfASecret() throws IOException {
+    project.write("key", "x".repeat(900_000));
+    String services =
+        IntStream.range(0, 400)
+            .mapToObj(i -> "  s" + i + ": {image: a, secrets: [key]}")
+            .collect(Collectors.joining("\n"));
+    assertThatThrownBy(() -> web("", services, "secrets: {key: {file: key}}"))
+        .hasMessageContaining("16 MiB");
   }
 
   @Test

@@ -1,0 +1,77 @@
+package kontiki.orchestrator.compose.translate;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.compose.load.ComposeNode;
+import kontiki.orchestrator.compose.load.ComposeProject;
+
+/**
+ * The volumes that must be on one node, because services mount several of them. A volume is created
+ * where its first pod runs, so all services of a group need pod affinity. Immutable.
+ */
+public final class VolumeGroups {
+  private static final String LABEL = "compose.kontiki.io/volume-group";
+
+  private final ComposeProject project;
+  private final Map<String, SortedSet<String>> groupsByPvc = new HashMap<>();
+
+  /** Includes services that are not enabled, because they may be started later. */
+  public VolumeGroups(ComposeProject project) {
+    this.project = project;
+    for (ComposeNode service : project.allServices().entries().values()) {
+      SortedSet<String> group = new TreeSet<>();
+      for (String pvc : pvcNames(service)) {
+        if (!group.contains(pvc)) {
+          group.addAll(groupsByPvc.getOrDefault(pvc, new TreeSet<>(List.of(pvc))));
+        }
+      }
+      group.forEach(pvc -> groupsByPvc.put(pvc, group));
+    }
+  }
+
+  /** Returns the names of the PVCs in a service's group, or none if there is only one. */
+  List<String> of(ServiceContext service) {
+    return pvcNames(service.get()).stream()
+        .findFirst()
+        .map(groupsByPvc::get)
+        .filter(group -> group.size() > 1)
+        .map(List::copyOf)
+        .orElse(List.of());
+  }
+
+  /** Returns the PVCs that {@code up} creates for the enabled services. */
+  public Set<String> ofEnabledServices() {
+    Set<String> names = new TreeSet<>();
+    project.services().values().forEach(service -> names.addAll(pvcNames(service)));
+    return names;
+  }
+
+  /** Makes the pods of a service run on the same node as the other pods of its group. */
+  void addAffinity(ServiceContext service, JsonObject pod, JsonObject podLabels) {
+    List<String> group = of(service);
+    if (!group.isEmpty()) {
+      String name = ObjectNames.dnsLabel(group.getFirst());
+      podLabels.put(LABEL, name);
+      JsonObject labels = JsonObject.of(ObjectNames.PROJECT_LABEL, project.name(), LABEL, name);
+      pod.ensureObject("affinity")
+          .ensureObject("podAffinity")
+          .ensureList(PlacementTranslator.REQUIRED)
+          .add(PlacementTranslator.topologyTerm(labels, PlacementTranslator.HOSTNAME));
+    }
+  }
+
+  /** Leaves out external volumes, which may be reachable from all nodes. */
+  private List<String> pvcNames(ComposeNode service) {
+    return service.get("volumes").items().stream()
+        .filter(mount -> mount.get("type").is("volume") && mount.get("source").isSet())
+        .map(mount -> mount.get("source").text())
+        .filter(key -> !project.fullModel().get("volumes", key, "external").isTrue())
+        .map(key -> VolumeTranslator.objectName(project, "volumes", key))
+        .toList();
+  }
+}
