@@ -74,6 +74,10 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
                       + " .*--output=(?i)(json|yaml).* --dry-run")),
           new KnownDifference(
               "`rollout history --revision`", output("^rollout history .*--revision=[1-9]")),
+          new KnownDifference(
+              "A client dry run of `rollout undo`",
+              line("^rollout undo .*--dry-run(=client|=true)? ")
+                  .and(result -> result.ctlChangedNothing() && result.sameObjects())),
           new KnownDifference("`events -o name`", output("^events .*--output=name")),
           new KnownDifference("`stringData`", KnownDifference::findsSecretUnchanged),
           new KnownDifference("`--from-env-file`", accepted("from-env-file cannot be combined")),
