@@ -1,13 +1,13 @@
 package kontiki.orchestrator.cli;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.patch.MergePatch;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceArgument;
-import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.PatchType;
 import org.jspecify.annotations.Nullable;
@@ -64,19 +64,32 @@ final class ScaleCommand extends AbstractCtlCommand {
       if (targets.getFirst().name().isEmpty()) {
         throw new IllegalArgumentException("specify the name of the object to scale");
       }
-      forEach(targets, target -> scale(session, target.resource(), target.requireName()));
+      List<CtlFetchedObject> objects = new ArrayList<>();
+      forEach(targets, target -> objects.add(read(session, target)));
+      // As in kubectl, a missing object is skipped, but one that cannot be scaled stops the
+      // command.
+      objects.forEach(object -> scale(session, object));
       return exitCode();
     }
   }
 
-  private void scale(CtlApiConnection session, ResourceDiscovery.Resource resource, String name) {
-    String path = resource.path(session.namespace(), name) + "/scale";
+  /** Returns only the name if the user may use the scale subresource, but not read the object. */
+  private CtlFetchedObject read(CtlApiConnection session, ResourceArgument target) {
+    try {
+      return CtlFetchedObject.get(session, target.resource(), target.requireName());
+    } catch (ApiException e) {
+      if (!e.isForbidden() || write.isClientDryRun() || write.printsObjects()) {
+        throw e;
+      }
+      return new CtlFetchedObject(
+          target.resource(), target.resource().newObject(target.requireName()));
+    }
+  }
+
+  private void scale(CtlApiConnection session, CtlFetchedObject object) {
+    String path = object.resource().path(session.namespace(), object.name()) + "/scale";
     JsonObject patch = JsonObject.of("spec", JsonObject.of("replicas", (long) replicas));
-    JsonObject object =
-        write.isClientDryRun() || write.printsObjects()
-            ? CtlFetchedObject.get(session, resource, name).json()
-            : resource.newObject(name);
-    JsonObject scaled = MergePatch.apply(object, patch);
+    JsonObject scaled = MergePatch.apply(object.json(), patch);
     for (int attempt = 1; ; attempt++) {
       if (currentReplicas != ANY) {
         patch.put("metadata", JsonObject.of("resourceVersion", checkedVersion(session.get(path))));

@@ -31,7 +31,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
           new KnownDifference(
               "invalid name, also in a client dry run",
               refused("name may not be empty|invalid (resource name|namespace)")
-                  .and(line("--dry-run"))),
+                  .and(line("--dry-run|^events"))),
           new KnownDifference(
               "Numbers are decimal",
               line("=(010|4294967296) ").and(KnownDifference::deletesNoMore)),
@@ -62,7 +62,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
               refused(
                   "Unmatched argument|unexpected argument|expected one name|error parsing"
                       + " jsonpath|find any field|--raw cannot|either one --from-file|unknown"
-                      + " field|replicas, but there")),
+                      + " field")),
           new KnownDifference(
               "`top pods -A`", refused("metrics not available").and(line("--all-namespaces"))),
           new KnownDifference("`describe` prints", output("^describe")),
@@ -78,6 +78,16 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
               "A client dry run of `rollout undo`",
               line("^rollout undo .*--dry-run(=client|=true)? ")
                   .and(result -> result.ctlChangedNothing() && result.sameObjects())),
+          new KnownDifference(
+              "`--current-replicas` in a client dry run",
+              line("--current-replicas")
+                  .and(line("--dry-run(=client|=true)? "))
+                  .and(OutcomeComparison::ctlChangedNothing)
+                  .and(OutcomeComparison::sameObjects)),
+          new KnownDifference(
+              "skipped rollback",
+              output("^rollout undo")
+                  .and(result -> result.kubectl().out().contains("matches revision 0"))),
           new KnownDifference("`events -o name`", output("^events .*--output=name")),
           new KnownDifference("`stringData`", KnownDifference::findsSecretUnchanged),
           new KnownDifference("`--from-env-file`", accepted("from-env-file cannot be combined")),

@@ -194,16 +194,13 @@ class KubectlDifferentialTest {
 
   /** Leaves out the flags that only ctl has, so that the effects can still be compared. */
   private static List<String> forKubectl(Line line) {
-    // kubectl's client-side apply always overwrites the fields of other managers.
-    String own = line.verb().equals("apply") ? "--force-conflicts" : "";
-    own = line.has(KnownDifference.DELETE_FORMAT) ? "--output=.*|--show-managed-fields" : own;
-    if (own.isEmpty() || !line.has(own)) {
-      return line.arguments();
+    if (line.has(KnownDifference.DELETE_FORMAT)) {
+      return Stream.concat(Stream.of(line.verb()), line.words().stream())
+          .filter(word -> !word.matches("--output=.*|--show-managed-fields"))
+          .toList();
     }
-    return Stream.concat(
-            Stream.of(line.verb()),
-            line.words().stream().filter(Pattern.compile(own).asMatchPredicate().negate()))
-        .toList();
+    // kubectl's client-side apply always overwrites the fields of other managers.
+    return line.arguments().stream().filter(word -> !word.equals("--force-conflicts")).toList();
   }
 
   private static OutcomeComparison compare(Line line, boolean mixed) throws Exception {
