@@ -90,7 +90,12 @@ final class ApplyCommand extends AbstractCtlCommand {
         after = send(session, path, document, false);
       }
     } else {
-      takeOver(session, path, before);
+      // The server records the existing fields of an object without managers at the first apply.
+      boolean untracked =
+          before.listAt("metadata", "managedFields") == null
+              && before.at("metadata", "annotations", LastAppliedAnnotation.KEY) != null;
+      takeOver(
+          session, path, untracked ? send(session, path, resource.newObject(name), false) : before);
       after = send(session, path, document, force);
     }
     if (!write.printsObjects()) {

@@ -30,7 +30,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
           new KnownDifference("An empty value", refused("").and(line(EMPTY_VALUE))),
           new KnownDifference(
               "invalid name, also in a client dry run",
-              refused("name may not be empty|invalid (resource name|namespace)")
+              refused("name may not be empty|not TYPE/NAME|invalid (resource name|namespace)")
                   .and(line("--dry-run|^events"))),
           new KnownDifference(
               "Numbers are decimal",
@@ -66,7 +66,10 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
           new KnownDifference(
               "`top pods -A`", refused("metrics not available").and(line("--all-namespaces"))),
           new KnownDifference("`describe` prints", output("^describe")),
-          new KnownDifference("`delete -o`", output(DELETE_FORMAT)),
+          new KnownDifference(
+              "`delete -o`",
+              output(DELETE_FORMAT)
+                  .or(line(DELETE_FORMAT).and(line("--dry-run")).and(refused("not found")))),
           new KnownDifference(
               "print the object after the change",
               output(

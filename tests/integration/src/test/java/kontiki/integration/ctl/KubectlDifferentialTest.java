@@ -110,7 +110,10 @@ class KubectlDifferentialTest {
         unexplained.add((mixed ? "(kubectl in both clusters) " : "") + result);
       }
       changes += result.ctlChangedNothing() ? 0 : 1;
-      if (!result.sameObjects() || changes == CHANGES_BETWEEN_RESETS) {
+      // kubectl refuses a second restart within one second, which would depend on the timing.
+      if (!result.sameObjects()
+          || line.has("^rollout restart")
+          || changes == CHANGES_BETWEEN_RESETS) {
         reset();
         changes = 0;
       }
@@ -147,6 +150,21 @@ class KubectlDifferentialTest {
             .isTrue();
       }
     }
+  }
+
+  @Test
+  void applyTakesOverAnObjectWithoutManagedFields() throws Exception {
+    tested.kubectl(List.of("apply", "-f", files + "/app-1.yaml"));
+    tested.kubectl(
+        List.of("patch", "configmap/app", "-p", "{\"metadata\":{\"managedFields\":[{}]}}"));
+    String path = "/api/v1/namespaces/shop/configmaps/app";
+    assertThat(tested.objects().get(path).at("metadata", "managedFields")).isNull();
+
+    Outcome outcome = tested.ctl(List.of("apply", "-f", files + "/app-2.yaml"));
+
+    assertThat(outcome.objects().get(path).object("data").keys())
+        .as(outcome.err())
+        .containsOnly("keep", "added");
   }
 
   @Test

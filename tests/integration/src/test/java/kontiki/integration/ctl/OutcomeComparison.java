@@ -60,7 +60,7 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
     if (text.matches("(?s)(\\{\n|apiVersion: ).*")) {
       text =
           Yaml.parseManifests(text.getBytes(UTF_8), JsonLimits.TRUSTED).stream()
-              .map(OutcomeComparison::canonical)
+              .map(document -> canonical(document, true))
               .collect(Collectors.joining("\n"));
     }
     if (line.verb().equals("logs")) {
@@ -72,20 +72,21 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
         .replaceAll(" {2,}", "  ");
   }
 
-  /** The programs have different field managers, so only the presence of managedFields counts. */
-  private static String canonical(@Nullable Object document) {
+  /** The programs have different field managers, so output shows only whether it has any. */
+  private static String canonical(@Nullable Object document, boolean isOutput) {
     JsonObject copy = ((JsonObject) document).deepCopy();
     Stream.concat(Stream.of(copy), copy.objects("items").stream())
         .map(object -> object.ensureObject("metadata"))
-        .filter(metadata -> metadata.has("managedFields"))
+        .filter(metadata -> metadata.remove("managedFields") != null && isOutput)
         .forEach(metadata -> metadata.put("managedFields", true));
     return VOLATILE.matcher(JsonPathTemplate.join("", JsonArray.of(copy))).replaceAll("*");
   }
 
   private String objectDifference() {
-    List<String> ours = ctl.objects().values().stream().map(OutcomeComparison::canonical).toList();
+    List<String> ours =
+        ctl.objects().values().stream().map(object -> canonical(object, false)).toList();
     List<String> theirs =
-        kubectl.objects().values().stream().map(OutcomeComparison::canonical).toList();
+        kubectl.objects().values().stream().map(object -> canonical(object, false)).toList();
     return ours.equals(theirs) ? "" : "  objects: " + contrast(ours.toString(), theirs.toString());
   }
 

@@ -178,13 +178,14 @@ public final class RolloutCommand {
       description = "Replace the pods with a rolling update.",
       footer = {"", "Examples:", "  kontiki ctl rollout restart deployment/web"})
   static final class Restart extends AbstractSubcommand {
+    private final Instant now = Instant.now();
+
     @Mixin private final DryRunOutputOptions write = new DryRunOutputOptions();
 
     @Override
     void run(CtlApiConnection session, CtlFetchedObject workload) {
       requireResumed(workload, "restart");
-      JsonObject patch = restartPatch(Instant.now());
-      write.report(write.patch(session, workload, patch), "restarted");
+      write.report(write.patch(session, workload, restartPatch(now)), "restarted");
     }
   }
 
