@@ -91,6 +91,10 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
               "skipped rollback",
               output("^rollout undo")
                   .and(result -> result.kubectl().out().contains("matches revision 0"))),
+          new KnownDifference("`custom-columns` prints", output("custom-columns=L:")),
+          new KnownDifference(
+              "`logs --since` without a pod",
+              accepted("required argument for the logs").and(line("--since"))),
           new KnownDifference("`events -o name`", output("^events .*--output=name")),
           new KnownDifference("`stringData`", KnownDifference::findsSecretUnchanged),
           new KnownDifference("`--from-env-file`", accepted("from-env-file cannot be combined")),

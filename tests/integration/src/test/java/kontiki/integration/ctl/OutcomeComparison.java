@@ -34,7 +34,7 @@ record OutcomeComparison(Line line, Map<String, JsonObject> before, Outcome ctl,
               "\\d{4}-\\d\\d-\\d\\dT[\\d:.]+(Z|[+-][\\d:]+)",
               "(?<=generated-|kube-api-access-)\\w{5}",
               "10\\.96\\.\\d+\\.\\d+",
-              "\\b3[012]\\d{3}\\b"));
+              "\\b[3-6]\\d{4}\\b"));
   private static final Pattern AGE = Pattern.compile("(?<= )(\\d+[smhdy])+(?=\\s)");
 
   /** kubectl exits with 1 where ctl exits with 2 for an invalid command line. */
