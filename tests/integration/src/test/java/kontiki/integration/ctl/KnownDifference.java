@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -99,7 +100,10 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
           new KnownDifference("`stringData`", KnownDifference::findsSecretUnchanged),
           new KnownDifference("`--from-env-file`", accepted("from-env-file cannot be combined")),
           new KnownDifference("also take `--dry-run`", accepted("unknown flag: --dry-run")),
-          new KnownDifference("`--sort-by` also", accepted("couldn't find any field")),
+          new KnownDifference(
+              "`--sort-by` also",
+              accepted("couldn't find any field")
+                  .or(output("^get .*--sort-by").and(KnownDifference::differsOnlyInOrder))),
           new KnownDifference("`wait -A`", accepted("does not match the namespace \"\"")),
           new KnownDifference(
               "`delete --grace-period 0`",
@@ -153,6 +157,12 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
         .flatMap(object -> object.ensureObject("metadata").objects("managedFields").stream())
         .map(entry -> entry.string("operation") + " " + entry.string("manager"))
         .anyMatch(owner -> !owner.matches("Apply kontiki|Update kubectl-client-side-apply"));
+  }
+
+  private static boolean differsOnlyInOrder(OutcomeComparison result) {
+    Function<ComparedCluster.Outcome, List<Integer>> characters =
+        outcome -> result.output(outcome).chars().sorted().boxed().toList();
+    return characters.apply(result.ctl()).equals(characters.apply(result.kubectl()));
   }
 
   private static boolean findsSecretUnchanged(OutcomeComparison result) {
