@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.ManifestReader;
 
@@ -96,6 +97,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
           new KnownDifference(
               "`logs --since` without a pod",
               accepted("required argument for the logs").and(line("--since"))),
+          new KnownDifference("`expose` of several objects", KnownDifference::exposesSeveral),
           new KnownDifference("`events -o name`", output("^events .*--output=name")),
           new KnownDifference("`stringData`", KnownDifference::findsSecretUnchanged),
           new KnownDifference("`--from-env-file`", accepted("from-env-file cannot be combined")),
@@ -163,6 +165,16 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
     Function<ComparedCluster.Outcome, List<Integer>> characters =
         outcome -> result.output(outcome).chars().sorted().boxed().toList();
     return characters.apply(result.ctl()).equals(characters.apply(result.kubectl()));
+  }
+
+  private static boolean exposesSeveral(OutcomeComparison result) {
+    String objects =
+        result.line().words().stream()
+            .filter(word -> !word.startsWith("--"))
+            .collect(Collectors.joining("|"));
+    return result.line().verb().equals("expose")
+        && objects.matches(".*\\|.*\\|.*|.*/.*/.*|[^|]*,.*")
+        && deletesNoMore(result);
   }
 
   private static boolean findsSecretUnchanged(OutcomeComparison result) {
