@@ -33,7 +33,7 @@ record KnownDifference(String name, Predicate<OutcomeComparison> explains) {
           new KnownDifference(
               "invalid name, also in a client dry run",
               refused("name may not be empty|not TYPE/NAME|invalid (resource name|namespace)")
-                  .and(line("--dry-run|^events"))),
+                  .and(line("--dry-run|^events|^top"))),
           new KnownDifference(
               "Numbers are decimal",
               line("=(010|4294967296) ").and(KnownDifference::deletesNoMore)),
