@@ -18,6 +18,6 @@
     <module>bootstrap</module>
     <module>maintenance</module>
     <module>doctor</module>
-    <module>host</module>
+    <module>executable</module>
   </modules>
 </project>

@@ -219,7 +219,7 @@ replace_control_plane() {
 }
 # Makes a copy of this build with another version. It starts more slowly, because an AOT cache needs the same class path.
 prepare_next_release() {
-  local file run=$root/node/host/target/run
+  local file run=$root/node/executable/target/run
   [ -z "${installed:-}" ] || run=$installed/usr/lib/kontiki/run
   mkdir -p "$work/next/run" "$work/next/named/kontiki/node/host"
   printf 'version=99.0.0\ncommit=other\n' >"$work/next/named/kontiki/node/host/version.properties"

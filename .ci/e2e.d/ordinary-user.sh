@@ -99,6 +99,6 @@ stop_recording() { # it would take minutes. Its script leads a session, and exit
 down_without_native_libraries() {
   as_user 'unset KUBECONFIG; ./kontiki ctl --context kontiki-east run web --image kontiki/kubia
     ./kontiki ctl --context kontiki-east wait --for condition=Ready pod/web --timeout 120s
-    mv node/host/target/run/native{,.hidden}; trap "mv node/host/target/run/native{.hidden,}" EXIT
+    mv node/executable/target/run/native{,.hidden}; trap "mv node/executable/target/run/native{.hidden,}" EXIT
     sudo ./kontiki down --keep-data --name east'
 }

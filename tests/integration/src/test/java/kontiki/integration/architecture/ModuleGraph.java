@@ -116,7 +116,7 @@ final class ModuleGraph {
               PKI
                   + CLIENT
                   + "node/cri node/kubelet node/proxy node/cluster node/machine node/supervisor"),
-          module("node/host", ALL),
+          new Module("node/executable", Set.of("kontiki.node.host"), words(ALL)),
           new Module("tests/chaos", Set.of("kontiki.chaos"), words(ALL)));
 
   /** All modules, including those that have only tests. */

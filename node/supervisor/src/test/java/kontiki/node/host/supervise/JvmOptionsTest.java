@@ -36,7 +36,7 @@ class JvmOptionsTest {
   private List<String> launched(String role) throws IOException, InterruptedException {
     Path launcher = installation.resolve("kontiki");
     Files.copy(Path.of(System.getProperty("kontiki.root"), "kontiki"), launcher);
-    Path run = Files.createDirectories(installation.resolve("node/host/target/run"));
+    Path run = Files.createDirectories(installation.resolve("node/executable/target/run"));
     Files.writeString(run.resolve("args"), "-cp none");
     Files.writeString(run.resolve("java"), "/bin/echo\n");
     ProcessBuilder command = new ProcessBuilder("sh", launcher.toString(), role);
