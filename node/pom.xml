@@ -12,7 +12,7 @@
     <module>kubelet</module>
     <module>proxy</module>
     <module>gateway</module>
-    <module>cluster</module>
+    <module>setup/spec</module>
     <module>machine</module>
     <module>supervisor</module>
     <module>bootstrap</module>

@@ -53,5 +53,5 @@ jobs:
         with:
           name: logs
           path: |
-            */*/target/surefire-reports
+            **/target/surefire-reports
             target/e2e
