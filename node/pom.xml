@@ -13,7 +13,7 @@
     <module>proxy</module>
     <module>gateway</module>
     <module>setup/spec</module>
-    <module>machine</module>
+    <module>setup/host</module>
     <module>supervisor</module>
     <module>bootstrap</module>
     <module>maintenance</module>

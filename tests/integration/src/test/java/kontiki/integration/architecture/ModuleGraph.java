@@ -89,33 +89,33 @@ final class ModuleGraph {
               "cluster",
               PKI + CLIENT + "kvstore/api orchestrator/controllers node/kubelet node/proxy"),
           hostModule(
-              "node/machine",
+              "node/setup/host",
               "machine firewall outbound images registry service",
               PKI + CLIENT + "node/cri node/kubelet node/proxy node/setup/spec"),
           hostModule(
               "node/supervisor",
               "supervise",
-              PKI + CLIENT + "node/cri node/kubelet node/proxy node/setup/spec node/machine"),
+              PKI + CLIENT + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host"),
           hostModule(
               "node/bootstrap",
               "bringup teardown join plane",
               PKI
                   + CLIENT
                   + "kvstore/api orchestrator/controllers node/cri node/kubelet node/proxy"
-                  + " node/setup/spec node/machine node/supervisor"),
+                  + " node/setup/spec node/setup/host node/supervisor"),
           hostModule(
               "node/maintenance",
               "backup secrets trust upgrade",
               PKI
                   + CLIENT
-                  + "kvstore/api kvstore/cli node/setup/spec node/machine node/supervisor"
+                  + "kvstore/api kvstore/cli node/setup/spec node/setup/host node/supervisor"
                   + " node/bootstrap"),
           hostModule(
               "node/doctor",
               "doctor network",
               PKI
                   + CLIENT
-                  + "node/cri node/kubelet node/proxy node/setup/spec node/machine node/supervisor"),
+                  + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host node/supervisor"),
           new Module("node/executable", Set.of("kontiki.node.host"), words(ALL)),
           new Module("tests/chaos", Set.of("kontiki.chaos"), words(ALL)));
 
