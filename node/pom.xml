@@ -14,7 +14,7 @@
     <module>gateway</module>
     <module>setup/spec</module>
     <module>setup/host</module>
-    <module>supervisor</module>
+    <module>setup/supervisor</module>
     <module>bootstrap</module>
     <module>maintenance</module>
     <module>doctor</module>

@@ -93,7 +93,7 @@ final class ModuleGraph {
               "machine firewall outbound images registry service",
               PKI + CLIENT + "node/cri node/kubelet node/proxy node/setup/spec"),
           hostModule(
-              "node/supervisor",
+              "node/setup/supervisor",
               "supervise",
               PKI + CLIENT + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host"),
           hostModule(
@@ -102,20 +102,20 @@ final class ModuleGraph {
               PKI
                   + CLIENT
                   + "kvstore/api orchestrator/controllers node/cri node/kubelet node/proxy"
-                  + " node/setup/spec node/setup/host node/supervisor"),
+                  + " node/setup/spec node/setup/host node/setup/supervisor"),
           hostModule(
               "node/maintenance",
               "backup secrets trust upgrade",
               PKI
                   + CLIENT
-                  + "kvstore/api kvstore/cli node/setup/spec node/setup/host node/supervisor"
+                  + "kvstore/api kvstore/cli node/setup/spec node/setup/host node/setup/supervisor"
                   + " node/bootstrap"),
           hostModule(
               "node/doctor",
               "doctor network",
               PKI
                   + CLIENT
-                  + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host node/supervisor"),
+                  + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host node/setup/supervisor"),
           new Module("node/executable", Set.of("kontiki.node.host"), words(ALL)),
           new Module("tests/chaos", Set.of("kontiki.chaos"), words(ALL)));
 
