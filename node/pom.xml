@@ -15,7 +15,7 @@
     <module>setup/spec</module>
     <module>setup/host</module>
     <module>setup/supervisor</module>
-    <module>bootstrap</module>
+    <module>setup/bootstrap</module>
     <module>maintenance</module>
     <module>doctor</module>
     <module>executable</module>

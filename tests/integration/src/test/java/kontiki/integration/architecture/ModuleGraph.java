@@ -97,7 +97,7 @@ final class ModuleGraph {
               "supervise",
               PKI + CLIENT + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host"),
           hostModule(
-              "node/bootstrap",
+              "node/setup/bootstrap",
               "bringup teardown join plane",
               PKI
                   + CLIENT
@@ -109,7 +109,7 @@ final class ModuleGraph {
               PKI
                   + CLIENT
                   + "kvstore/api kvstore/cli node/setup/spec node/setup/host node/setup/supervisor"
-                  + " node/bootstrap"),
+                  + " node/setup/bootstrap"),
           hostModule(
               "node/doctor",
               "doctor network",
