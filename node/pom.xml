@@ -16,7 +16,7 @@
     <module>setup/host</module>
     <module>setup/supervisor</module>
     <module>setup/bootstrap</module>
-    <module>maintenance</module>
+    <module>setup/maintenance</module>
     <module>doctor</module>
     <module>executable</module>
   </modules>

@@ -104,7 +104,7 @@ final class ModuleGraph {
                   + "kvstore/api orchestrator/controllers node/cri node/kubelet node/proxy"
                   + " node/setup/spec node/setup/host node/setup/supervisor"),
           hostModule(
-              "node/maintenance",
+              "node/setup/maintenance",
               "backup secrets trust upgrade",
               PKI
                   + CLIENT
