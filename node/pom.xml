@@ -17,7 +17,7 @@
     <module>setup/supervisor</module>
     <module>setup/bootstrap</module>
     <module>setup/maintenance</module>
-    <module>doctor</module>
+    <module>setup/doctor</module>
     <module>executable</module>
   </modules>
 </project>

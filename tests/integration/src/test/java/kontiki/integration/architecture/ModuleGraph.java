@@ -111,7 +111,7 @@ final class ModuleGraph {
                   + "kvstore/api kvstore/cli node/setup/spec node/setup/host node/setup/supervisor"
                   + " node/setup/bootstrap"),
           hostModule(
-              "node/doctor",
+              "node/setup/doctor",
               "doctor network",
               PKI
                   + CLIENT
