@@ -338,6 +338,7 @@
       <modules>
         <module>tests/conformance</module>
         <module>tests/integration</module>
+        <module>tests/e2e</module>
       </modules>
     </profile>
     <!-- If Maven runs on JDK 25 or later, javac runs in its process, which halves the CPU time.
