@@ -6,6 +6,7 @@
   <packaging>pom</packaging>
   <name>PKI</name>
   <modules>
+    <module>base</module>
     <module>ca</module>
     <module>transport</module>
   </modules>

@@ -51,6 +51,7 @@
                 <relocation><pattern>org.snakeyaml.</pattern><shadedPattern>kontiki.inside.org.snakeyaml.</shadedPattern></relocation>
                 <relocation><pattern>picocli.</pattern><shadedPattern>kontiki.inside.picocli.</shadedPattern></relocation>
                 <relocation><pattern>tools.jackson.</pattern><shadedPattern>kontiki.inside.tools.jackson.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.base.</pattern><shadedPattern>kontiki.inside.kontiki.base.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.kvstore.api.</pattern><shadedPattern>kontiki.inside.kontiki.kvstore.api.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.kvstore.mvcc.</pattern><shadedPattern>kontiki.inside.kontiki.kvstore.mvcc.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.kvstore.server.</pattern><shadedPattern>kontiki.inside.kontiki.kvstore.server.</shadedPattern></relocation>

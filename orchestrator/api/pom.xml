@@ -9,6 +9,7 @@
     <jazzer.hooks>false</jazzer.hooks>
   </properties>
   <dependencies>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-base</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>

@@ -59,6 +59,7 @@
                 <relocation><pattern>org.threeten.</pattern><shadedPattern>kontiki.shaded.org.threeten.</shadedPattern></relocation>
                 <relocation><pattern>picocli.</pattern><shadedPattern>kontiki.shaded.picocli.</shadedPattern></relocation>
                 <relocation><pattern>tools.jackson.</pattern><shadedPattern>kontiki.shaded.tools.jackson.</shadedPattern></relocation>
+                <relocation><pattern>kontiki.base.</pattern><shadedPattern>kontiki.shaded.kontiki.base.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.kvstore.</pattern><shadedPattern>kontiki.shaded.kontiki.kvstore.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.pki.</pattern><shadedPattern>kontiki.shaded.kontiki.pki.</shadedPattern></relocation>
                 <relocation><pattern>kontiki.orchestrator.api.</pattern><shadedPattern>kontiki.shaded.kontiki.orchestrator.api.</shadedPattern></relocation>

@@ -7,6 +7,7 @@
   <!-- Other modules wait for these tests, so they use both cores. -->
   <properties><forkCount>2</forkCount></properties>
   <dependencies>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-base</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

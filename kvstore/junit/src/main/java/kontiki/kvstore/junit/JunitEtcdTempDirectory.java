@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.server.EtcdConfig;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /** The temporary directory of one store, with its data and its throwaway certificates. */
 record JunitEtcdTempDirectory(Path root) implements AutoCloseable {

@@ -11,9 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Properties;
+import kontiki.base.files.DurableFiles;
+import kontiki.base.files.LockFiles;
 import kontiki.kvstore.server.front.SpaceQuota;
-import kontiki.pki.ca.internal.files.DurableFiles;
-import kontiki.pki.ca.internal.files.LockFiles;
 import org.jspecify.annotations.Nullable;
 
 /**

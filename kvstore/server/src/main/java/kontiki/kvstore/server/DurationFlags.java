@@ -1,7 +1,7 @@
 package kontiki.kvstore.server;
 
 import java.time.Duration;
-import kontiki.kvstore.api.internal.GoDuration;
+import kontiki.base.text.GoDurationParser;
 
 /** Parses the server's duration flags. */
 public final class DurationFlags {
@@ -10,7 +10,7 @@ public final class DurationFlags {
   /** Parses a duration; throws StartException naming the flag if it is invalid. */
   public static Duration parse(String flag, String text) {
     try {
-      return GoDuration.parse(text);
+      return GoDurationParser.parseUnsigned(text);
     } catch (IllegalArgumentException invalid) {
       throw new EtcdMemberStartException(
           flag + ": \"" + text + "\" is not a duration such as 10m or 500ms");

@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.node.proxy.program.CommandRunner;
+import kontiki.base.process.CommandRunner;
 import org.junit.jupiter.api.Test;
 
 class YoungGenerationSizerTest {

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.credential.CredentialProviderPlugins;
@@ -64,7 +65,6 @@ import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ObjectBudget;
 import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.pki.transport.TlsIdentity;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import kontiki.base.metrics.MetricsRegistry;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.proxy.NetworkConditionReporter.NodeClientProvider;
 import kontiki.node.proxy.NodeNetworkSyncer.Backends;
 import kontiki.node.proxy.dns.ClusterDnsServer;
@@ -21,7 +23,6 @@ import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
 import kontiki.node.proxy.peers.NodeConnectivityProber;
 import kontiki.node.proxy.policy.NetworkPolicyEnforcer;
-import kontiki.node.proxy.program.CommandRunner;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.orchestrator.client.ApiClient;
@@ -31,7 +32,6 @@ import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.OomScoreAdj;
 import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.pki.transport.HttpHandler;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -226,7 +226,7 @@ public final class ProxyCommand implements Callable<Integer> {
         new ConcurrentHashMap<>(metrics.handlers(health, connectivityMetrics));
     MetricsRegistry dnsMetrics = new MetricsRegistry();
     dns.ifPresent(server -> dnsMetrics.add(server::writeMetrics));
-    handlers.put("/metrics/dns", dnsMetrics::respond);
+    handlers.put("/metrics/dns", exchange -> ComponentMetrics.respond(dnsMetrics, exchange));
     return handlers;
   }
 

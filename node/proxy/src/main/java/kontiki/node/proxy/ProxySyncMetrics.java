@@ -16,10 +16,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.ResourceHandler;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /** The metrics of the Service rules, under kube-proxy's names. Thread-safe. */
 final class ProxySyncMetrics {

@@ -8,8 +8,8 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSliceBuilder;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import kontiki.base.metrics.MetricsRegistry;
 import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.junit.jupiter.api.Test;
 
 class ProxySyncMetricsTest {

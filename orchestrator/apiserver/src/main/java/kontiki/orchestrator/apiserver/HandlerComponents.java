@@ -8,6 +8,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import kontiki.base.metrics.BuildInfoMetrics;
+import kontiki.base.metrics.JvmProcessMetrics;
+import kontiki.base.metrics.MetricsRegistry;
 import kontiki.orchestrator.apiserver.aggregation.AggregatedRoutes;
 import kontiki.orchestrator.apiserver.aggregation.OpenApiDownloader;
 import kontiki.orchestrator.apiserver.audit.Auditor;
@@ -46,9 +49,6 @@ import kontiki.orchestrator.apiserver.usage.UsageHistoryRoutes;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
-import kontiki.pki.transport.internal.metrics.BuildInfoMetrics;
-import kontiki.pki.transport.internal.metrics.JvmProcessMetrics;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,8 +3,9 @@ package kontiki.orchestrator.client;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import kontiki.base.metrics.HealthCheckMetrics;
+import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.pki.transport.HttpExchange;
-import kontiki.pki.transport.internal.metrics.HealthCheckMetrics;
 
 /**
  * The health checks of a process, served as in Kubernetes components. {@code /livez} (and {@code
@@ -53,7 +54,7 @@ public final class Health {
 
   /** Serves {@code /metrics/slis}: the results of the checks that {@link #answer} has run. */
   public void respondWithMetrics(HttpExchange exchange) {
-    results.page().respond(exchange);
+    ComponentMetrics.respond(results.page(), exchange);
   }
 
   private Answer answer(

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import kontiki.base.files.DurableFiles;
+import kontiki.base.files.KubeconfigDocument;
 import kontiki.orchestrator.client.internal.kubeconfig.KubeconfigPaths;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.YamlFiles;
-import kontiki.pki.ca.internal.files.DurableFiles;
-import kontiki.pki.ca.internal.files.KubeconfigDocument;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,8 +13,8 @@ import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.WorkQueueMetrics;
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.WorkQueueMetrics;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.net.ServerSocketFactory;
-import kontiki.pki.transport.internal.proxy.HttpHead;
+import kontiki.base.net.HttpHead;
 
 /** An HTTP or SOCKS5 proxy that sends each connection to one loopback port, whatever its target. */
 final class LoopbackProxy implements AutoCloseable {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import kontiki.base.metrics.MetricsRegistry;
 import kontiki.orchestrator.client.memory.SteppingClock;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.junit.jupiter.api.Test;
 
 class WorkQueueTest {

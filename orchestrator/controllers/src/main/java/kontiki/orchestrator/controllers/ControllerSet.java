@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.Informer;
@@ -51,7 +52,6 @@ import kontiki.orchestrator.controllers.serviceaccount.ServiceAccountTokenContro
 import kontiki.orchestrator.controllers.servicecidr.ServiceCidrController;
 import kontiki.orchestrator.controllers.statefulset.StatefulSetController;
 import kontiki.orchestrator.controllers.storageprotection.StorageProtectionController;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /** All controllers of a process, sharing one set of informers. */
 public final class ControllerSet implements ElectedProcess.Loops {

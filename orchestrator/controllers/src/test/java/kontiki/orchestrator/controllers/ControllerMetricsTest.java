@@ -3,7 +3,7 @@ package kontiki.orchestrator.controllers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
+import kontiki.base.metrics.MetricsRegistry;
 import org.junit.jupiter.api.Test;
 
 class ControllerMetricsTest {

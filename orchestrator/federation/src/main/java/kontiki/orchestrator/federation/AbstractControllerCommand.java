@@ -13,6 +13,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
+import kontiki.base.metrics.MetricsRegistry;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.client.ApiClient;
@@ -20,8 +21,8 @@ import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.HealthFlags;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.LeaderElector;
+import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.orchestrator.federation.api.PeriodicController;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -77,7 +78,9 @@ abstract class AbstractControllerCommand implements Callable<Integer> {
     } else {
       status.setLeading(true);
     }
-    var _ = healthFlags.serve(health, Map.of("/metrics", metrics::respond));
+    var _ =
+        healthFlags.serve(
+            health, Map.of("/metrics", exchange -> ComponentMetrics.respond(metrics, exchange)));
     String lastError = "";
     while (true) {
       if (status.isLeading()) {

@@ -2,8 +2,8 @@ package kontiki.orchestrator.federation;
 
 import java.time.Instant;
 import java.util.Optional;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.client.Health;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /** The leadership and sync results of a controller, for health checks and metrics. Thread-safe. */
 final class ControllerStatus {

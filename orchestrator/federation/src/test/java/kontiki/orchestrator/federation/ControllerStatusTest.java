@@ -3,7 +3,7 @@ package kontiki.orchestrator.federation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
+import kontiki.base.metrics.MetricsRegistry;
 import org.junit.jupiter.api.Test;
 
 class ControllerStatusTest {

@@ -7,10 +7,10 @@ import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import kontiki.base.files.DurableFiles;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.internal.files.DurableFiles;
 import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.random.RandomGenerator;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link Scheduler}: one thread for scheduling, and virtual threads for binding. */

@@ -8,13 +8,13 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.LabeledMetric;
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter.Family;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.SchedulingQueue.State;
 import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.LabeledMetric;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /** The scheduler's metrics, with kube-scheduler's names, labels and buckets. Thread-safe. */
 final class SchedulerMetrics {

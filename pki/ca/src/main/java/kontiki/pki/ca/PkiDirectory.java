@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import kontiki.base.files.FileErrors;
 import kontiki.pki.ca.internal.files.CaStore;
 import kontiki.pki.ca.internal.files.CertificateSetImporter;
 import kontiki.pki.ca.internal.files.CrlStore;
@@ -67,7 +68,7 @@ public final class PkiDirectory {
       PkiFiles.createDirectories(root);
       return new PkiDirectory(root);
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
+      throw new UncheckedIOException(FileErrors.message(e), e);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.files.FileErrors;
 import kontiki.pki.ca.internal.files.CaStore;
 import kontiki.pki.ca.internal.files.CrlStore;
 import kontiki.pki.ca.internal.files.PkiDirectoryLock;
@@ -62,7 +63,7 @@ public final class Renewal {
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
+      throw new UncheckedIOException(FileErrors.message(e), e);
     }
     all.sort(
         Comparator.comparing(leaf -> LeafCertificateSpec.isUserCertificate(leaf.set, leaf.name)));
@@ -86,7 +87,7 @@ public final class Renewal {
           || (!clock.instant().isBefore(CertificateChecks.renewalTime(certificate))
               && certificate.getNotAfter().before(caExpiry(leaf.set)));
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
+      throw new UncheckedIOException(FileErrors.message(e), e);
     }
   }
 
@@ -100,7 +101,7 @@ public final class Renewal {
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
+      throw new UncheckedIOException(FileErrors.message(e), e);
     }
     return outdated;
   }
@@ -132,7 +133,7 @@ public final class Renewal {
         delay = untilDue.compareTo(delay) < 0 ? untilDue : delay;
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
+      throw new UncheckedIOException(FileErrors.message(e), e);
     }
     return now.plus(delay.compareTo(MIN_RETRY_INTERVAL) < 0 ? MIN_RETRY_INTERVAL : delay);
   }

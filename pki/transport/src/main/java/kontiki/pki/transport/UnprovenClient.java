@@ -10,8 +10,8 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import kontiki.base.tls.InsecureTrustManager;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.ca.internal.x509.InsecureTrustManager;
 
 /**
  * An HTTP/1.1 client for servers that cannot be authenticated, such as those in pods. It uses

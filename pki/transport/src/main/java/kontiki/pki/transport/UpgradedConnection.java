@@ -20,7 +20,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
-import kontiki.pki.transport.internal.proxy.HttpHead;
+import kontiki.base.net.HttpHead;
 
 /**
  * A client connection on which a protocol upgrade (SPDY/3.1, WebSocket) was requested: the server's

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Rotates the peer and client certificates of a running store as an operator would: file by file,

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import kontiki.pki.ca.internal.files.DurableFiles;
+import kontiki.base.files.DurableFiles;
 
 /**
  * Gives each member a fake wall clock through libfaketime (Debian's {@code faketime} package),

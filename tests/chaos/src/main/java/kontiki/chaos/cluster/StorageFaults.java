@@ -17,10 +17,10 @@ import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.fault.FaultKind.Requirement;
 import kontiki.chaos.fault.InvariantViolationException;
-import kontiki.pki.ca.internal.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,6 +8,7 @@ import java.time.ZoneOffset;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import kontiki.base.net.FailureCauses;
 import kontiki.chaos.history.ApiStep;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.HistoryFile;
@@ -19,7 +20,6 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
-import kontiki.pki.transport.internal.netty.FailureCauses;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.ConnectException;
 import java.time.Duration;
+import kontiki.base.net.FailureCauses;
 import kontiki.chaos.history.ClientOperation;
 import kontiki.chaos.history.OperationOutcome;
 import kontiki.kvstore.api.KeyRange;
@@ -19,7 +20,6 @@ import kontiki.kvstore.api.RetryPolicy;
 import kontiki.kvstore.api.pb.Compare;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.TxnRequest;
-import kontiki.pki.transport.internal.netty.FailureCauses;
 
 /**
  * Executes operations against one member without retries and classifies the outcome. After an

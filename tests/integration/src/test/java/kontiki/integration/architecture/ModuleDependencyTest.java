@@ -52,7 +52,7 @@ class ModuleDependencyTest {
     try (Stream<Path> sources =
         Files.find(
             ModuleGraph.ROOT,
-            3,
+            4,
             (path, _) -> path.endsWith("src") && Files.exists(path.resolveSibling("pom.xml")))) {
       assertThat(sources.map(path -> ModuleGraph.ROOT.relativize(path.getParent()).toString()))
           .containsExactlyInAnyOrderElementsOf(

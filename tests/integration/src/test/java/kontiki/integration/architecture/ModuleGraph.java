@@ -28,7 +28,10 @@ final class ModuleGraph {
    */
   record Module(String directory, Set<String> packages, Set<String> mayImport) {
     boolean mayImport(Module other) {
-      return equals(other) || mayImport.contains(ALL) || mayImport.contains(other.directory());
+      return equals(other)
+          || other.equals(BASE)
+          || mayImport.contains(ALL)
+          || mayImport.contains(other.directory());
     }
 
     Path classes() {
@@ -48,9 +51,13 @@ final class ModuleGraph {
   private static final String CLIENT = "orchestrator/api orchestrator/client ";
   private static final String ALL = "*";
 
+  /** The shared code, which every module may import. */
+  private static final Module BASE = new Module("pki/base", Set.of("kontiki.base"), Set.of());
+
   /** The modules that have main code. */
   static final List<Module> MODULES =
       List.of(
+          BASE,
           module("pki/ca", ""),
           module("pki/transport", "pki/ca"),
           module("kvstore/api", ""),
@@ -115,7 +122,8 @@ final class ModuleGraph {
               "doctor network",
               PKI
                   + CLIENT
-                  + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host node/setup/supervisor"),
+                  + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host"
+                  + " node/setup/supervisor"),
           new Module("node/executable", Set.of("kontiki.node.host"), words(ALL)),
           new Module("tests/chaos", Set.of("kontiki.chaos"), words(ALL)));
 

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import kontiki.node.proxy.program.CommandRunner;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.proxy.rules.NftRuleSet;
 import kontiki.orchestrator.api.value.Sha256;
 

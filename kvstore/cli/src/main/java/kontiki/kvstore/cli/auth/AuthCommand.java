@@ -2,6 +2,7 @@ package kontiki.kvstore.cli.auth;
 
 import io.grpc.StatusRuntimeException;
 import java.util.List;
+import kontiki.base.cli.GroupCommand;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.AuthDisableRequest;
 import kontiki.kvstore.api.pb.AuthEnableRequest;
@@ -12,7 +13,6 @@ import kontiki.kvstore.api.pb.AuthStatusResponse;
 import kontiki.kvstore.api.pb.AuthUserGrantRoleRequest;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.direct.UnaryKvClient;
-import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -1,6 +1,7 @@
 package kontiki.kvstore.cli.auth;
 
 import java.util.List;
+import kontiki.base.cli.GroupCommand;
 import kontiki.kvstore.api.pb.AuthGrpc;
 import kontiki.kvstore.api.pb.AuthRoleGetRequest;
 import kontiki.kvstore.api.pb.AuthUserAddRequest;
@@ -14,7 +15,6 @@ import kontiki.kvstore.api.pb.UserAddOptions;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.PasswordReader;
-import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

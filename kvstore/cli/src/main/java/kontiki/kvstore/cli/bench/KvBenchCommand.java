@@ -1,6 +1,6 @@
 package kontiki.kvstore.cli.bench;
 
-import kontiki.pki.ca.internal.cli.GroupCommand;
+import kontiki.base.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** {@code kontiki kv bench}: groups the benchmark subcommands. */

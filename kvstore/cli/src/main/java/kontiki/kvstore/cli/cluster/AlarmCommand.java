@@ -1,9 +1,9 @@
 package kontiki.kvstore.cli.cluster;
 
+import kontiki.base.cli.GroupCommand;
 import kontiki.kvstore.api.pb.AlarmRequest;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.cli.AbstractKvCommand;
-import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
 @Command(

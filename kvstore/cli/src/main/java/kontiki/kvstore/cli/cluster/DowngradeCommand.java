@@ -1,13 +1,13 @@
 package kontiki.kvstore.cli.cluster;
 
 import java.util.List;
+import kontiki.base.cli.GroupCommand;
 import kontiki.kvstore.api.pb.DowngradeRequest;
 import kontiki.kvstore.api.pb.DowngradeRequest.DowngradeAction;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
-import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -22,10 +22,10 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.base.tls.InsecureTrustManager;
 import kontiki.pki.ca.Holding;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.TextFiles;
-import kontiki.pki.ca.internal.x509.InsecureTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Sets up the JDK's TLS from PEM files, optimized for a short-lived command. */

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import kontiki.base.cli.GroupCommand;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.KvConnectionConfig;
@@ -14,7 +15,6 @@ import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.GoFormat;
 import kontiki.kvstore.cli.output.ResponsePrinter;
 import kontiki.kvstore.cli.output.TerminalDetector;
-import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -3,7 +3,7 @@ package kontiki.kvstore.server.membership;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import kontiki.pki.ca.internal.files.DurableFiles;
+import kontiki.base.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

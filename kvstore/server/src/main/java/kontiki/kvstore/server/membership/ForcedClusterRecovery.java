@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.mvcc.ClusterTable;
 import kontiki.kvstore.mvcc.HeaderIds;
@@ -24,7 +25,6 @@ import kontiki.kvstore.server.raft.storage.MemberDbDirectories;
 import kontiki.kvstore.server.raft.storage.RaftLogReplayer;
 import kontiki.kvstore.server.raft.storage.RaftLogVerifier;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
-import kontiki.pki.ca.internal.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
@@ -23,7 +24,6 @@ import kontiki.kvstore.server.raft.EmptyMemberJoinCheck;
 import kontiki.kvstore.server.raft.MembershipStatus;
 import kontiki.kvstore.server.raft.RaftGroupIds;
 import kontiki.kvstore.server.raft.storage.MemberDbDirectories;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Determines a member's identity before it starts, from its data directory, its flags or the

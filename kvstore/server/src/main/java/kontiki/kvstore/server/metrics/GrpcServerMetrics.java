@@ -6,9 +6,9 @@ import io.grpc.ServerServiceDefinition;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package kontiki.kvstore.server.metrics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter;
 
 /** Counts the results of /health and of the checks behind /livez and /readyz. Thread-safe. */
 public final class HealthMetrics {

@@ -3,7 +3,7 @@ package kontiki.kvstore.server.metrics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter;
 
 /** A counter with one label whose number of values is limited. Thread-safe. */
 final class LabeledCounter {

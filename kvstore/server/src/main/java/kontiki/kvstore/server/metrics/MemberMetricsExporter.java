@@ -5,6 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import kontiki.base.metrics.JvmProcessMetrics;
+import kontiki.base.metrics.MetricNumbers;
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter.Family;
 import kontiki.kvstore.api.pb.AlarmType;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreState;
@@ -17,10 +21,6 @@ import kontiki.kvstore.server.peer.PeerTraffic;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftStatus;
 import kontiki.kvstore.server.watch.WatchHub;
-import kontiki.pki.transport.internal.metrics.JvmProcessMetrics;
-import kontiki.pki.transport.internal.metrics.MetricNumbers;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /** Renders all Prometheus metrics of a member. Thread-safe. */
 public final class MemberMetricsExporter {

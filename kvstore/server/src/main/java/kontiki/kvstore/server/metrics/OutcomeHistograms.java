@@ -1,7 +1,7 @@
 package kontiki.kvstore.server.metrics;
 
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.MetricsWriter;
 
 /** The durations of one kind of operation, split by etcd's label {@code success}. Thread-safe. */
 record OutcomeHistograms(Histogram succeeded, Histogram failed) {

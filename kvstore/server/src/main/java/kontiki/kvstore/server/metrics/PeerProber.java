@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter.Family;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftNode;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /**
  * Periodically probes every other member over the peer connection and records the round-trip time

@@ -6,13 +6,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.kvstore.mvcc.Applied;
 import kontiki.kvstore.mvcc.AuthCommand;
 import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Operations;
 import kontiki.kvstore.mvcc.Outcome;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /** Counts the store operations that this member has applied or served as reads. Thread-safe. */
 public final class StoreMetrics {

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.net.FailureCauses;
 import kontiki.kvstore.server.peer.PeerConnectionPool;
-import kontiki.pki.transport.internal.netty.FailureCauses;
 
 /**
  * Sends non-Raft requests to other members, bypassing the log. Does not retry. Futures complete on

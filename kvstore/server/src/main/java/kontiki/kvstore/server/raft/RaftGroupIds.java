@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.server.EtcdMemberStartException;
-import kontiki.pki.ca.internal.files.DurableFiles;
 import org.apache.ratis.protocol.RaftGroupId;
 
 /**

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.api.wal.WalDirectory;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.server.EtcdMemberStartException;
@@ -13,7 +14,6 @@ import kontiki.kvstore.server.membership.ForcedClusterRecovery;
 import kontiki.kvstore.server.membership.MemberBootstrap;
 import kontiki.kvstore.server.raft.storage.MemberDbDirectories;
 import kontiki.kvstore.server.snapshot.SnapshotRestorer;
-import kontiki.pki.ca.internal.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -11,8 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Properties;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.api.wal.WalDirectory;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Records in {@code member/etcd} where etcd's WAL ended at migration time. etcd cannot run without

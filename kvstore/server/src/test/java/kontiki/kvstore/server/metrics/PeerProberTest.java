@@ -8,8 +8,8 @@ import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import kontiki.pki.transport.internal.metrics.MetricNumbers;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricNumbers;
+import kontiki.base.metrics.MetricsWriter;
 import org.junit.jupiter.api.Test;
 
 class PeerProberTest {

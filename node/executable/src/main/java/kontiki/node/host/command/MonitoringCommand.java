@@ -1,7 +1,7 @@
 package kontiki.node.host.command;
 
+import kontiki.base.cli.GroupCommand;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** {@code kontiki monitoring}: prints what Prometheus needs to monitor a cluster. */

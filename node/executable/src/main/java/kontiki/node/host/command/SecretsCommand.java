@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.base.cli.GroupCommand;
 import kontiki.kvstore.api.KvClient;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
@@ -20,7 +21,6 @@ import kontiki.node.host.secrets.SecretEncryptionScanner;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

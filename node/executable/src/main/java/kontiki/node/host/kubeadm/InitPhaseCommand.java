@@ -2,11 +2,11 @@ package kontiki.node.host.kubeadm;
 
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.cli.GroupCommand;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.phase.InitPhaseFlags;
-import kontiki.pki.ca.internal.cli.GroupCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
 

@@ -12,6 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.base.cli.GroupCommand;
+import kontiki.base.cli.TextColumns;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NodeJoinResourceWriter;
@@ -30,8 +32,6 @@ import kontiki.orchestrator.controllers.bootstrap.ClusterInfo;
 import kontiki.orchestrator.controllers.bootstrap.DetachedSignature;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.ca.internal.cli.GroupCommand;
-import kontiki.pki.ca.internal.inspect.CertificateTablePrinter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -270,7 +270,7 @@ public final class TokenCommand extends GroupCommand {
             .forEach(one -> lines.add(line(one, Instant.now())));
       }
       if (lines.size() > 1) {
-        CertificateTablePrinter.align(lines).forEach(out()::println);
+        TextColumns.align(lines).forEach(out()::println);
       }
       return 0;
     }

@@ -6,13 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import kontiki.base.files.DurableFiles;
+import kontiki.base.files.LockFiles;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.supervise.ClusterLocator;
-import kontiki.pki.ca.internal.files.DurableFiles;
-import kontiki.pki.ca.internal.files.LockFiles;
 
 /**
  * The temporary files of a migration, inside the data directory. While its lock file exists without

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
+import kontiki.base.tls.RsaKeys;
 import kontiki.node.host.Main;
 import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.StepPrinter;
@@ -18,7 +19,6 @@ import kontiki.node.proxy.SampleNftRules;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
-import kontiki.pki.ca.internal.x509.RsaKeys;
 
 /** Runs the parts of {@code up} that need no privileges, in the process that records its cache. */
 final class UpAotTraining {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import kontiki.base.files.FileWatcher;
 import kontiki.node.csi.CsiNodeService;
 import kontiki.node.deviceplugin.RegistrationServer;
 import kontiki.node.kubelet.KubeletConfig;
@@ -19,7 +20,6 @@ import kontiki.node.kubelet.volume.Mounter;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.pki.ca.internal.files.FileWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import kontiki.base.files.DurableFiles;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * The metadata stored next to a volume's mount point, so that a restarted kubelet can unmount it.

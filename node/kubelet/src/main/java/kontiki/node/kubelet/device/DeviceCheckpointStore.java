@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.deviceplugin.pb.Allocation;
 import kontiki.node.deviceplugin.pb.PodAllocations;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Stores each pod's allocations in its directory. These files are the only record of which devices

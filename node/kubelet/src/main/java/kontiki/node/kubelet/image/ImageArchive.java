@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.orchestrator.api.value.Sha256;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * A container image as a tar file that both {@code ctr -n k8s.io images import} and {@code docker

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.kubelet.logexport.Batch.Outcome;
 import kontiki.node.kubelet.logexport.ExportException.Reason;
 import kontiki.orchestrator.client.Events;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

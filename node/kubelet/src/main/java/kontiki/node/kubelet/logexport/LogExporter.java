@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.logs.ContainerLogs;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Store;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.kubelet.logs.LogPosition;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * The delivered position of each log, in a file that is replaced atomically. The format is in

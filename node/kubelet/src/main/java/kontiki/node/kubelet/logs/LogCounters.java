@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter;
 
 /** Counts the bytes of log files that were deleted, as stored on disk. Thread-safe. */
 final class LogCounters {

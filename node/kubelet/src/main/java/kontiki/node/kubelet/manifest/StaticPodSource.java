@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.base.files.FileWatcher;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodWorkers;
-import kontiki.pki.ca.internal.files.FileWatcher;
 
 /**
  * Runs the static pods defined by the host's manifests, with or without an API server. Polls every

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodActions;
@@ -29,7 +30,6 @@ import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Timestamps;
-import kontiki.pki.ca.internal.files.DurableFiles;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,10 +5,10 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.LabeledMetric;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.kubelet.plan.PodRuntimeState;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.LabeledMetric;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /** The durations of pod syncs, pod starts and relists. Thread-safe. */

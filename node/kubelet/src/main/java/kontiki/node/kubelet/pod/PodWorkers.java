@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.files.DirectoryListing;
@@ -25,7 +26,6 @@ import kontiki.node.kubelet.runtime.QosCgroupManager;
 import kontiki.node.kubelet.runtime.RuntimeStateReader.PodIdentity;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.orchestrator.client.Pods;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -23,8 +23,8 @@ import java.util.function.IntFunction;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
+import kontiki.base.tls.InsecureTrustManager;
 import kontiki.orchestrator.api.value.IpAddresses;
-import kontiki.pki.ca.internal.x509.InsecureTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,10 +4,10 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.MetricNumbers;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.MetricNumbers;
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter.Family;
 
 /** Records the results and durations of the probes of the node's pods. Thread-safe. */
 public final class ProbeMetrics {

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.LabeledMetric;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.LabeledMetric;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /**

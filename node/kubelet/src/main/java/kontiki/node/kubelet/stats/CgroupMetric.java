@@ -1,7 +1,7 @@
 package kontiki.node.kubelet.stats;
 
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter.Family;
 
 /** The metrics for cgroup limits and their effects, under cAdvisor's names. */
 enum CgroupMetric {

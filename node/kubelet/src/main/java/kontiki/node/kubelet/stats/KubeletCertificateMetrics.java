@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.pki.transport.TlsIdentity;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /**
  * The remaining lifetime of the kubelet's certificates, and their missed renewals. The supervisor

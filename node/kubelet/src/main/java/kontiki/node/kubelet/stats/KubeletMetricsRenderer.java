@@ -1,16 +1,16 @@
 package kontiki.node.kubelet.stats;
 
-import static kontiki.pki.transport.internal.metrics.MetricsWriter.concat;
+import static kontiki.base.metrics.MetricsWriter.concat;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter.Family;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.PodSandbox;
 import kontiki.node.cri.pb.PodSandboxState;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /** Renders the {@code /metrics} endpoints, with the upstream kubelet's metric names. Pure. */
 final class KubeletMetricsRenderer {

@@ -2,8 +2,8 @@ package kontiki.node.kubelet.stats;
 
 import java.util.List;
 import java.util.Map;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter.Family;
 
 /** Writes PVC usage metrics under the upstream kubelet's names. Pure. */
 final class PvcMetrics {

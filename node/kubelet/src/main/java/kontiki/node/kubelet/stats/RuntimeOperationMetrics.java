@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.LabeledMetric;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.cri.CriRuntime;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.LabeledMetric;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Counts and times the calls to the container runtime. Thread-safe. */

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.kubelet.csi.CsiVolumeManager;
 import kontiki.node.kubelet.csi.CsiVolumeSpec;
 import kontiki.node.kubelet.csi.KubeletRootDir;
@@ -36,7 +37,6 @@ import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeMatch;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Sets up, refreshes and tears down the volumes of pods. Called by each pod's own thread. */

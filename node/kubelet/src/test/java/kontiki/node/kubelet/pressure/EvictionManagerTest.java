@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import kontiki.base.metrics.MetricsRegistry;
 import kontiki.node.kubelet.pod.PodKillRequest;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 import org.junit.jupiter.api.Test;
 
 /** Tests eviction while a pod's volume usage is still being measured. */

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.MetricsWriter;
 
 /**
  * The metrics of cluster DNS, under CoreDNS's names. No label depends on a queried name, and all

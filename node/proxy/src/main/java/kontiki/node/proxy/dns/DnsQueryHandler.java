@@ -6,9 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.proxy.dns.DnsRecordData.Cname;
 import kontiki.node.proxy.dns.DnsResponse.Code;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

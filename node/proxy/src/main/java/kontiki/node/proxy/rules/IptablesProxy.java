@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.node.proxy.program.CommandRunner;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,7 +3,7 @@ package kontiki.node.proxy.rules;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import kontiki.node.proxy.program.CommandRunner;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
+import kontiki.base.metrics.MetricsRegistry;
 import org.junit.jupiter.api.Test;
 
 class DnsMetricsTest {

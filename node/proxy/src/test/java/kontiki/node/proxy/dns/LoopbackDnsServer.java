@@ -8,7 +8,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import kontiki.node.proxy.program.CommandRunner;
+import kontiki.base.process.CommandRunner;
 
 /** A complete DNS server on a loopback port, with a real client for it. */
 record LoopbackDnsServer(DnsUdpServer udp, DnsTcpServer tcp) implements AutoCloseable {

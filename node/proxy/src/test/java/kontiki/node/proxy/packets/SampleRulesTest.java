@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.util.List;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.proxy.SampleNftRules;
-import kontiki.node.proxy.program.CommandRunner;
 import org.junit.jupiter.api.Test;
 
 class SampleRulesTest {

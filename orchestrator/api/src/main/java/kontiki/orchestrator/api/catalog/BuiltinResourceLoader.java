@@ -3,7 +3,7 @@ package kontiki.orchestrator.api.catalog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import kontiki.orchestrator.api.internal.ClassPathText;
+import kontiki.base.files.ClassPathText;
 
 /** Loads the table of built-in resources from the class path resource {@code resources.tsv}. */
 final class BuiltinResourceLoader {

@@ -3,7 +3,7 @@ package kontiki.orchestrator.api.openapi;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.api.internal.ClassPathText;
+import kontiki.base.files.ClassPathText;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.JsonObject;
 

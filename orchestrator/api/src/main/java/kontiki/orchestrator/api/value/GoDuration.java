@@ -1,9 +1,7 @@
 package kontiki.orchestrator.api.value;
 
 import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import kontiki.base.text.GoDurationParser;
 import org.jspecify.annotations.Nullable;
 
 /** Parses and formats Go durations, such as {@code 1h30m0s}, {@code 1.5s} or {@code 100ms}. */
@@ -13,8 +11,6 @@ public final class GoDuration {
   private static final long SECOND = 1000 * MILLI;
   private static final long MINUTE = 60 * SECOND;
   private static final long HOUR = 60 * MINUTE;
-
-  private static final Pattern PART = Pattern.compile("\\G([0-9.]{1,40})(ns|[uµμ]s|ms|s|m|h)");
 
   private GoDuration() {}
 
@@ -52,36 +48,6 @@ public final class GoDuration {
 
   /** Parses a duration into nanoseconds. Returns null if it is invalid or overflows 64 bits. */
   public static @Nullable Long parse(String text) {
-    int at = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
-    if (text.substring(at).equals("0")) {
-      return 0L;
-    }
-    if (at == text.length()) {
-      return null;
-    }
-    BigDecimal sum = BigDecimal.ZERO;
-    for (Matcher part = PART.matcher(text).region(at, text.length());
-        part.find();
-        at = part.end()) {
-      String number = part.group(1);
-      if (number.equals(".") || number.indexOf('.') != number.lastIndexOf('.')) {
-        return null;
-      }
-      sum = sum.add(new BigDecimal(number).multiply(BigDecimal.valueOf(unit(part.group(2)))));
-    }
-    BigInteger whole = (text.startsWith("-") ? sum.negate() : sum).toBigInteger();
-    return at == text.length() && whole.bitLength() < Long.SIZE ? whole.longValueExact() : null;
-  }
-
-  private static long unit(String name) {
-    return switch (name) {
-      case "ns" -> 1;
-
-      case "ms" -> MILLI;
-      case "s" -> SECOND;
-      case "m" -> MINUTE;
-      case "h" -> HOUR;
-      default -> MICRO;
-    };
+    return GoDurationParser.parseNanos(text);
   }
 }

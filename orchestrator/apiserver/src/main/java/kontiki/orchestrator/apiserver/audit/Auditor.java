@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.InstantSource;
 import java.util.List;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Owns the audit policy and backends, and creates each request's audit context. Thread-safe. */

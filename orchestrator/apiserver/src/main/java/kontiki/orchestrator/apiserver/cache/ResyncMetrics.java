@@ -1,8 +1,8 @@
 package kontiki.orchestrator.apiserver.cache;
 
 import java.util.OptionalLong;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.WorkQueueMetrics;
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.WorkQueueMetrics;
 
 /**
  * Measures a controller that syncs all objects of a cache whenever one changes. This is a work

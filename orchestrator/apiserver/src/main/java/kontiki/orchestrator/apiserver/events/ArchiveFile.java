@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import kontiki.pki.ca.internal.files.DurableFiles;
+import kontiki.base.files.DurableFiles;
 
 /**
  * A file of one namespace's events. It is appended to as {@code START.ndjson}, and then replaced by

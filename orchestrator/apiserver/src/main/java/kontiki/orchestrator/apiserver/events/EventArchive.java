@@ -15,8 +15,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import kontiki.base.files.LockFiles;
 import kontiki.orchestrator.logs.LogScope;
-import kontiki.pki.ca.internal.files.LockFiles;
 
 /**
  * The archive's directory, {@code v1/NAMESPACE_UID/}, within its size and age budget. One thread

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
@@ -17,7 +18,6 @@ import kontiki.orchestrator.apiserver.fairness.SeatAllocator.Demand;
 import kontiki.orchestrator.apiserver.fairness.WatchTracker.WorkEstimate;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /**
  * API Priority and Fairness. Limits the number of concurrent requests and queues the rest,

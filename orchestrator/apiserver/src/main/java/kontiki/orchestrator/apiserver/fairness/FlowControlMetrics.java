@@ -1,10 +1,10 @@
 package kontiki.orchestrator.apiserver.fairness;
 
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter.Family;
 import kontiki.orchestrator.apiserver.fairness.FlowControlConfig.Level;
 import kontiki.orchestrator.apiserver.fairness.FlowControlConfig.Route;
 import kontiki.orchestrator.apiserver.fairness.PriorityLevel.Outcome;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /** Renders the flow control metrics under the names that Kubernetes uses. */
 final class FlowControlMetrics {

@@ -2,8 +2,8 @@ package kontiki.orchestrator.apiserver.fairness;
 
 import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
+import kontiki.base.metrics.Histogram;
 import kontiki.orchestrator.apiserver.fairness.PriorityLevel.Outcome;
-import kontiki.pki.transport.internal.metrics.Histogram;
 
 /** Request counters for one flow schema. Thread-safe. */
 final class FlowSchemaCounters {

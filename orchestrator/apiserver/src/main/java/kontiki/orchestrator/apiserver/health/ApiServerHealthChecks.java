@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import kontiki.pki.transport.internal.metrics.HealthCheckMetrics;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
+import kontiki.base.metrics.HealthCheckMetrics;
+import kontiki.base.metrics.MetricsRegistry;
 import org.jspecify.annotations.Nullable;
 
 /** The API server's liveness and readiness checks. Thread-safe once all checks have been added. */

@@ -1,8 +1,8 @@
 package kontiki.orchestrator.apiserver.health;
 
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /**
  * Exports the times that {@code kontiki backup create} records in a ConfigMap, so that every API

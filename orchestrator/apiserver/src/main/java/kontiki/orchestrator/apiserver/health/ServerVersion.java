@@ -1,6 +1,6 @@
 package kontiki.orchestrator.apiserver.health;
 
-import kontiki.orchestrator.api.internal.KubernetesVersion;
+import kontiki.base.KubernetesVersion;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** The {@code /version} response: the Kubernetes API version and the build information. */

@@ -3,14 +3,14 @@ package kontiki.orchestrator.apiserver.http;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import kontiki.base.metrics.HealthCheckMetrics;
+import kontiki.base.metrics.MetricsRegistry;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.health.ApiServerHealthChecks;
 import kontiki.orchestrator.apiserver.health.ServerVersion;
 import kontiki.pki.transport.Headers;
-import kontiki.pki.transport.internal.metrics.HealthCheckMetrics;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
 
 /** Serves non-resource paths: health, version, metrics and discovery. Thread-safe. */
 public final class NonResourceRoutes implements RequestDispatcher.PathRoute {

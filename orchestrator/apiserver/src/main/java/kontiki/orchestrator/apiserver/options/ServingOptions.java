@@ -15,13 +15,13 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import kontiki.base.files.FileErrors;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.ServingTls;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfSignedCertificates;
-import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.transport.TlsParameters;
 import kontiki.pki.transport.internal.tls.KubernetesTlsFlags;
 import org.jspecify.annotations.Nullable;
@@ -234,7 +234,7 @@ public final class ServingOptions {
           InstantSource.system().instant());
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          "--cert-dir: cannot write a certificate: " + PkiFiles.errorMessage(e), e);
+          "--cert-dir: cannot write a certificate: " + FileErrors.message(e), e);
     }
   }
 

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.RestClientMetrics;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -22,8 +24,6 @@ import kontiki.pki.ca.PkiException;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.ServerProof;
 import kontiki.pki.transport.TlsIdentity;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.RestClientMetrics;
 
 /**
  * Calls webhooks: posts a JSON document and reads the JSON response. Connections are reused. As in

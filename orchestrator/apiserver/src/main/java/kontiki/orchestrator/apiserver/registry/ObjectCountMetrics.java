@@ -1,8 +1,8 @@
 package kontiki.orchestrator.apiserver.registry;
 
+import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.metrics.MetricsWriter.Family;
 import kontiki.orchestrator.api.catalog.ResourceType;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
-import kontiki.pki.transport.internal.metrics.MetricsWriter.Family;
 
 /** The number of stored objects of each resource, from the watch caches. Thread-safe. */
 public record ObjectCountMetrics(ResourceRegistry registry) {

@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import kontiki.base.files.FileWatcher;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig.Source;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.ca.internal.files.FileWatcher;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

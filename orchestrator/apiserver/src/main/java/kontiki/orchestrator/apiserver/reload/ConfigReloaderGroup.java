@@ -3,9 +3,9 @@ package kontiki.orchestrator.apiserver.reload;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.apiserver.reload.ConfigFileReloader.ConfigConsumer;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig.Source;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 
 /** The configuration file reloaders of one API server. */
 public final class ConfigReloaderGroup implements AutoCloseable {

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.LabeledMetric;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.LabeledMetric;
+import kontiki.base.metrics.MetricsWriter;
 
 /**
  * Measures the reads and writes of another storage, under Kubernetes' metric names. Watches and

@@ -1,6 +1,6 @@
 package kontiki.orchestrator.cli.bench;
 
-import kontiki.pki.ca.internal.cli.GroupCommand;
+import kontiki.base.cli.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** {@code kontiki ctl bench}: the parent command of the API server benchmarks. */

@@ -9,8 +9,8 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import kontiki.base.metrics.ProcessMetrics;
 import kontiki.orchestrator.cli.bench.ProcessUsage;
-import kontiki.pki.transport.internal.metrics.ProcessMetrics;
 import org.junit.jupiter.api.Test;
 
 class LocalProcessTest {

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.server.raft.PeerMessage;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Downloads a checkpoint from another member in chunks. A chunk whose response is lost is retried,

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.rocks.EngineException;
 import kontiki.kvstore.mvcc.rocks.TableFile;
 import kontiki.kvstore.server.failpoint.Failpoint;
 import kontiki.kvstore.server.failpoint.Failpoints;
 import kontiki.kvstore.server.raft.PeerMessage;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Serves checkpoints to followers that have fallen behind this member's log, at most one per

@@ -3,8 +3,8 @@ package kontiki.kvstore.server.raft.checkpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.MetricsWriter;
 
 /** Times the Raft snapshots that this member takes and receives. Thread-safe. */
 public final class SnapshotMetrics {

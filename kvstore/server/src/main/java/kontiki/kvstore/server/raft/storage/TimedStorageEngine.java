@@ -1,10 +1,10 @@
 package kontiki.kvstore.server.raft.storage;
 
 import java.nio.file.Path;
+import kontiki.base.metrics.Histogram;
 import kontiki.kvstore.mvcc.Engine;
 import kontiki.kvstore.mvcc.EngineView;
 import kontiki.kvstore.mvcc.WriteSet;
-import kontiki.pki.transport.internal.metrics.Histogram;
 
 /** A storage engine wrapper that records the duration of each write. */
 record TimedStorageEngine(Engine engine, Histogram writes) implements Engine {

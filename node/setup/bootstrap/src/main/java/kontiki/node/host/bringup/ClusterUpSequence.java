@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.CertificatePlanner;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
@@ -38,7 +39,6 @@ import kontiki.node.host.outbound.NodeResolvConf;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.SupervisorProcess;
 import kontiki.node.host.teardown.ClusterTeardown;
-import kontiki.node.proxy.program.CommandRunner;
 import kontiki.pki.ca.PkiDirectory;
 
 /**

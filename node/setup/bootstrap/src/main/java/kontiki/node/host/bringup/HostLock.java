@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import kontiki.base.files.LockFiles;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.service.SystemdServiceControl;
-import kontiki.pki.ca.internal.files.LockFiles;
 import org.jspecify.annotations.Nullable;
 
 /**

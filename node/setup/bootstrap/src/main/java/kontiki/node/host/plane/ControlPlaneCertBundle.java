@@ -16,12 +16,12 @@ import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.SetCopy;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * The certificates and keys that an additional control plane needs from the first: the CA, CA key

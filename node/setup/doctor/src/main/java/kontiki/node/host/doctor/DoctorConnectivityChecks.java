@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.doctor.DoctorTestPods.Pod;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 

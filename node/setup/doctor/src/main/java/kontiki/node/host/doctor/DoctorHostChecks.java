@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.doctor.CheckResult.Status;
@@ -18,7 +19,6 @@ import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.host.machine.SystemPackages;
 import kontiki.node.host.machine.SystemdUnit;
 import kontiki.node.host.service.SystemdServiceControl;
-import kontiki.node.proxy.program.CommandRunner;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Pem;
 

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.doctor.CheckResult.Status;
 import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.firewall.HostFirewallAllowRules;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** Finds the rules of the host's firewalls that probably dropped a probe. Immutable. */

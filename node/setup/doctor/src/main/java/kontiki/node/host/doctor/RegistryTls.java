@@ -12,9 +12,9 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import kontiki.base.tls.InsecureTrustManager;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.internal.x509.InsecureTrustManager;
 
 /** Builds TLS contexts that trust the same registry certificates as containerd. */
 final class RegistryTls {

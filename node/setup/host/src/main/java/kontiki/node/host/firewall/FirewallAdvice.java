@@ -13,8 +13,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.proxy.program.CommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpFamily;
 

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.cri.CriException;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -13,7 +14,6 @@ import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.SystemPackages;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
-import kontiki.node.proxy.program.CommandRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

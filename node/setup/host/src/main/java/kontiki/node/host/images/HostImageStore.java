@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import kontiki.base.files.LockFiles;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
@@ -21,7 +22,6 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
-import kontiki.pki.ca.internal.files.LockFiles;
 
 /**
  * Loads, lists and removes the images of all nodes on this host. A load changes no name on any node

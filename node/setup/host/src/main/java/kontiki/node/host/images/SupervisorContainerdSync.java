@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import kontiki.base.files.FileWatcher;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.ClusterProcessFinder;
@@ -19,7 +20,6 @@ import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettingsStore;
 import kontiki.node.host.registry.RegistrySync;
-import kontiki.pki.ca.internal.files.FileWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

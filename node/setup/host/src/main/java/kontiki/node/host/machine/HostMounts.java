@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.kubelet.files.MountTable;
 import kontiki.node.kubelet.files.RawFileNameBytes;
-import kontiki.node.proxy.program.CommandRunner;
 
 /** Lists and detaches this host's mounts, using proc_pid_mountinfo(5). */
 public final class HostMounts {

@@ -3,11 +3,11 @@ package kontiki.node.host.machine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.proxy.ProxyCommand;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.program.CommandRunner;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 

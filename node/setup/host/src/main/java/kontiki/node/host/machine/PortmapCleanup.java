@@ -3,7 +3,7 @@ package kontiki.node.host.machine;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
-import kontiki.node.proxy.program.CommandRunner;
+import kontiki.base.process.CommandRunner;
 
 /**
  * Removes what the CNI portmap plugin leaves in the {@code nat} tables after the last pod with a

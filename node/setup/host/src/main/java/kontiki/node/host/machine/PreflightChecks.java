@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.SampleNftRules;
 import kontiki.node.proxy.network.PodNetwork;
-import kontiki.node.proxy.program.CommandRunner;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**

@@ -2,7 +2,7 @@ package kontiki.node.host.machine;
 
 import java.io.IOException;
 import java.time.Duration;
-import kontiki.node.proxy.program.CommandRunner;
+import kontiki.base.process.CommandRunner;
 
 /**
  * Uses nftables rules to make clients of a local port wait while its server restarts. A client

@@ -3,9 +3,9 @@ package kontiki.node.host.machine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.proxy.program.CommandRunner;
 
 /**
  * The packaged systemd unit, which restarts the node's components at boot. A drop-in binds the unit

@@ -3,8 +3,8 @@ package kontiki.node.host.outbound;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import kontiki.base.files.LockFiles;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
-import kontiki.pki.ca.internal.files.LockFiles;
 
 /**
  * Keeps a running cluster's supervisor from repairing firewall rules and sysctls while a command

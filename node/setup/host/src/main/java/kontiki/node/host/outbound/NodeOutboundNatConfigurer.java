@@ -7,13 +7,13 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.SavedSysctls;
-import kontiki.node.proxy.program.CommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.orchestrator.api.value.IpFamily;
 

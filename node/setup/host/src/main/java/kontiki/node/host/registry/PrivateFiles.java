@@ -7,7 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
-import kontiki.pki.ca.internal.files.DurableFiles;
+import kontiki.base.files.DurableFiles;
 
 /** Reads and writes small files that may contain passwords, so only their owner may read them. */
 public final class PrivateFiles {

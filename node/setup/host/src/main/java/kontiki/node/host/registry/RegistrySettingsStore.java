@@ -5,9 +5,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;
+import kontiki.base.files.LockFiles;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.pki.ca.internal.files.LockFiles;
 
 /**
  * Stores the registry settings on a host: the cluster's settings, changes that are not in the

@@ -6,12 +6,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.machine.SystemdUnit;
-import kontiki.node.proxy.program.CommandRunner;
 
 /**
  * Starts and stops {@code kontiki.service} on behalf of a command that holds the host lock.

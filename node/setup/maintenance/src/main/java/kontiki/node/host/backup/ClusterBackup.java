@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.backup.OwnerOnly;
 import kontiki.kvstore.cli.snapshot.SnapshotDownloader;
@@ -30,7 +31,6 @@ import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.node.host.plane.EtcdMembership;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Reads and writes a cluster backup: one encrypted file with the cluster spec, the CAs with their

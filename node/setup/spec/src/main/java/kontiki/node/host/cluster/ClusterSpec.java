@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * Describes the cluster on this host. It is written to the data directory before anything else, so

@@ -10,12 +10,12 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.files.DurableFiles;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.yaml.Yaml;
-import kontiki.pki.ca.internal.files.DurableFiles;
 
 /**
  * The keys that encrypt Secrets at rest, saved as the API servers' {@code EncryptionConfiguration}.

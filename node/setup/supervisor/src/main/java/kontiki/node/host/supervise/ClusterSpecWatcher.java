@@ -7,10 +7,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import kontiki.base.files.FileWatcher;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.ca.internal.files.FileWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

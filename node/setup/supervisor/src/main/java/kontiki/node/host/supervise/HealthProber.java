@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.base.net.FailureCauses;
 import kontiki.node.cri.CriClient;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.pb.RuntimeCondition;
@@ -19,7 +20,6 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.KubeConfig;
-import kontiki.pki.transport.internal.netty.FailureCauses;
 
 /**
  * Runs health probes. One instance serves one component, on one thread at a time, and keeps its

@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.admission.policy;
 
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.api.cel.TypeChecking;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
@@ -12,7 +13,6 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.StorageException;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

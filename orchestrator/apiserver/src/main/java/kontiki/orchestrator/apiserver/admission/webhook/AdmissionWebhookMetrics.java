@@ -1,9 +1,9 @@
 package kontiki.orchestrator.apiserver.admission.webhook;
 
 import java.util.concurrent.atomic.LongAdder;
-import kontiki.pki.transport.internal.metrics.Histogram;
-import kontiki.pki.transport.internal.metrics.LabeledMetric;
-import kontiki.pki.transport.internal.metrics.MetricsWriter;
+import kontiki.base.metrics.Histogram;
+import kontiki.base.metrics.LabeledMetric;
+import kontiki.base.metrics.MetricsWriter;
 
 /** The calls to admission webhooks, under Kubernetes' metric names. Thread-safe. */
 public final class AdmissionWebhookMetrics {

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
-import kontiki.pki.transport.internal.netty.FailureCauses;
+import kontiki.base.net.FailureCauses;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,7 +5,12 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import kontiki.orchestrator.api.internal.KubernetesVersion;
+import kontiki.base.KubernetesVersion;
+import kontiki.base.metrics.BuildInfoMetrics;
+import kontiki.base.metrics.HealthCheckMetrics;
+import kontiki.base.metrics.JvmProcessMetrics;
+import kontiki.base.metrics.MetricsRegistry;
+import kontiki.base.metrics.RestClientMetrics;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
@@ -13,12 +18,8 @@ import kontiki.orchestrator.client.ElectedProcess;
 import kontiki.orchestrator.client.Health;
 import kontiki.orchestrator.client.MetricsPage;
 import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.HttpHandler;
-import kontiki.pki.transport.internal.metrics.BuildInfoMetrics;
-import kontiki.pki.transport.internal.metrics.HealthCheckMetrics;
-import kontiki.pki.transport.internal.metrics.JvmProcessMetrics;
-import kontiki.pki.transport.internal.metrics.MetricsRegistry;
-import kontiki.pki.transport.internal.metrics.RestClientMetrics;
 
 /**
  * The metrics of one component. Its registry starts with the series that all components export:
@@ -54,10 +55,19 @@ public final class ComponentMetrics {
     }
   }
 
+  /** Responds with a registry's page. The caller must have authorized the request. */
+  public static void respond(MetricsRegistry page, HttpExchange exchange) {
+    byte[] text = page.text().getBytes(StandardCharsets.UTF_8);
+    exchange.respond(200, Headers.of("content-type", MetricsRegistry.CONTENT_TYPE), text);
+  }
+
   /** Returns the handlers of {@code /metrics} and {@code /metrics/slis}, by path. */
   public Map<String, HttpHandler> handlers(Health health) {
     return Map.of(
-        MetricsPage.PATH, registry::respond, HealthCheckMetrics.PATH, health::respondWithMetrics);
+        MetricsPage.PATH,
+        exchange -> respond(registry, exchange),
+        HealthCheckMetrics.PATH,
+        health::respondWithMetrics);
   }
 
   /**

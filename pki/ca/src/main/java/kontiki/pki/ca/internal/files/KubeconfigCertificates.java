@@ -8,6 +8,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.base.files.FileErrors;
+import kontiki.base.files.KubeconfigDocument;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.YamlFiles;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +84,7 @@ public record KubeconfigCertificates(List<Section> sections) {
         return PkiFiles.read(directory.resolve(path)) + "\n";
       } catch (IOException e) {
         throw new PkiException(
-            "cannot read a file referenced by the kubeconfig: " + PkiFiles.errorMessage(e), e);
+            "cannot read a file referenced by the kubeconfig: " + FileErrors.message(e), e);
       }
     }
     return "";

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import kontiki.base.files.FileErrors;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,7 @@ public final class Pkcs12PassphraseOption {
     try {
       return TextFiles.readPassphrase(file).toCharArray();
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
+      throw new UncheckedIOException(FileErrors.message(e), e);
     }
   }
 

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import kontiki.base.files.FileErrors;
+import kontiki.base.files.LockFiles;
 import kontiki.pki.ca.PkiDirectory;
 
 /** Serializes changes to a PKI directory among threads and processes. */
@@ -36,7 +38,7 @@ public final class PkiDirectoryLock {
         return action.run();
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(PkiFiles.errorMessage(e), e);
+      throw new UncheckedIOException(FileErrors.message(e), e);
     } finally {
       threadLock.unlock();
     }

@@ -2,10 +2,8 @@ package kontiki.pki.ca.internal.files;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
@@ -14,6 +12,7 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
+import kontiki.base.files.DurableFiles;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.TextFiles;
@@ -63,15 +62,6 @@ public final class PkiFiles {
 
   public static PrivateKey privateKey(Path file) throws IOException {
     return Pem.privateKey(read(file), file.toString());
-  }
-
-  /** Returns a message for the user. For these two exceptions, the JDK gives only the path. */
-  public static String errorMessage(IOException e) {
-    return switch (e) {
-      case AccessDeniedException denied -> denied.getFile() + ": permission denied";
-      case NoSuchFileException missing -> missing.getFile() + ": no such file or directory";
-      case IOException other -> String.valueOf(other.getMessage());
-    };
   }
 
   private static FileAttribute<Set<PosixFilePermission>> mode(String mode) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import javax.security.auth.x500.X500Principal;
+import kontiki.base.cli.TextColumns;
 import kontiki.pki.ca.CertificateEnds;
 import kontiki.pki.ca.internal.cli.PkiCliFormats;
 import kontiki.pki.ca.internal.inspect.ListedCertificate.Kind;
@@ -43,12 +44,12 @@ public final class CertificateTablePrinter {
         leaves.add(List.of(one.name(), PkiCliFormats.formatTime(notAfter), remaining, issuer, set));
       }
     }
-    List<String> lines = new ArrayList<>(align(leaves));
+    List<String> lines = new ArrayList<>(TextColumns.align(leaves));
     lines.add("");
-    lines.addAll(align(cas));
+    lines.addAll(TextColumns.align(cas));
     if (!others.isEmpty()) {
       lines.add("");
-      lines.addAll(align(hostRows(others, now)));
+      lines.addAll(TextColumns.align(hostRows(others, now)));
     }
     return lines;
   }
@@ -88,25 +89,5 @@ public final class CertificateTablePrinter {
   private static String commonName(X500Principal principal) {
     List<String> names = CertificateSubject.of(principal).commonNames();
     return names.size() == 1 ? names.getFirst() : principal.getName();
-  }
-
-  /** Pads the cells into columns, as kubeadm does. */
-  public static List<String> align(List<List<String>> rows) {
-    int columns = rows.getFirst().size();
-    int[] widths = new int[columns];
-    for (List<String> row : rows) {
-      for (int i = 0; i < columns; i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
-      }
-    }
-    List<String> lines = new ArrayList<>();
-    for (List<String> row : rows) {
-      StringBuilder line = new StringBuilder();
-      for (int i = 0; i < columns; i++) {
-        line.append(row.get(i)).repeat(' ', widths[i] - row.get(i).length() + 3);
-      }
-      lines.add(line.toString().stripTrailing());
-    }
-    return lines;
   }
 }

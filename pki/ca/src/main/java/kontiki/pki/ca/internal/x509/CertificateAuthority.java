@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import kontiki.base.tls.RsaKeys;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import org.bouncycastle.asn1.x500.X500Name;

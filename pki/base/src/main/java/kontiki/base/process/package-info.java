@@ -1,0 +1,5 @@
+/** Runs other programs. */
+@NullMarked
+package kontiki.base.process;
+
+import org.jspecify.annotations.NullMarked;
