@@ -14,7 +14,6 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.authentication.RequestHeaderAuthenticator;
-import kontiki.orchestrator.apiserver.authentication.ServiceAccountKeyFile;
 import kontiki.orchestrator.apiserver.authentication.ServiceAccountTokenIssuer;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
@@ -74,7 +73,7 @@ final class ServerCredentials {
         signing == null ? null : Pem.privateKey(read(signing), signing.toString());
     List<PublicKey> verifying = new ArrayList<>();
     for (Path file : accounts.verifyingKeys()) {
-      verifying.addAll(ServiceAccountKeyFile.publicKeys(read(file), file.toString()));
+      verifying.addAll(Pem.publicKeys(read(file), file.toString()));
     }
     ServerCredentials identities = new ServerCredentials(configuration, signingKey, verifying);
     requireValid(

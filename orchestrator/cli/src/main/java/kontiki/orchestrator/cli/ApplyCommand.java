@@ -3,7 +3,7 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.orchestrator.api.internal.LastAppliedAnnotation;
+import kontiki.orchestrator.api.apply.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ManifestReader;

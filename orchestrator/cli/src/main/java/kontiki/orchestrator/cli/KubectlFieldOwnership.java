@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.LastAppliedAnnotation;
+import kontiki.orchestrator.api.apply.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import kontiki.base.metrics.HealthCheckMetrics;
-import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.pki.transport.HttpExchange;
 
 /**

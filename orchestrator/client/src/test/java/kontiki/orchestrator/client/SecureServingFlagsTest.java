@@ -11,7 +11,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Optional;
-import kontiki.orchestrator.client.internal.metrics.ComponentMetrics;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;

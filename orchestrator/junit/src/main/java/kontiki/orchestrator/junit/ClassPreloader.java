@@ -10,7 +10,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.apiserver.fairness.FlowControlDefaults;
-import kontiki.pki.ca.internal.x509.CertificateAuthority;
+import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.EventLoops;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,7 @@ final class ClassPreloader {
     System.setProperty("io.netty.transport.noNative", "true");
     System.setProperty("io.netty.handler.ssl.noOpenSsl", "true");
     System.setProperty("io.netty.jfr.enabled", "false");
-    inBackground(CertificateAuthority::newKeys);
+    inBackground(SelfSignedCertificates::newKeys);
     inBackground(ClassPreloader::loadTls);
     inBackground(ClassPreloader::loadSchemas);
     // SLF4J prints a warning if another thread logs while it initializes.

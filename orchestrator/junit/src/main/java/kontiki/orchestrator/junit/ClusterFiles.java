@@ -4,15 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import kontiki.base.files.DurableFiles;
-import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.internal.x509.CertificateAuthority;
-import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
+import kontiki.pki.ca.SelfSignedCertificates;
 
 /** The temporary directory of one cluster, with its throwaway certificates and keys. */
 record ClusterFiles(Path root) implements AutoCloseable {
@@ -24,28 +21,15 @@ record ClusterFiles(Path root) implements AutoCloseable {
 
   /** Uses only P-256 keys, because an RSA key would take longer than the rest together. */
   void issueCertificates() throws IOException {
-    Instant now = Instant.now();
-    KeyPair caKeys = CertificateAuthority.newKeys();
-    CertificateAuthority ca = CertificateAuthority.selfSigned("kubernetes", caKeys, now);
-    Files.writeString(caCertificate(), Pem.encode(ca.certificate()));
-    Files.writeString(caKey(), Pem.encode(caKeys.getPrivate()));
-
     List<String> sans = ClusterPlan.of(List.of(), List.of(), List.of()).allApiServerSans();
-    LeafCertificateSpec spec =
-        new LeafCertificateSpec(
-            CertificateSet.API_SERVER,
-            "apiserver",
-            "kube-apiserver",
-            List.of(),
-            LeafCertificateSpec.Use.SERVER,
-            sans);
-    KeyPair servingKeys = CertificateAuthority.newKeys();
-    X509Certificate serving =
-        ca.issue(spec, servingKeys.getPublic(), CertificateAuthority.LEAF_VALIDITY, now);
-    Files.writeString(servingCertificate(), Pem.encode(serving));
-    Files.writeString(servingKey(), Pem.encode(servingKeys.getPrivate()));
+    SelfSignedCertificates.WithCa generated =
+        SelfSignedCertificates.generateWithCa("kubernetes", "kube-apiserver", sans, Instant.now());
+    Files.writeString(caCertificate(), generated.ca().certificates());
+    Files.writeString(caKey(), generated.ca().key());
+    Files.writeString(servingCertificate(), generated.server().certificates());
+    Files.writeString(servingKey(), generated.server().key());
 
-    KeyPair accountKeys = CertificateAuthority.newKeys();
+    KeyPair accountKeys = SelfSignedCertificates.newKeys();
     Files.writeString(serviceAccountKey(), Pem.encode(accountKeys.getPrivate()));
     Files.writeString(serviceAccountPublicKey(), Pem.encode(accountKeys.getPublic()));
   }

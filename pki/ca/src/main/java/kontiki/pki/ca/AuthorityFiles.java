@@ -52,7 +52,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
           Map<String, String> texts = new TreeMap<>();
           for (Map.Entry<String, Path> file : files(directory, set).entrySet()) {
             if (Files.exists(file.getValue())) {
-              texts.put(file.getKey(), PkiFiles.read(file.getValue()));
+              texts.put(file.getKey(), TextFiles.readPem(file.getValue()));
             }
           }
           return new AuthorityFiles(set, texts);
@@ -117,7 +117,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   public static String agreed(PkiDirectory directory, CertificateSet set) {
     Path file = syncedDigestFile(directory, set);
     return PkiDirectoryLock.withLock(
-        directory, () -> Files.exists(file) ? PkiFiles.read(file) : "");
+        directory, () -> Files.exists(file) ? TextFiles.readPem(file) : "");
   }
 
   /** Records that these files are now in sync with the other hosts. */
@@ -212,7 +212,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
     String text = texts.get(name);
     if (text == null) {
       Files.deleteIfExists(file);
-    } else if (!Files.exists(file) || !PkiFiles.read(file).equals(text)) {
+    } else if (!Files.exists(file) || !TextFiles.readPem(file).equals(text)) {
       PkiFiles.createDirectories(file.resolveSibling("."));
       if (PUBLIC.contains(name) || name.equals(NEXT)) {
         PkiFiles.writePublic(file, text);

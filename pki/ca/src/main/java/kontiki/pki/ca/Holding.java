@@ -6,7 +6,6 @@ import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
-import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /**
@@ -22,7 +21,7 @@ public record Holding(List<X509Certificate> chain, PrivateKey key) {
 
   /** Reads both files once. During a renewal, the key may not match the certificate. */
   public static Holding present(Path certificate, Path key) throws IOException {
-    return new Holding(PkiFiles.certificates(certificate), PkiFiles.privateKey(key));
+    return new Holding(Pem.certificates(certificate), Pem.privateKey(key));
   }
 
   /**

@@ -1,6 +1,8 @@
 package kontiki.pki.ca;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import kontiki.pki.ca.internal.x509.KeyCodec;
 import kontiki.pki.ca.internal.x509.PemBlocks;
+import kontiki.pki.ca.internal.x509.PublicKeys;
 
 /**
  * Converts between PEM text (RFC 7468) and certificates and keys. Depends only on the JDK, so a
@@ -66,6 +69,26 @@ public final class Pem {
           throw new PkiException(origin + ": the key is encrypted: decrypt it with `openssl pkey`");
       default -> throw new PkiException(origin + ": unsupported key type " + block.label());
     };
+  }
+
+  /** Reads a file's certificates, like {@link #certificates(String, String)}. */
+  public static List<X509Certificate> certificates(Path file) throws IOException {
+    return certificates(TextFiles.readPem(file), file.toString());
+  }
+
+  /** Reads a file's private key, like {@link #privateKey(String, String)}. */
+  public static PrivateKey privateKey(Path file) throws IOException {
+    return privateKey(TextFiles.readPem(file), file.toString());
+  }
+
+  /**
+   * Returns the public key of each public key, private key and certificate in the text.
+   *
+   * @param origin the source of the text, for error messages
+   * @throws PkiException if there is none, or one is malformed
+   */
+  public static List<PublicKey> publicKeys(String text, String origin) {
+    return PublicKeys.parse(text, origin);
   }
 
   /** Parses the first public key (SubjectPublicKeyInfo) in the text. */

@@ -6,11 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -31,6 +33,7 @@ import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
+import kontiki.pki.ca.internal.x509.PublicKeys;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -119,6 +122,24 @@ public final class PkiDirectory {
 
   public Path root() {
     return root;
+  }
+
+  /**
+   * Makes an existing CA the CA of a set.
+   *
+   * @throws PkiException if it is not a valid CA, the key does not match, or the set has another CA
+   */
+  public void importCa(CertificateSet set, X509Certificate ca, PrivateKey key, Instant now) {
+    new CertificateSetImporter(this, set).importCa(ca, key, now);
+  }
+
+  /** Replaces the key that signs service account tokens, and the keys that verify them. */
+  public void importServiceAccountKeys(PrivateKey signing, Collection<PublicKey> verifying)
+      throws IOException {
+    PkiFiles.writePrivate(serviceAccountKey(), Pem.encode(signing));
+    PkiFiles.writePublic(
+        serviceAccountPublicKey(),
+        verifying.stream().map(Pem::encode).collect(Collectors.joining()));
   }
 
   /** Installs a set's CA bundle without its key, as a host does when it joins a cluster. */
@@ -288,7 +309,7 @@ public final class PkiDirectory {
     }
     try {
       X509Certificate certificate = PkiFiles.certificate(certificateFile);
-      PrivateKey key = PkiFiles.privateKey(keyFile);
+      PrivateKey key = Pem.privateKey(keyFile);
       return new CrlStore(this).revocationTime(leaf.set(), certificate).isPresent()
           ? Optional.of("revoked")
           : CertificateChecks.mismatchReason(certificate, key, leaf, ca, now);
@@ -313,9 +334,8 @@ public final class PkiDirectory {
       PkiFiles.writePrivate(keyFile, Pem.encode(keys.getPrivate()));
       PkiFiles.writePublic(publicFile, Pem.encode(keys.getPublic()));
     } else if (!Files.exists(publicFile)) {
-      PrivateKey key = PkiFiles.privateKey(keyFile);
-      PkiFiles.writePublic(
-          publicFile, Pem.encode(CertificateChecks.publicKeyOf(key, keyFile.toString())));
+      PrivateKey key = Pem.privateKey(keyFile);
+      PkiFiles.writePublic(publicFile, Pem.encode(PublicKeys.derive(key, keyFile.toString())));
     }
     return null;
   }

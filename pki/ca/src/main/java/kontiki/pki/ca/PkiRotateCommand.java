@@ -16,7 +16,6 @@ import kontiki.pki.ca.internal.files.CaRotation.Phase;
 import kontiki.pki.ca.internal.files.CaStore;
 import kontiki.pki.ca.internal.files.CrlStore;
 import kontiki.pki.ca.internal.files.IssuedCertificateStore;
-import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.SubjectIdentity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -135,8 +134,7 @@ final class PkiRotateCommand implements Callable<Integer> {
     for (X509Certificate one :
         new IssuedCertificateStore(directory).unexpired(set, InstantSource.system().instant())) {
       if (Revocations.revoked(crls, one).isEmpty()) {
-        (CertificateChecks.isSignedBy(one, ca) ? reissued : users)
-            .add(SubjectIdentity.of(one).name());
+        (Certificates.isSignedBy(one, ca) ? reissued : users).add(SubjectIdentity.of(one).name());
       }
     }
     users.removeAll(reissued);

@@ -109,7 +109,7 @@ public final class Renewal {
   private boolean isOutdated(CertificateSet set, X509Certificate certificate) throws IOException {
     return new CaStore(directory)
         .signer(set)
-        .filter(signer -> !CertificateChecks.isSignedBy(certificate, signer))
+        .filter(signer -> !Certificates.isSignedBy(certificate, signer))
         .isPresent();
   }
 
@@ -140,7 +140,7 @@ public final class Renewal {
 
   private boolean hasKey(Leaf leaf, X509Certificate certificate) throws IOException {
     Path file = directory.key(leaf.set, leaf.name);
-    return Files.exists(file) && Pem.matches(certificate, PkiFiles.privateKey(file));
+    return Files.exists(file) && Pem.matches(certificate, Pem.privateKey(file));
   }
 
   private Date caExpiry(CertificateSet set) throws IOException {
@@ -198,11 +198,6 @@ public final class Renewal {
     }
     LeafCertificateSpec.Use use = LeafCertificateSpec.use(leaf.set, leaf.name);
     return new LeafCertificateSpec(
-        leaf.set,
-        leaf.name,
-        subject.name(),
-        subject.groups(),
-        use,
-        CertificateChecks.sans(current));
+        leaf.set, leaf.name, subject.name(), subject.groups(), use, Certificates.sans(current));
   }
 }

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
-import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import kontiki.pki.ca.internal.x509.KeyUsages;
 
@@ -37,8 +36,8 @@ public final class RequestSigner {
   public String sign(
       CertificateRequest request, Collection<String> usages, Duration validity, Instant now) {
     try {
-      PrivateKey caKey = PkiFiles.privateKey(key);
-      List<X509Certificate> bundle = PkiFiles.certificates(certificate);
+      PrivateKey caKey = Pem.privateKey(key);
+      List<X509Certificate> bundle = Pem.certificates(certificate);
       // During a CA rotation, the file contains both CAs.
       X509Certificate signer =
           bundle.stream()

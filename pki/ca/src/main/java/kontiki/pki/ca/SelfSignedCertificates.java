@@ -80,6 +80,35 @@ public final class SelfSignedCertificates {
     return generate(set, hosts, CertificateAuthority.LEAF_VALIDITY, now);
   }
 
+  /** A CA, and a server certificate that it signed. Each pair has one certificate. */
+  public record WithCa(Pair ca, Pair server) {}
+
+  /** Generates a CA and a server certificate with these common names, and keeps the CA's key. */
+  public static WithCa generateWithCa(
+      String caName, String serverName, List<String> hosts, Instant now) {
+    KeyPair caKeys = newKeys();
+    KeyPair keys = newKeys();
+    CertificateAuthority ca = CertificateAuthority.selfSigned(caName, caKeys, now);
+    LeafCertificateSpec spec =
+        new LeafCertificateSpec(
+            CertificateSet.API_SERVER,
+            "apiserver",
+            serverName,
+            List.of(),
+            LeafCertificateSpec.Use.SERVER,
+            hosts);
+    X509Certificate leaf =
+        ca.issue(spec, keys.getPublic(), CertificateAuthority.LEAF_VALIDITY, now);
+    return new WithCa(
+        new Pair(Pem.encode(ca.certificate()), Pem.encode(caKeys.getPrivate())),
+        new Pair(Pem.encode(leaf), Pem.encode(keys.getPrivate())));
+  }
+
+  /** Generates a P-256 key pair, faster than the JDK does the first time. */
+  public static KeyPair newKeys() {
+    return CertificateAuthority.newKeys();
+  }
+
   private static Pair generate(
       CertificateSet set, List<String> hosts, Duration validity, Instant now) {
     CertificateAuthority ca =

@@ -53,7 +53,7 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
             for (Path file : files.toList()) {
               String name = setDirectory.relativize(file).toString();
               if (LEAF.matcher(name).matches()) {
-                texts.put(name, PkiFiles.read(file));
+                texts.put(name, TextFiles.readPem(file));
               }
             }
           }

@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import kontiki.pki.ca.CertificateRequest.NameKind;
-import kontiki.pki.ca.internal.x509.CertificateChecks;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,7 +73,7 @@ class KeyRequestTest {
 
     X509Certificate certificate =
         Pem.certificates(Files.readString(own.certificate(SET, "n1")), "it").getFirst();
-    assertThat(CertificateChecks.sans(certificate)).containsExactlyElementsOf(HOSTS);
+    assertThat(Certificates.sans(certificate)).containsExactlyElementsOf(HOSTS);
     assertThat(
             Pem.matches(
                 certificate, Pem.privateKey(Files.readString(own.key(SET, "n1")), "its key")))

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import kontiki.pki.ca.internal.x509.CertificateAuthority;
-import kontiki.pki.ca.internal.x509.CertificateSubject;
 import kontiki.pki.ca.internal.x509.PemBlocks;
 import org.junit.jupiter.api.Test;
 

@@ -92,7 +92,7 @@ class PkiDirectoryTest {
             "store-peer/ca.crt",
             "store-peer/m1.crt",
             "store-peer/m2.crt");
-    assertThat(CertificateChecks.sans(leaf(CertificateSet.API_SERVER, "apiserver")))
+    assertThat(Certificates.sans(leaf(CertificateSet.API_SERVER, "apiserver")))
         .containsExactly(
             "kubernetes",
             "kubernetes.default",
@@ -165,7 +165,7 @@ class PkiDirectoryTest {
     PkiDirectory.create(root, plan("10.200.0.1", "api.example.com"), CLOCK);
     assertThat(changed(before))
         .containsExactly("apiserver/apiserver.crt", "apiserver/apiserver.key");
-    assertThat(CertificateChecks.sans(leaf(CertificateSet.API_SERVER, "apiserver")))
+    assertThat(Certificates.sans(leaf(CertificateSet.API_SERVER, "apiserver")))
         .contains("10.200.0.1", "api.example.com");
     Map<String, String> wide = content();
     PkiDirectory.create(root, plan("10.200.0.1"), CLOCK);
@@ -199,7 +199,7 @@ class PkiDirectoryTest {
     Map<String, String> before = content();
     PkiDirectory.create(root, plan("10.200.0.1"), CLOCK);
     X509Certificate ca = leaf(CertificateSet.NODE, "ca");
-    assertThat(CertificateChecks.isSignedBy(leaf(CertificateSet.NODE, "kn1"), ca)).isTrue();
+    assertThat(Certificates.isSignedBy(leaf(CertificateSet.NODE, "kn1"), ca)).isTrue();
     assertThat(content().get("node/kn1.key")).isNotEqualTo(before.get("node/kn1.key"));
   }
 

@@ -69,7 +69,7 @@ class RenewalTest {
           .isEqualTo(until)
           .isEqualTo(BEGIN.plus(Duration.ofDays(244 + 365)));
       assertThat(now.getSubjectX500Principal()).isEqualTo(before.getSubjectX500Principal());
-      assertThat(CertificateChecks.sans(now)).isEqualTo(CertificateChecks.sans(before));
+      assertThat(Certificates.sans(now)).isEqualTo(Certificates.sans(before));
       assertThat(CertificateChecks.extendedKeyUsages(now))
           .isEqualTo(CertificateChecks.extendedKeyUsages(before));
       assertThat(now.getPublicKey()).isNotEqualTo(before.getPublicKey());

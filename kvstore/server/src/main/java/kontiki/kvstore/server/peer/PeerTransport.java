@@ -2,6 +2,7 @@ package kontiki.kvstore.server.peer;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,6 @@ import kontiki.kvstore.server.failpoint.Failpoints;
 import kontiki.pki.transport.FrameConnection;
 import kontiki.pki.transport.FrameHandler;
 import kontiki.pki.transport.FrameServer;
-import kontiki.pki.transport.internal.netty.SocketAddresses;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -80,9 +80,12 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
 
   @Override
   public synchronized InetSocketAddress getInetSocketAddress() {
-    return listener == null
-        ? SocketAddresses.toInetAddress(network.listen().getFirst())
-        : listener.address();
+    if (listener != null) {
+      return listener.address();
+    }
+    return network.listen().getFirst() instanceof InetSocketAddress address
+        ? address
+        : new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
 
   @Override

@@ -12,19 +12,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
-import java.util.stream.Collectors;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
 import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.apiserver.authentication.ServiceAccountKeyFile;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
 import kontiki.orchestrator.apiserver.options.EncryptionConfigFile;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.ca.internal.files.CertificateSetImporter;
-import kontiki.pki.ca.internal.files.PkiFiles;
-import kontiki.pki.ca.internal.x509.CertificateChecks;
+import kontiki.pki.ca.TextFiles;
 
 /** The CA and the keys that a migrated cluster keeps, checked when they are read. Immutable. */
 final class KubeadmCredentials {
@@ -52,13 +50,13 @@ final class KubeadmCredentials {
               + keyFile
               + ": Kontiki issues its certificates with it, so copy it there");
     }
-    caKey = PkiFiles.privateKey(keyFile);
+    caKey = Pem.privateKey(keyFile);
     if (!Pem.matches(ca, caKey)) {
       throw new IOException(keyFile + " is not the key of " + caFile);
     }
     Path servingFile = apiServer.requiredFile("tls-cert-file");
-    serving = PkiFiles.certificate(servingFile);
-    if (!CertificateChecks.isSignedBy(serving, ca)) {
+    serving = Pem.certificates(servingFile).getFirst();
+    if (!Certificates.isSignedBy(serving, ca)) {
       throw new IOException(
           servingFile
               + " is not signed by "
@@ -66,7 +64,7 @@ final class KubeadmCredentials {
               + ": Kontiki needs one CA for the API server and its clients");
     }
     Path signingFile = apiServer.requiredFile("service-account-signing-key-file");
-    serviceAccountKey = PkiFiles.privateKey(signingFile);
+    serviceAccountKey = Pem.privateKey(signingFile);
     addPublicKeys(signingFile);
     for (String file : apiServer.values("service-account-key-file")) {
       addPublicKeys(apiServer.hostPath(file));
@@ -84,14 +82,14 @@ final class KubeadmCredentials {
   }
 
   private static X509Certificate readCa(Path file) throws IOException {
-    List<X509Certificate> bundle = PkiFiles.certificates(file);
+    List<X509Certificate> bundle = Pem.certificates(file);
     if (bundle.size() > 1) {
       throw new IOException(
           file
               + " has several certificates, and only one CA can be migrated: finish the CA rotation"
               + " or remove the others");
     }
-    Optional<String> error = CertificateChecks.caError(bundle.getFirst(), Instant.now());
+    Optional<String> error = Certificates.caError(bundle.getFirst(), Instant.now());
     if (error.isPresent()) {
       throw new IOException(file + " cannot be used as a CA: it " + error.get());
     }
@@ -99,8 +97,7 @@ final class KubeadmCredentials {
   }
 
   private void addPublicKeys(Path file) throws IOException {
-    serviceAccountPublicKeys.addAll(
-        ServiceAccountKeyFile.publicKeys(PkiFiles.read(file), file.toString()));
+    serviceAccountPublicKeys.addAll(Pem.publicKeys(TextFiles.readPem(file), file.toString()));
   }
 
   private static EncryptionSettings readEncryption(Path file) throws IOException {
@@ -129,7 +126,7 @@ final class KubeadmCredentials {
   }
 
   List<String> apiServerSans() {
-    return CertificateChecks.sans(serving);
+    return Certificates.sans(serving);
   }
 
   /** Reports an error if the object shows that the snapshot is of a cluster with another CA. */
@@ -146,11 +143,9 @@ final class KubeadmCredentials {
 
   /** Writes the CA and keys. The other CAs and all certificates are created at the first start. */
   void writeTo(PkiDirectory pki) throws IOException {
-    new CertificateSetImporter(pki, CertificateSet.API_SERVER).importCa(ca, caKey, Instant.now());
-    PkiFiles.writePrivate(pki.serviceAccountKey(), Pem.encode(serviceAccountKey));
-    PkiFiles.writePublic(
-        pki.serviceAccountPublicKey(),
-        serviceAccountPublicKeys.stream().map(Pem::encode).collect(Collectors.joining()));
-    PkiFiles.writePrivate(SecretEncryptionKeys.path(pki.root()), targetEncryptionFile);
+    pki.importCa(CertificateSet.API_SERVER, ca, caKey, Instant.now());
+    pki.importServiceAccountKeys(serviceAccountKey, serviceAccountPublicKeys);
+    DurableFiles.write(
+        SecretEncryptionKeys.path(pki.root()), targetEncryptionFile, DurableFiles.OWNER_ONLY);
   }
 }

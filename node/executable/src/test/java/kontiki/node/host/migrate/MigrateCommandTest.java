@@ -39,8 +39,8 @@ import kontiki.orchestrator.apiserver.encryption.OfflineEncryption;
 import kontiki.orchestrator.apiserver.options.EncryptionConfigFile;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
+import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.ca.internal.files.PkiFiles;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -186,7 +186,7 @@ class MigrateCommandTest {
     PkiDirectory issued = CertificatePlanner.issue(spec(), InstantSource.system());
     Path kubeletClient =
         issued.certificate(CertificateSet.API_SERVER, PkiDirectory.KUBEADM_KUBELET_CLIENT);
-    assertThat(PkiFiles.certificate(kubeletClient).getSubjectX500Principal())
+    assertThat(Pem.certificates(kubeletClient).getFirst().getSubjectX500Principal())
         .hasToString("CN=kube-apiserver-kubelet-client");
   }
 

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.internal.auth.AccessReviewAuthorizer;
-import kontiki.orchestrator.client.internal.auth.RequestRejectedException;
-import kontiki.orchestrator.client.internal.auth.RequestUser;
-import kontiki.orchestrator.client.internal.auth.TokenReviewAuthenticator;
+import kontiki.orchestrator.client.auth.AccessReviewAuthorizer;
+import kontiki.orchestrator.client.auth.RequestRejectedException;
+import kontiki.orchestrator.client.auth.RequestUser;
+import kontiki.orchestrator.client.auth.TokenReviewAuthenticator;
 
 /**
  * Authenticates and authorizes requests to the kubelet. The API server decides through a

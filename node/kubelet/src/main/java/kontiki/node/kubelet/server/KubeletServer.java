@@ -12,7 +12,7 @@ import kontiki.node.kubelet.stats.StatsHandler;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
 import kontiki.node.kubelet.volume.NodeVolumeRecycler;
 import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.internal.auth.RequestUser;
+import kontiki.orchestrator.client.auth.RequestUser;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
+import kontiki.pki.ca.CertificateSubject;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.ca.internal.x509.CertificateSubject;
 
 /**
  * Authenticates client certificates that the listener has verified. The common name is the user and

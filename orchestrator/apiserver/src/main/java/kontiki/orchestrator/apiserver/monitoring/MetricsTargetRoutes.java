@@ -19,7 +19,7 @@ import kontiki.orchestrator.apiserver.monitoring.ControlPlaneTargets.Target;
 import kontiki.orchestrator.apiserver.monitoring.MetricsRelay.Upstream;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
-import kontiki.pki.ca.internal.x509.CertificateSubject;
+import kontiki.pki.ca.CertificateSubject;
 
 /**
  * Serves {@code /metrics/targets}, the list of all metrics endpoints, and relays {@code

@@ -22,8 +22,8 @@ import kontiki.orchestrator.apiserver.ApiServerConfiguration.ServingTls;
 import kontiki.orchestrator.apiserver.registry.ServiceCidr;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.SelfSignedCertificates;
+import kontiki.pki.transport.KubernetesTlsFlags;
 import kontiki.pki.transport.TlsParameters;
-import kontiki.pki.transport.internal.tls.KubernetesTlsFlags;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

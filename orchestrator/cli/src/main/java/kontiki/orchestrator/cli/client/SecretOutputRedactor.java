@@ -6,7 +6,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
-import kontiki.orchestrator.api.internal.LastAppliedAnnotation;
+import kontiki.orchestrator.api.apply.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;

@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.LastAppliedAnnotation;
+import kontiki.orchestrator.api.apply.LastAppliedAnnotation;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Holding;
+import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.Renewal;
 import kontiki.pki.ca.internal.files.CertificateNames;
@@ -70,7 +71,7 @@ public final class PkiImportCommand implements Callable<Integer> {
     Optional<Renewal.Leaf> leaf = CertificateNames.parseLeaf(target);
     if (set.isPresent() && caFile != null && certificate == null) {
       X509Certificate ca = PkiFiles.certificate(caFile);
-      PrivateKey caKey = key == null ? null : PkiFiles.privateKey(key);
+      PrivateKey caKey = key == null ? null : Pem.privateKey(key);
       new CertificateSetImporter(PkiDirectory.empty(dirOption.path()), set.get())
           .importCa(ca, caKey, now);
       out.println(

@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.internal.files.CaStore;
 import kontiki.pki.ca.internal.files.IssuedCertificateStore;
 import kontiki.pki.ca.internal.files.PkiDirectoryLock;
@@ -126,7 +127,7 @@ public final class PkiIssueCommand implements Callable<Integer> {
       issued = issue(directory, leaf, keys.getPublic(), now);
       PkiFiles.writePrivate(keyFile, CertificateAuthority.encode(keys));
     } else {
-      issued = issue(directory, leaf, ParsedCsr.parse(PkiFiles.read(csrFile)).key(), now);
+      issued = issue(directory, leaf, ParsedCsr.parse(TextFiles.readPem(csrFile)).key(), now);
     }
     PkiFiles.writePublic(certificateFile, Pem.encode(issued));
     PrintWriter stdout = spec.commandLine().getOut();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Renewal;
@@ -22,7 +23,6 @@ import kontiki.pki.ca.internal.files.CrlStore;
 import kontiki.pki.ca.internal.files.IssuedCertificateStore;
 import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.inspect.TrustedCaSets;
-import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.SubjectIdentity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -138,7 +138,7 @@ public final class PkiRevokeCommand implements Callable<Integer> {
               .forEach(issued -> targets.add(Target.of(set, issued)));
     } else {
       X509Certificate certificate = PkiFiles.certificate(Path.of(argument));
-      if (CertificateChecks.isCa(certificate)) {
+      if (Certificates.isCa(certificate)) {
         throw new PkiException(
             argument + ": is a CA and cannot be revoked: remove it from the trust bundles instead");
       }

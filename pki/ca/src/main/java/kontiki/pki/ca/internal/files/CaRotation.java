@@ -11,13 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Renewal;
 import kontiki.pki.ca.Revocations;
+import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.internal.x509.CertificateAuthority;
-import kontiki.pki.ca.internal.x509.CertificateChecks;
 
 /**
  * Rotates the CA of a set while it is in use, in three phases: trust both CAs, reissue all
@@ -76,7 +77,7 @@ public final class CaRotation {
 
   /** Returns whether the set's signing key is the new CA's. */
   private boolean isNewKeyActive() throws IOException {
-    return Pem.matches(newCa(), PkiFiles.privateKey(directory.authorityKey(set)));
+    return Pem.matches(newCa(), Pem.privateKey(directory.authorityKey(set)));
   }
 
   /**
@@ -155,7 +156,7 @@ public final class CaRotation {
 
   private void activateNewKey() throws IOException {
     if (!isNewKeyActive()) {
-      PkiFiles.writePrivate(directory.authorityKey(set), PkiFiles.read(stagedKey));
+      PkiFiles.writePrivate(directory.authorityKey(set), TextFiles.readPem(stagedKey));
     }
   }
 
@@ -182,7 +183,7 @@ public final class CaRotation {
     List<Renewal.Leaf> outdated = new ArrayList<>();
     for (Renewal.Leaf leaf : new Renewal(directory, clock).all()) {
       Path file = directory.certificate(leaf.set(), leaf.name());
-      if (leaf.set() == set && !CertificateChecks.isSignedBy(PkiFiles.certificate(file), ca)) {
+      if (leaf.set() == set && !Certificates.isSignedBy(PkiFiles.certificate(file), ca)) {
         outdated.add(leaf);
       }
     }

@@ -49,7 +49,7 @@ public final class CaStore {
 
   /** Returns all certificates in the set's CA bundle. */
   public List<X509Certificate> bundle(CertificateSet set) throws IOException {
-    return PkiFiles.certificates(directory.authority(set));
+    return Pem.certificates(directory.authority(set));
   }
 
   /**
@@ -65,7 +65,7 @@ public final class CaStore {
     if (!Files.exists(keyFile)) {
       return Optional.of(bundle.getFirst());
     }
-    PrivateKey key = PkiFiles.privateKey(keyFile);
+    PrivateKey key = Pem.privateKey(keyFile);
     return bundle.stream().filter(candidate -> Pem.matches(candidate, key)).findFirst();
   }
 
@@ -82,7 +82,7 @@ public final class CaStore {
     if (!Files.exists(keyFile)) {
       throw new PkiException(keyFile + ": " + missingKeyReason(set, certificateFile));
     }
-    PrivateKey key = PkiFiles.privateKey(keyFile);
+    PrivateKey key = Pem.privateKey(keyFile);
     X509Certificate certificate =
         bundle(set).stream()
             .filter(candidate -> Pem.matches(candidate, key))

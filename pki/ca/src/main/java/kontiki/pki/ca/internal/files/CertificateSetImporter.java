@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
@@ -40,7 +41,7 @@ public final class CertificateSetImporter {
    */
   public void importCa(X509Certificate ca, @Nullable PrivateKey key, Instant now) {
     String subject = ca.getSubjectX500Principal().getName();
-    CertificateChecks.caError(ca, now)
+    Certificates.caError(ca, now)
         .ifPresent(reason -> reject(subject + " cannot be used as a CA: it " + reason));
     if (key != null && !Pem.matches(ca, key)) {
       reject("the key does not match " + subject);
@@ -166,7 +167,7 @@ public final class CertificateSetImporter {
     if (!Files.exists(certificate) || !Files.exists(key)) {
       return Optional.of("missing");
     }
-    return validationError(leaf, PkiFiles.certificates(certificate), PkiFiles.privateKey(key), now);
+    return validationError(leaf, Pem.certificates(certificate), Pem.privateKey(key), now);
   }
 
   private void reject(String reason) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import kontiki.base.files.FileErrors;
 import kontiki.base.files.KubeconfigDocument;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.YamlFiles;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +82,7 @@ public record KubeconfigCertificates(List<Section> sections) {
     }
     if (from.get(field) instanceof String path && !path.isEmpty()) {
       try {
-        return PkiFiles.read(directory.resolve(path)) + "\n";
+        return TextFiles.readPem(directory.resolve(path)) + "\n";
       } catch (IOException e) {
         throw new PkiException(
             "cannot read a file referenced by the kubeconfig: " + FileErrors.message(e), e);

@@ -12,9 +12,9 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Holding;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.ca.internal.x509.CertificateChecks;
 import org.bouncycastle.asn1.pkcs.Pfx;
 
 /** Reads and writes PKCS #12 (RFC 7292), the key store format of browsers and Java. Stateless. */
@@ -68,7 +68,7 @@ public final class Pkcs12Codec {
   public static byte[] write(Holding certAndKey, List<X509Certificate> cas, char[] passphrase) {
     List<X509Certificate> chain = new ArrayList<>(certAndKey.chain());
     cas.stream()
-        .filter(one -> CertificateChecks.isSignedBy(chain.getLast(), one) && !chain.contains(one))
+        .filter(one -> Certificates.isSignedBy(chain.getLast(), one) && !chain.contains(one))
         .findFirst()
         .ifPresent(chain::add);
     try {

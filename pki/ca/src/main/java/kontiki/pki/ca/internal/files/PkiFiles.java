@@ -8,14 +8,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.Set;
 import kontiki.base.files.DurableFiles;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.ca.TextFiles;
 
 /** Reads PEM files, and writes them durably with the right permissions. Stateless. */
 public final class PkiFiles {
@@ -47,21 +44,9 @@ public final class PkiFiles {
     DurableFiles.write(file, text.getBytes(StandardCharsets.US_ASCII), PUBLIC_FILE.value());
   }
 
-  public static String read(Path file) throws IOException {
-    return TextFiles.readPem(file);
-  }
-
-  public static List<X509Certificate> certificates(Path file) throws IOException {
-    return Pem.certificates(read(file), file.toString());
-  }
-
   /** Returns the first certificate in the file. */
   public static X509Certificate certificate(Path file) throws IOException {
-    return certificates(file).getFirst();
-  }
-
-  public static PrivateKey privateKey(Path file) throws IOException {
-    return Pem.privateKey(read(file), file.toString());
+    return Pem.certificates(file).getFirst();
   }
 
   private static FileAttribute<Set<PosixFilePermission>> mode(String mode) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.KeyPin;
 import kontiki.pki.ca.internal.cli.PkiCliFormats;
 import kontiki.pki.ca.internal.x509.CertificateChecks;
@@ -49,7 +50,7 @@ public final class CertificateDescriber {
                     PkiCliFormats.formatTime(until),
                     CertificateTablePrinter.formatResidualTime(Duration.between(now, until)))));
     lines.add(formatField("usage", describeUsage(certificate)));
-    List<String> names = CertificateChecks.sans(certificate);
+    List<String> names = Certificates.sans(certificate);
     if (!names.isEmpty()) {
       lines.add(formatField("SANs", String.join(", ", names)));
     }
@@ -59,7 +60,7 @@ public final class CertificateDescriber {
     lines.add(formatField("serial", certificate.getSerialNumber().toString(16)));
     Optional<CertificateSet> set = sets.signerOf(certificate);
     if (set.isPresent()) {
-      String note = CertificateChecks.isCa(certificate) ? " (this is its CA)" : "";
+      String note = Certificates.isCa(certificate) ? " (this is its CA)" : "";
       lines.add(formatField("set", set.get().directory() + note));
     } else if (!sets.sets().isEmpty()) {
       lines.add(formatField("set", "none: not signed by a CA of this cluster"));
@@ -75,8 +76,7 @@ public final class CertificateDescriber {
   public List<String> warnings(X509Certificate certificate) {
     List<String> warnings = new ArrayList<>();
     Instant until = certificate.getNotAfter().toInstant();
-    CertificateChecks.validityError(certificate, now)
-        .ifPresent(reason -> warnings.add("it " + reason));
+    Certificates.validityError(certificate, now).ifPresent(reason -> warnings.add("it " + reason));
     // Do not warn about a short-lived certificate until it is due for renewal.
     boolean isDue = !now.isBefore(CertificateChecks.renewalTime(certificate));
     if (isDue && until.isAfter(now) && until.isBefore(now.plus(EXPIRY_WARNING_PERIOD))) {
@@ -93,7 +93,7 @@ public final class CertificateDescriber {
         && rsa.getModulus().bitLength() < MIN_RSA_BITS) {
       warnings.add("its key is too short: " + rsa.getModulus().bitLength() + " bits");
     }
-    if (!CertificateChecks.isCa(certificate)) {
+    if (!Certificates.isCa(certificate)) {
       addLeafWarnings(certificate, warnings);
     }
     return warnings;
@@ -105,7 +105,7 @@ public final class CertificateDescriber {
       warnings.add("it is self-signed: only peers that have this exact certificate can trust it");
     }
     if (purposes.contains(CertificateChecks.SERVER_AUTH)
-        && CertificateChecks.sans(certificate).isEmpty()) {
+        && Certificates.sans(certificate).isEmpty()) {
       warnings.add("it is a server certificate without SANs: clients will reject it");
     }
     if (!purposes.isEmpty()
@@ -119,7 +119,7 @@ public final class CertificateDescriber {
   }
 
   private static String describeUsage(X509Certificate certificate) {
-    if (CertificateChecks.isCa(certificate)) {
+    if (Certificates.isCa(certificate)) {
       return "certificate signing (CA)";
     }
     Set<String> purposes = CertificateChecks.extendedKeyUsages(certificate);
@@ -145,6 +145,6 @@ public final class CertificateDescriber {
   }
 
   static boolean isSelfSigned(X509Certificate certificate) {
-    return CertificateChecks.isSignedBy(certificate, certificate);
+    return Certificates.isSignedBy(certificate, certificate);
   }
 }

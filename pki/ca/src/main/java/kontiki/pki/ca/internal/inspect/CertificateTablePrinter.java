@@ -9,9 +9,9 @@ import java.util.SortedMap;
 import javax.security.auth.x500.X500Principal;
 import kontiki.base.cli.TextColumns;
 import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CertificateSubject;
 import kontiki.pki.ca.internal.cli.PkiCliFormats;
 import kontiki.pki.ca.internal.inspect.ListedCertificate.Kind;
-import kontiki.pki.ca.internal.x509.CertificateSubject;
 
 /** Formats certificates with the columns of {@code kubeadm certs check-expiration}. Stateless. */
 public final class CertificateTablePrinter {

@@ -11,10 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import kontiki.pki.ca.CertificateRequest.NameKind;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.ca.internal.cli.PkiCliFormats;
-import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.ParsedCsr;
 import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
@@ -63,8 +63,8 @@ public final class InspectionReport {
       describer.warnings(certificate).forEach(this::warn);
       boolean last = i + 1 == chain.size();
       if (!last
-          && !CertificateChecks.isCa(certificate)
-          && !CertificateChecks.isSignedBy(certificate, chain.get(i + 1))) {
+          && !Certificates.isCa(certificate)
+          && !Certificates.isSignedBy(certificate, chain.get(i + 1))) {
         warn("it is not signed by the next certificate: a server must send its chain in order");
       }
     }

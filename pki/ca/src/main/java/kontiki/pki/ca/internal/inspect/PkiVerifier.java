@@ -18,12 +18,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
+import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.internal.files.CrlStore;
-import kontiki.pki.ca.internal.files.PkiFiles;
 import kontiki.pki.ca.internal.x509.CertificateChecks;
 import kontiki.pki.ca.internal.x509.LeafCertificateSpec;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +125,7 @@ public final class PkiVerifier {
     Path file = directory.authority(set);
     List<X509Certificate> bundle = readCertificates(file);
     for (X509Certificate ca : bundle) {
-      if (!CertificateChecks.isCa(ca)) {
+      if (!Certificates.isCa(ca)) {
         problems.add(file + ": is not a CA: it is not allowed to sign certificates");
       }
       checkValidity(file, ca);
@@ -175,7 +176,7 @@ public final class PkiVerifier {
         .equals(CertificateChecks.extendedKeyUsages(use))) {
       problems.add(file + ": its extended key usage is not that of a " + use.text());
     }
-    if (use.server && CertificateChecks.sans(leaf).isEmpty()) {
+    if (use.server && Certificates.sans(leaf).isEmpty()) {
       problems.add(file + ": has no subject alternative name: clients will reject it");
     }
   }
@@ -188,7 +189,7 @@ public final class PkiVerifier {
   }
 
   private void checkValidity(Path file, X509Certificate certificate) {
-    CertificateChecks.validityError(certificate, now)
+    Certificates.validityError(certificate, now)
         .ifPresent(reason -> problems.add(file + ": " + reason));
   }
 
@@ -199,7 +200,7 @@ public final class PkiVerifier {
       problems.add(publicFile + ": is missing");
     } else if (key != null) {
       try {
-        PublicKey publicKey = Pem.publicKey(PkiFiles.read(publicFile), publicFile.toString());
+        PublicKey publicKey = Pem.publicKey(TextFiles.readPem(publicFile), publicFile.toString());
         if (!Pem.matches(publicKey, key)) {
           problems.add(publicFile + ": does not match " + directory.serviceAccountKey());
         }
@@ -215,7 +216,7 @@ public final class PkiVerifier {
       return List.of();
     }
     try {
-      return PkiFiles.certificates(file);
+      return Pem.certificates(file);
     } catch (PkiException e) {
       problems.add(e.getMessage());
       return List.of();
@@ -237,7 +238,7 @@ public final class PkiVerifier {
               + "): chmod 600 it");
     }
     try {
-      return PkiFiles.privateKey(file);
+      return Pem.privateKey(file);
     } catch (PkiException e) {
       problems.add(e.getMessage());
       return null;

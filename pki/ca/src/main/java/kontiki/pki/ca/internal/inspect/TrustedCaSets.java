@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.Revocations;
 import kontiki.pki.ca.internal.files.CaStore;
@@ -40,8 +41,7 @@ public record TrustedCaSets(Map<CertificateSet, CaBundle> sets) {
   public Optional<CertificateSet> signerOf(X509Certificate certificate) {
     return sets.entrySet().stream()
         .filter(one ->
-            one.getValue().cas.stream()
-                .anyMatch(ca -> CertificateChecks.isSignedBy(certificate, ca)))
+            one.getValue().cas.stream().anyMatch(ca -> Certificates.isSignedBy(certificate, ca)))
         .map(Map.Entry::getKey)
         .findFirst();
   }
@@ -75,6 +75,6 @@ public record TrustedCaSets(Map<CertificateSet, CaBundle> sets) {
         return Optional.of("it was revoked on " + revoked.get());
       }
     }
-    return CertificateChecks.validityError(leaf, now).map(reason -> "it " + reason);
+    return Certificates.validityError(leaf, now).map(reason -> "it " + reason);
   }
 }

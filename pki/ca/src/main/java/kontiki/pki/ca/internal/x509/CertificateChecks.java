@@ -1,9 +1,7 @@
 package kontiki.pki.ca.internal.x509;
 
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.PublicKey;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateFactory;
@@ -11,11 +9,8 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAPrivateCrtKey;
-import java.security.spec.RSAPublicKeySpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Date;
 import java.util.HashSet;
@@ -23,29 +18,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import kontiki.pki.ca.Certificates;
 import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.PkiException;
 
 /** Side-effect-free checks of certificates, chains and keys. Stateless and thread-safe. */
 public final class CertificateChecks {
   public static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
   public static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 
-  private static final int KEY_CERT_SIGN = 5;
-
   private CertificateChecks() {}
-
-  public static boolean isSignedBy(X509Certificate certificate, X509Certificate ca) {
-    if (!certificate.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) {
-      return false;
-    }
-    try {
-      certificate.verify(ca.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException e) {
-      return false;
-    }
-  }
 
   /** Returns why a leaf certificate no longer matches its spec; empty if it matches. */
   public static Optional<String> mismatchReason(
@@ -54,7 +35,7 @@ public final class CertificateChecks {
       LeafCertificateSpec leaf,
       X509Certificate ca,
       Instant now) {
-    if (!isSignedBy(certificate, ca)) {
+    if (!Certificates.isSignedBy(certificate, ca)) {
       return Optional.of("not signed by the current CA");
     }
     return SubjectIdentity.of(certificate).hasExtraAttributes()
@@ -78,7 +59,7 @@ public final class CertificateChecks {
       return Optional.of("wrong subject");
     }
     Set<String> missing = canonical(leaf.sans());
-    missing.removeAll(canonical(sans(certificate)));
+    missing.removeAll(canonical(Certificates.sans(certificate)));
     return missing.isEmpty() ? Optional.empty() : Optional.of("missing SANs " + missing);
   }
 
@@ -105,47 +86,6 @@ public final class CertificateChecks {
     }
   }
 
-  /** Returns why a certificate cannot be used as a CA; empty if it can. */
-  public static Optional<String> caError(X509Certificate certificate, Instant now) {
-    return isCa(certificate)
-        ? validityError(certificate, now)
-        : Optional.of("is not allowed to sign certificates");
-  }
-
-  /** Returns why a certificate is outside its validity period; empty if it is valid now. */
-  public static Optional<String> validityError(X509Certificate certificate, Instant now) {
-    Instant notAfter = certificate.getNotAfter().toInstant();
-    Instant notBefore = certificate.getNotBefore().toInstant();
-    if (notAfter.isBefore(now)) {
-      return Optional.of("expired on " + notAfter);
-    }
-    return notBefore.isAfter(now)
-        ? Optional.of("is not valid before " + notBefore + ": check this host's clock")
-        : Optional.empty();
-  }
-
-  /** Returns whether the certificate may sign other certificates. */
-  public static boolean isCa(X509Certificate certificate) {
-    boolean[] usage = certificate.getKeyUsage();
-    return certificate.getBasicConstraints() >= 0 && (usage == null || usage[KEY_CERT_SIGN]);
-  }
-
-  /** Returns the DNS names and IP addresses in the certificate's SANs. */
-  public static List<String> sans(X509Certificate certificate) {
-    List<String> names = new ArrayList<>();
-    try {
-      Collection<List<?>> all = certificate.getSubjectAlternativeNames();
-      for (List<?> name : all == null ? List.<List<?>>of() : all) {
-        if (name.get(1) instanceof String text) {
-          names.add(text);
-        }
-      }
-    } catch (CertificateParsingException e) {
-      return List.of();
-    }
-    return names;
-  }
-
   public static Set<String> extendedKeyUsages(X509Certificate certificate) {
     try {
       List<String> purposes = certificate.getExtendedKeyUsage();
@@ -164,21 +104,6 @@ public final class CertificateChecks {
       purposes.add(CLIENT_AUTH);
     }
     return purposes;
-  }
-
-  /** Derives an RSA key's public key. An EC key's is available only from the certificate. */
-  public static PublicKey publicKeyOf(PrivateKey key, String origin) {
-    if (key instanceof RSAPrivateCrtKey rsa) {
-      try {
-        return KeyFactory.getInstance("RSA")
-            .generatePublic(new RSAPublicKeySpec(rsa.getModulus(), rsa.getPublicExponent()));
-      } catch (GeneralSecurityException e) {
-        throw new PkiException(origin + ": cannot derive the public key", e);
-      }
-    }
-    throw new PkiException(
-        origin
-            + ": is not an RSA key: write the public key next to it with `openssl pkey -pubout`");
   }
 
   private static Set<String> canonical(List<String> sans) {

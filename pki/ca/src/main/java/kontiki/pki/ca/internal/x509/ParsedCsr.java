@@ -12,6 +12,7 @@ import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import kontiki.pki.ca.CertificateRequest;
 import kontiki.pki.ca.CertificateRequest.NameKind;
+import kontiki.pki.ca.CertificateSubject;
 import kontiki.pki.ca.PkiException;
 import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.x500.X500Name;

@@ -2,6 +2,7 @@ package kontiki.pki.ca.internal.x509;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
+import kontiki.pki.ca.CertificateSubject;
 
 /**
  * The user and groups of a certificate, as the cluster's servers read them.

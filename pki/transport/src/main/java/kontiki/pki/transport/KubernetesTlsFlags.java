@@ -1,8 +1,7 @@
-package kontiki.pki.transport.internal.tls;
+package kontiki.pki.transport;
 
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.pki.transport.TlsParameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,4 +1,4 @@
-package kontiki.pki.ca.internal.x509;
+package kontiki.pki.ca;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
-import kontiki.pki.ca.PkiException;
 
 /**
  * The subject of a certificate or CSR. This is the only subject parser, so that the component that

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client.internal.auth;
+package kontiki.orchestrator.client.auth;
 
 /** Rejects a request with an HTTP status. The message becomes the response body. */
 public final class RequestRejectedException extends RuntimeException {

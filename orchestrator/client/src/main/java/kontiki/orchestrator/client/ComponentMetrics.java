@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client.internal.metrics;
+package kontiki.orchestrator.client;
 
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -11,12 +11,6 @@ import kontiki.base.metrics.HealthCheckMetrics;
 import kontiki.base.metrics.JvmProcessMetrics;
 import kontiki.base.metrics.MetricsRegistry;
 import kontiki.base.metrics.RestClientMetrics;
-import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.ApiRequest;
-import kontiki.orchestrator.client.ApiTransport;
-import kontiki.orchestrator.client.ElectedProcess;
-import kontiki.orchestrator.client.Health;
-import kontiki.orchestrator.client.MetricsPage;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.HttpHandler;

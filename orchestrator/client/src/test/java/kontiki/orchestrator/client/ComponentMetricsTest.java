@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client.internal.metrics;
+package kontiki.orchestrator.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,14 +13,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.ApiRequest;
-import kontiki.orchestrator.client.ApiTransport;
-import kontiki.orchestrator.client.ElectedProcess;
-import kontiki.orchestrator.client.InformerSet;
-import kontiki.orchestrator.client.LeaderElector;
-import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,9 @@
-package kontiki.pki.ca.internal.x509;
+package kontiki.pki.ca;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import javax.security.auth.x500.X500Principal;
-import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.PkiException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,10 +1,10 @@
-package kontiki.orchestrator.client.internal.auth;
+package kontiki.orchestrator.client.auth;
 
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import kontiki.pki.ca.internal.x509.CertificateSubject;
+import kontiki.pki.ca.CertificateSubject;
 
 /**
  * The authenticated user of a request.

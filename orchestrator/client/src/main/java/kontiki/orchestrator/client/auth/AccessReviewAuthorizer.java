@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client.internal.auth;
+package kontiki.orchestrator.client.auth;
 
 import java.time.Duration;
 import java.time.Instant;

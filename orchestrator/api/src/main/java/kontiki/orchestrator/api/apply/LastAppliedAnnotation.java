@@ -1,4 +1,4 @@
-package kontiki.orchestrator.api.internal;
+package kontiki.orchestrator.api.apply;
 
 import java.nio.charset.StandardCharsets;
 import kontiki.orchestrator.api.schema.Canonical;

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.client.internal.auth;
+package kontiki.orchestrator.client.auth;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package kontiki.orchestrator.apiserver.authentication;
+package kontiki.pki.ca.internal.x509;
 
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -14,21 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.ca.internal.x509.PemBlocks;
 import org.bouncycastle.jcajce.provider.asymmetric.util.EC5Util;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
-/** Parses a {@code --service-account-key-file}. Stateless. */
-public final class ServiceAccountKeyFile {
-  private ServiceAccountKeyFile() {}
+/** Extracts public keys. Stateless. */
+public final class PublicKeys {
+  private PublicKeys() {}
 
-  /**
-   * Returns the public key of each public key, private key and certificate in the PEM text.
-   *
-   * @param origin the source of the text, for error messages
-   * @throws PkiException if there is none, or one is malformed
-   */
-  public static List<PublicKey> publicKeys(String text, String origin) {
+  /** Implements {@link Pem#publicKeys}. */
+  public static List<PublicKey> parse(String text, String origin) {
     List<PublicKey> keys = new ArrayList<>();
     for (PemBlocks.Block block : PemBlocks.blocks(text, origin)) {
       String pem = PemBlocks.encode(block.label(), block.der());
@@ -46,7 +40,8 @@ public final class ServiceAccountKeyFile {
     return keys.stream().distinct().toList();
   }
 
-  private static PublicKey derive(PrivateKey key, String origin) {
+  /** Derives the public key of an RSA or ECDSA key. */
+  public static PublicKey derive(PrivateKey key, String origin) {
     try {
       KeySpec spec =
           switch (key) {
