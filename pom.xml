@@ -12,6 +12,7 @@
     <module>pki</module>
     <module>kvstore</module>
     <module>orchestrator</module>
+    <module>tests/bench</module>
     <module>tests/chaos</module>
     <module>node</module>
   </modules>
@@ -91,6 +92,7 @@
       <dependency><groupId>kontiki</groupId><artifactId>node-maintenance</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-doctor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-host</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>chaos</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>

@@ -9,7 +9,6 @@
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
-    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
@@ -28,6 +27,15 @@
         <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId><scope>test</scope></dependency>
         <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -30,7 +30,9 @@
     <dependency><groupId>kontiki</groupId><artifactId>node-bootstrap</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-maintenance</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-doctor</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>chaos</artifactId></dependency>
+    <!-- Loaded by name, and not on the class path of the servers. -->
+    <dependency><groupId>kontiki</groupId><artifactId>bench</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>chaos</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

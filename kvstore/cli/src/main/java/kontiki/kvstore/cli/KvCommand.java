@@ -10,12 +10,11 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
+import kontiki.base.cli.OptionalCommand;
 import kontiki.kvstore.cli.auth.AuthCommand;
 import kontiki.kvstore.cli.auth.RoleCommand;
 import kontiki.kvstore.cli.auth.UserCommand;
 import kontiki.kvstore.cli.backup.BackupCommand;
-import kontiki.kvstore.cli.bench.CheckCommand;
-import kontiki.kvstore.cli.bench.KvBenchCommand;
 import kontiki.kvstore.cli.cluster.AlarmCommand;
 import kontiki.kvstore.cli.cluster.DefragCommand;
 import kontiki.kvstore.cli.cluster.DowngradeCommand;
@@ -41,6 +40,10 @@ public final class KvCommand implements Runnable {
 
   /** A help entry and a factory that returns a command spec or an annotated object. */
   private record Subcommand(String name, String description, Supplier<Object> command) {
+    static Subcommand optional(String name, String description, String className) {
+      return new Subcommand(name, description, () -> OptionalCommand.load(className, description));
+    }
+
     CommandLine commandLine() {
       return new CommandLine(command.get());
     }
@@ -114,12 +117,14 @@ public final class KvCommand implements Runnable {
               "make-mirror",
               "Mirror keys and their changes to another cluster.",
               MakeMirrorCommand::new),
-          new Subcommand(
-              "check", "Check the performance and memory usage of a cluster.", CheckCommand::new),
-          new Subcommand(
+          Subcommand.optional(
+              "check",
+              "Check the performance and memory usage of a cluster.",
+              "kontiki.bench.kv.CheckCommand"),
+          Subcommand.optional(
               "bench",
               "Benchmark an etcd-compatible server, or compare two.",
-              KvBenchCommand::new));
+              "kontiki.bench.kv.KvBenchCommand"));
 
   private final CommandSpecBuilder words =
       new CommandSpecBuilder(

@@ -107,7 +107,7 @@ class AuthComparisonTest {
     assumeTrue(EtcdProcess.isInstalled(), "etcd and etcdctl are not installed");
     try (EtcdProcess etcd = EtcdProcess.start(directory)) {
       var theirs = transcript((input, words) -> etcdctl(etcd, input, words));
-      var ours = transcript((input, words) -> EtcdctlComparisonTest.kv(etcd, input, words));
+      var ours = transcript((input, words) -> etcd.kv(input, words));
       assertThat(ours).containsExactlyElementsOf(theirs);
     }
   }
@@ -117,27 +117,25 @@ class AuthComparisonTest {
     assumeTrue(EtcdProcess.isInstalled(), "etcd and etcdctl are not installed");
     try (EtcdProcess etcd = EtcdProcess.start(directory)) {
       for (String command : List.of("user add root:toor", "user add ann", "auth enable")) {
-        var result = EtcdctlComparisonTest.kv(etcd, "s3cret word\n", List.of(command.split(" ")));
+        var result = etcd.kv("s3cret word\n", List.of(command.split(" ")));
         assertThat(result.code()).as(result.err()).isZero();
       }
       var put = List.of("put", "key", "--user", "root");
-      assertThat(EtcdctlComparisonTest.kv(etcd, "toor\nvalue", put).out()).isEqualTo("OK\n");
-      assertThat(EtcdctlComparisonTest.kv(etcd, "", List.of("get", "key")).out())
-          .isEqualTo("key\nvalue\n");
+      assertThat(etcd.kv("toor\nvalue", put).out()).isEqualTo("OK\n");
+      assertThat(etcd.kv("", List.of("get", "key")).out()).isEqualTo("key\nvalue\n");
       var self = List.of("user", "get", "ann", "--user", "ann");
-      assertThat(EtcdctlComparisonTest.kv(etcd, "s3cret word\n", self).out())
-          .isEqualTo("User: ann\nRoles:\n");
-      var wrong = EtcdctlComparisonTest.kv(etcd, "wrong\n", self);
+      assertThat(etcd.kv("s3cret word\n", self).out()).isEqualTo("User: ann\nRoles:\n");
+      var wrong = etcd.kv("wrong\n", self);
       assertThat(wrong.code()).isEqualTo(2);
       assertThat(wrong.err()).contains("authentication failed").doesNotContain("wrong");
       // Streaming commands authenticate too.
       var keep = List.of("snapshot", "save", directory.resolve("s.db").toString());
       var words = new ArrayList<>(keep);
       words.addAll(List.of("--user", "root:toor"));
-      assertThat(EtcdctlComparisonTest.kv(etcd, "", words).out()).contains("Snapshot saved");
+      assertThat(etcd.kv("", words).out()).contains("Snapshot saved");
       words.set(words.size() - 1, "ann:s3cret word");
       words.set(2, directory.resolve("t.db").toString());
-      assertThat(EtcdctlComparisonTest.kv(etcd, "", words).code()).isEqualTo(1);
+      assertThat(etcd.kv("", words).code()).isEqualTo(1);
     }
   }
 

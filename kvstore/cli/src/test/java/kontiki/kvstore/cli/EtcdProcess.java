@@ -3,8 +3,11 @@ package kontiki.kvstore.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,6 +25,7 @@ import kontiki.kvstore.server.TestPortAllocator;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
+import picocli.CommandLine;
 
 /** Runs the distribution's etcd as a single member on loopback, with TLS. */
 public final class EtcdProcess implements AutoCloseable {
@@ -38,6 +42,29 @@ public final class EtcdProcess implements AutoCloseable {
     this.directory = directory;
     this.process = process;
     this.port = port;
+  }
+
+  /** Runs {@code kontiki kv} in this process, against this etcd. */
+  public Result kv(String input, List<String> arguments) {
+    return kv(input, arguments, flags());
+  }
+
+  static Result kv(String input, List<String> arguments, List<String> flags) {
+    var out = new ByteArrayOutputStream();
+    var err = new StringWriter();
+    var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.ISO_8859_1));
+    var line = new CommandLine(new KvCommand(in, out).spec(arguments.toArray(String[]::new)));
+    line.setErr(new PrintWriter(err));
+    line.setExitCodeExceptionMapper(
+        failure -> failure instanceof CommandLine.IExitCodeGenerator own ? own.getExitCode() : 1);
+    line.setExecutionExceptionHandler((failure, command, _) -> {
+      command.getErr().println("error: " + failure.getMessage());
+      return command.getExitCodeExceptionMapper().getExitCode(failure);
+    });
+    var all = new ArrayList<>(arguments);
+    all.addAll(flags);
+    int code = line.execute(all.toArray(String[]::new));
+    return new Result(out.toString(StandardCharsets.ISO_8859_1), err.toString(), code);
   }
 
   public static boolean isInstalled() {

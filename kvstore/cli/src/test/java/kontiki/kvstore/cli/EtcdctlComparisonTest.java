@@ -3,11 +3,6 @@ package kontiki.kvstore.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -21,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /**
  * Compares standard output, byte for byte, and exit codes with etcdctl on a real etcd. Both tools
@@ -59,29 +53,7 @@ class EtcdctlComparisonTest {
   }
 
   static EtcdProcess.Result kv(String input, List<String> arguments) {
-    return kv(etcd, input, arguments);
-  }
-
-  static EtcdProcess.Result kv(EtcdProcess etcd, String input, List<String> arguments) {
-    return kv(input, arguments, etcd.flags());
-  }
-
-  static EtcdProcess.Result kv(String input, List<String> arguments, List<String> flags) {
-    var out = new ByteArrayOutputStream();
-    var err = new StringWriter();
-    var in = new ByteArrayInputStream(input.getBytes(StandardCharsets.ISO_8859_1));
-    var line = new CommandLine(new KvCommand(in, out).spec(arguments.toArray(String[]::new)));
-    line.setErr(new PrintWriter(err));
-    line.setExitCodeExceptionMapper(
-        failure -> failure instanceof CommandLine.IExitCodeGenerator own ? own.getExitCode() : 1);
-    line.setExecutionExceptionHandler((failure, command, _) -> {
-      command.getErr().println("error: " + failure.getMessage());
-      return command.getExitCodeExceptionMapper().getExitCode(failure);
-    });
-    var all = new ArrayList<>(arguments);
-    all.addAll(flags);
-    int code = line.execute(all.toArray(String[]::new));
-    return new EtcdProcess.Result(out.toString(StandardCharsets.ISO_8859_1), err.toString(), code);
+    return etcd.kv(input, arguments);
   }
 
   private static void assertSame(String... arguments) throws Exception {
@@ -311,10 +283,6 @@ class EtcdctlComparisonTest {
             "watch",
             "make-mirror",
             "make-mirror a b",
-            "check perf --load x",
-            "check datascale --load x",
-            "check perf --prefix k --dial-timeout 60s --command-timeout 60s",
-            "check datascale --prefix k --dial-timeout 60s --command-timeout 60s",
             "member update zz --peer-urls=https://127.0.0.1:1",
             "endpoint status -w protobuf")) {
       assertSame(arguments.split(" "));

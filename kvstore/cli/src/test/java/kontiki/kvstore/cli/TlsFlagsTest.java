@@ -50,7 +50,7 @@ class TlsFlagsTest {
         .as("etcdctl")
         .isEqualTo(understood);
     for (List<String> command : List.of(List.of("put", "key", "value"), snapshotSave())) {
-      EtcdProcess.Result ours = EtcdctlComparisonTest.kv("", command, flags);
+      EtcdProcess.Result ours = EtcdProcess.kv("", command, flags);
       assertThat(ours.code() == 0).as("%s: %s", command, ours.err()).isEqualTo(understood);
       assertThat(ours.err().isEmpty()).as(ours.err()).isEqualTo(understood);
     }

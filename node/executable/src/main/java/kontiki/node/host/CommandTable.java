@@ -205,7 +205,7 @@ public final class CommandTable {
               TOOLS,
               "simulate",
               "Add simulated nodes to a cluster.",
-              "kontiki.orchestrator.cli.simulate.SimulateNodesCommand"),
+              "kontiki.bench.simulate.SimulateNodesCommand"),
           new Entry(
               TOOLS,
               "envtest",

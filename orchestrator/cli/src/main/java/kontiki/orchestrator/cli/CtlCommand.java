@@ -1,7 +1,8 @@
 package kontiki.orchestrator.cli;
 
 import java.util.List;
-import kontiki.orchestrator.cli.bench.ApiBenchCommand;
+import java.util.function.Supplier;
+import kontiki.base.cli.OptionalCommand;
 import kontiki.orchestrator.cli.create.CreateCommand;
 import kontiki.orchestrator.cli.create.ExposeCommand;
 import kontiki.orchestrator.cli.history.ObjectHistoryCommand;
@@ -70,9 +71,17 @@ public final class CtlCommand implements Runnable {
           new Subcommand("claims", PvcListCommand.class),
           new Subcommand("history", ObjectHistoryCommand.class),
           new Subcommand("undo", UndoObjectChangeCommand.class),
-          new Subcommand("bench", ApiBenchCommand.class));
+          new Subcommand(
+              "bench",
+              () ->
+                  OptionalCommand.load(
+                      "kontiki.bench.api.ApiBenchCommand", "Benchmark an API server.")));
 
-  private record Subcommand(String name, Class<?> type) {}
+  private record Subcommand(String name, Supplier<Object> command) {
+    Subcommand(String name, Class<?> type) {
+      this(name, () -> type);
+    }
+  }
 
   private final List<Subcommand> subcommands;
   private CommandSpec spec = CommandSpec.create();
@@ -104,7 +113,7 @@ public final class CtlCommand implements Runnable {
     subcommands.forEach(subcommand ->
         commandSpec.addSubcommand(
             subcommand.name(),
-            new CommandLine(subcommand.type()).setOverwrittenOptionsAllowed(true)));
+            new CommandLine(subcommand.command().get()).setOverwrittenOptionsAllowed(true)));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,24 @@ class ModuleDependencyTest {
                 .contains(module));
   }
 
+  /** Reads the sources, so that it also sees tests, and constants that the compiler inlines. */
+  @Test
+  void noModuleUsesTheInternalPackagesOfAnother() throws IOException {
+    Pattern internal = Pattern.compile("\\bkontiki(\\.\\w+)+?\\.internal\\b");
+    List<String> wrong = new ArrayList<>();
+    for (ModuleGraph.Module module : ModuleGraph.ALL_MODULES) {
+      for (Path file :
+          ModuleGraph.javaFiles(ModuleGraph.ROOT.resolve(module.directory() + "/src"))) {
+        internal
+            .matcher(Files.readString(file))
+            .results()
+            .filter(used -> !ModuleGraph.ownerOf(used.group()).orElseThrow().equals(module))
+            .forEach(used -> wrong.add(ModuleGraph.ROOT.relativize(file) + ": " + used.group()));
+      }
+    }
+    assertThat(wrong).as("move shared code to pki/base, or use the public API").isEmpty();
+  }
+
   @Test
   void everyMavenModuleIsInTheGraph() throws IOException {
     try (Stream<Path> sources =
@@ -62,8 +81,8 @@ class ModuleDependencyTest {
 
   private static boolean mayImport(ModuleGraph.Module module, JavaClass origin, String target) {
     ModuleGraph.Module owner = ModuleGraph.ownerOf(target).orElseThrow();
-    if (owner.directory().equals("tests/chaos") && !owner.equals(module)) {
-      return origin.getName().startsWith("kontiki.node.host.Main");
+    if (owner.directory().startsWith("tests/")) {
+      return owner.equals(module);
     }
     if (module.directory().equals("orchestrator/apiserver")
         && owner.directory().equals("kvstore/api")) {

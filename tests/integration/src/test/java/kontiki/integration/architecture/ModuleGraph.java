@@ -125,6 +125,10 @@ final class ModuleGraph {
                   + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host"
                   + " node/setup/supervisor"),
           new Module("node/executable", Set.of("kontiki.node.host"), words(ALL)),
+          new Module(
+              "tests/bench",
+              Set.of("kontiki.bench"),
+              words(PKI + CLIENT + "kvstore/api kvstore/cli orchestrator/cli")),
           new Module("tests/chaos", Set.of("kontiki.chaos"), words(ALL)));
 
   /** All modules, including those that have only tests. */

@@ -16,12 +16,13 @@ import org.jspecify.annotations.Nullable;
  * Simulated nodes that register and renew their leases as kubelets do. One thread schedules all
  * heartbeats, spread evenly so that the server sees a constant rate.
  */
-final class SimulatedNodes {
-  static final String NODES = "/api/v1/nodes";
-  static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
+public final class SimulatedNodes {
+  public static final String NODES = "/api/v1/nodes";
+  public static final String LEASES =
+      "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases";
 
   /** The maximum number of nodes, limited by the available pod CIDRs. */
-  static final int MAX_NODES = 64 * 256;
+  public static final int MAX_NODES = 64 * 256;
 
   /** The kubelet's lease renewal interval. */
   private static final Duration RENEW_INTERVAL = Duration.ofSeconds(10);
@@ -66,7 +67,7 @@ final class SimulatedNodes {
   /** The nodes with a renewal in flight. A second renewal would conflict with it. */
   private final Set<Integer> renewing = ConcurrentHashMap.newKeySet();
 
-  SimulatedNodes(SimulationApiClient api, InstantSource clock, int count, int zones) {
+  public SimulatedNodes(SimulationApiClient api, InstantSource clock, int count, int zones) {
     this.api = api;
     this.clock = clock;
     this.count = count;
@@ -74,7 +75,7 @@ final class SimulatedNodes {
     this.leases = new AtomicReferenceArray<>(count);
   }
 
-  static String name(int number) {
+  public static String name(int number) {
     return NAME_PREFIX + String.format(Locale.ROOT, "%05d", number);
   }
 
@@ -87,7 +88,7 @@ final class SimulatedNodes {
    *
    * @param tainted whether to keep away the pods that do not tolerate simulated nodes
    */
-  void register(int number, boolean tainted) {
+  public void register(int number, boolean tainted) {
     String name = name(number);
     String zone = "zone-" + (long) number * zones / count;
     String podCidr = "100." + (64 + number / 256) + "." + number % 256 + ".0/24";
@@ -108,7 +109,7 @@ final class SimulatedNodes {
   }
 
   /** Renews the leases round-robin until the thread is interrupted. */
-  void runHeartbeats(Executor executor) throws InterruptedException {
+  public void runHeartbeats(Executor executor) throws InterruptedException {
     long start = System.nanoTime();
     for (long tick = 0; ; tick++) {
       long wait = start + tick * RENEW_INTERVAL.toNanos() / count - System.nanoTime();
@@ -143,7 +144,7 @@ final class SimulatedNodes {
   }
 
   /** Stops the heartbeats of the first nodes. */
-  void stopHeartbeats(int nodeCount) {
+  public void stopHeartbeats(int nodeCount) {
     for (int number = 0; number < nodeCount; number++) {
       leases.set(number, null);
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * and removes it when it is terminating. A single watch runs on the thread that calls {@link
  * #runWatch}; any thread may read the counters.
  */
-final class SimulatedPods {
+public final class SimulatedPods {
   private static final String PODS = "/api/v1/pods?labelSelector=";
   private static final String PAGE = "&limit=500&continue=";
   private static final String WATCH = "&watch=true&allowWatchBookmarks=true&resourceVersion=";
@@ -63,7 +63,7 @@ final class SimulatedPods {
   /**
    * @param labelSelector the pods to watch, URL-encoded; empty for all
    */
-  SimulatedPods(
+  public SimulatedPods(
       ApiClient client,
       SimulationApiClient api,
       Executor executor,
@@ -77,27 +77,27 @@ final class SimulatedPods {
   }
 
   /** Returns the total number of pods that have been bound. */
-  int bound() {
+  public int bound() {
     return bound.get();
   }
 
   /** Returns the total number of pods that have been reported as running. */
-  int running() {
+  public int running() {
     return running.get();
   }
 
   /** Returns the total number of pods whose deletion has started. */
-  int terminated() {
+  public int terminated() {
     return terminated.get();
   }
 
   /** Returns the number of pods that currently exist. */
-  int present() {
+  public int present() {
     return stages.size();
   }
 
   /** Throws if the server has refused to list or watch the pods, and would do so again. */
-  void checkWatch() {
+  public void checkWatch() {
     ApiException cause = refusal;
     if (cause != null) {
       throw new IllegalStateException("cannot watch the pods: " + cause.getMessage(), cause);
@@ -105,7 +105,7 @@ final class SimulatedPods {
   }
 
   /** Watches the pods until the thread is interrupted. */
-  void runWatch() throws InterruptedException {
+  public void runWatch() throws InterruptedException {
     while (!Thread.interrupted()) {
       try {
         if (version.isEmpty()) {

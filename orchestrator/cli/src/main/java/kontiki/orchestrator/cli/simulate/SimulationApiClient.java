@@ -19,9 +19,9 @@ import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
 /** Sends and times single-object requests with bounded concurrency. Thread-safe. */
-final class SimulationApiClient {
+public final class SimulationApiClient {
   /** The operation of the cleanup requests, most of which delete a whole collection. */
-  static final String CLEANUP = "remove";
+  public static final String CLEANUP = "remove";
 
   private static final int MAX_CONCURRENCY = 64;
   private static final long MAX_MICROS = Duration.ofMinutes(10).toNanos() / 1000;
@@ -33,7 +33,7 @@ final class SimulationApiClient {
   private final SortedMap<String, AtomicHistogram> micros = new ConcurrentSkipListMap<>();
   private final Map<String, LongAdder> failures = new ConcurrentSkipListMap<>();
 
-  SimulationApiClient(ApiClient client) {
+  public SimulationApiClient(ApiClient client) {
     this.client = client;
   }
 
@@ -43,7 +43,7 @@ final class SimulationApiClient {
    * @param operation the request's label in the latency table
    * @throws ApiException if the server rejects the request or is unreachable
    */
-  JsonObject send(String operation, String method, String path, JsonObject body) {
+  public JsonObject send(String operation, String method, String path, JsonObject body) {
     String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
     ApiRequest request =
         ApiRequest.of(method, path, type, Json.write(body)).withTimeout(REQUEST_TIMEOUT);
@@ -62,7 +62,8 @@ final class SimulationApiClient {
   }
 
   /** Like {@link #send}, but counts a failure and returns empty instead of throwing. */
-  Optional<JsonObject> trySend(String operation, String method, String path, JsonObject body) {
+  public Optional<JsonObject> trySend(
+      String operation, String method, String path, JsonObject body) {
     try {
       return Optional.of(send(operation, method, path, body));
     } catch (ApiException e) {
@@ -72,17 +73,17 @@ final class SimulationApiClient {
   }
 
   /** Returns the latencies in microseconds, by operation. */
-  SortedMap<String, AtomicHistogram> latencies() {
+  public SortedMap<String, AtomicHistogram> latencies() {
     return micros;
   }
 
   /** Returns the number of failed requests, by operation and reason. */
-  Map<String, LongAdder> failures() {
+  public Map<String, LongAdder> failures() {
     return failures;
   }
 
   /** Returns the 99th percentile of all requests except those of the cleanup. */
-  double singleObjectP99Millis() {
+  public double singleObjectP99Millis() {
     Histogram all = new Histogram(MAX_MICROS, DIGITS);
     micros.forEach((operation, latencies) -> {
       if (!operation.equals(CLEANUP)) {
@@ -93,7 +94,7 @@ final class SimulationApiClient {
   }
 
   /** Returns the number of failed requests, except those of the cleanup. */
-  long singleObjectFailures() {
+  public long singleObjectFailures() {
     return failures.entrySet().stream()
         .filter(failure -> !failure.getKey().startsWith(CLEANUP + ":"))
         .mapToLong(failure -> failure.getValue().sum())
@@ -105,7 +106,7 @@ final class SimulationApiClient {
    *
    * @throws ApiException the first failure; tasks that have not started by then are skipped
    */
-  static void forEachParallel(int count, IntConsumer task) throws InterruptedException {
+  public static void forEachParallel(int count, IntConsumer task) throws InterruptedException {
     AtomicReference<ApiException> failed = new AtomicReference<>();
     Semaphore workers = new Semaphore(MAX_CONCURRENCY);
     for (int i = 0; i < count && failed.get() == null; i++) {

@@ -1,6 +1,6 @@
 /**
- * {@code kontiki simulate}: simulated nodes that send heartbeats and report their pods as running,
- * for testing a control plane at a scale beyond the available hardware.
+ * Simulated nodes that send heartbeats and report their pods as running, for the JUnit extension
+ * and {@code kontiki simulate}.
  */
 @org.jspecify.annotations.NullMarked
 package kontiki.orchestrator.cli.simulate;

@@ -44,7 +44,7 @@ public final class AccessReviewAuthorizer {
   }
 
   /** Returns whether the caller may get a non-resource URL. */
-  boolean allowsGet(RequestUser caller, String path) {
+  public boolean allowsGet(RequestUser caller, String path) {
     return allows(
         new AccessRequest(caller, "nonResourceAttributes", Map.of("verb", "get", "path", path)));
   }

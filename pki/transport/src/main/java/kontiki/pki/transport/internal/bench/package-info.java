@@ -1,5 +1,0 @@
-/** What the etcd and API server benchmarks share. Not public API. */
-@NullMarked
-package kontiki.pki.transport.internal.bench;
-
-import org.jspecify.annotations.NullMarked;
