@@ -24,6 +24,10 @@ final class ApiCompatibility {
     Map<String, ClassModel> before = publicTypes(arguments[0]);
     Map<String, ClassModel> after = publicTypes(arguments[2]);
     StringJoiner excluded = new StringJoiner(";").add("*.internal");
+    // Its first parameter had an internal type in the release, so no other program could call it.
+    excluded.add(
+        "kontiki.orchestrator.client.WorkQueue#writeMetrics("
+            + "kontiki.pki.transport.internal.metrics.MetricsWriter,java.lang.String)");
     boolean sameShapes = true;
     for (String name : before.keySet()) {
       if (!isAccessible(name, before)) {
@@ -40,12 +44,18 @@ final class ApiCompatibility {
     // Exits with 1 if it finds an incompatibility.
     JApiCmp.main(
         new String[] {
-          "--old", arguments[0],
-          "--old-classpath", arguments[1],
-          "--new", arguments[2],
-          "--new-classpath", arguments[3],
-          "--exclude", excluded.toString(),
-          "-a", "protected",
+          "--old",
+          arguments[0],
+          "--old-classpath",
+          arguments[1],
+          "--new",
+          arguments[2],
+          "--new-classpath",
+          arguments[3],
+          "--exclude",
+          excluded.toString(),
+          "-a",
+          "protected",
           "--only-incompatible",
           "--error-on-binary-incompatibility",
           "--error-on-source-incompatibility"
