@@ -339,6 +339,7 @@
       <id>test-modules</id>
       <activation><property><name>!quick</name></property></activation>
       <modules>
+        <module>tests/ci</module>
         <module>tests/conformance</module>
         <module>tests/integration</module>
         <module>tests/e2e</module>

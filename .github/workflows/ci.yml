@@ -12,9 +12,50 @@ permissions:
   contents: read
 
 jobs:
-  test:
+  without-root:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 75 || 360 }}
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: '25'
+          cache: maven
+      - run: mvn --batch-mode verify
+
+  # Each commit gets one job with .ci/run. The weekly run gets one for each suite.
+  plan:
+    runs-on: ubuntu-24.04
+    outputs:
+      commands: ${{ steps.list.outputs.commands }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: '25'
+      - id: list
+        shell: bash
+        run: |
+          case $GITHUB_EVENT_NAME in
+            push | pull_request) commands='["run"]' ;;
+            *) commands=$(.ci/full --list | jq -Rcn '[inputs | "full " + .]') ;;
+          esac
+          echo "commands=$commands" >>"$GITHUB_OUTPUT"
+
+  test:
+    needs: plan
+    strategy:
+      fail-fast: false
+      matrix:
+        command: ${{ fromJSON(needs.plan.outputs.commands) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
     # The tests need root and Debian 12's packages. They create namespaces, mounts and cgroups.
     container:
       image: debian:12
@@ -44,14 +85,20 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
           kubectl=$(.ci/conda-program kubernetes-client=1.33 kubectl)
           ln -s "$kubectl" /usr/local/bin/kubectl
-      - if: github.event_name == 'push' || github.event_name == 'pull_request'
-        run: .ci/run
-      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: .ci/full
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/kontiki
+            ~/.m2/repository
+          key: ${{ hashFiles('pom.xml', '.ci/api', '.ci/guest*') }}
+      - run: .ci/${{ matrix.command }}
+        env:
+          BASE: ${{ github.event_name == 'push' && github.event.before || '' }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: logs
+          name: logs-${{ strategy.job-index }}
           path: |
             **/target/surefire-reports
             target/e2e
+            target/*.log

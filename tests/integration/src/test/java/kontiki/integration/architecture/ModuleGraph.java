@@ -135,7 +135,10 @@ final class ModuleGraph {
   static final List<Module> ALL_MODULES =
       Stream.concat(
               MODULES.stream(),
-              Stream.of(module("tests/conformance", ALL), module("tests/integration", ALL)))
+              Stream.of(
+                  module("tests/ci", ""),
+                  module("tests/conformance", ALL),
+                  module("tests/integration", ALL)))
           .toList();
 
   private ModuleGraph() {}
