@@ -199,7 +199,9 @@ final class GetCommand extends AbstractCtlCommand {
       found = true;
     }
     out().flush();
-    return new InitialResult(found, read.isEmpty() ? "" : version(read.getLast().json()));
+    return new InitialResult(
+        found,
+        read.isEmpty() ? "" : read.getLast().json().stringOrEmpty("metadata", "resourceVersion"));
   }
 
   private record Table(ResourceDiscovery.Resource resource, JsonObject json) {}
@@ -302,11 +304,6 @@ final class GetCommand extends AbstractCtlCommand {
     return sortBy == null ? items : JsonPathSorter.sort(items, sortBy, object);
   }
 
-  private static String version(JsonObject response) {
-    String version = response.stringAt("metadata", "resourceVersion");
-    return version == null ? "" : version;
-  }
-
   private TableFormatter.Style style(ResourceDiscovery.Resource resource, boolean multipleKinds) {
     return new TableFormatter.Style(
         output.equals("wide"),
@@ -325,7 +322,7 @@ final class GetCommand extends AbstractCtlCommand {
         targets,
         target -> {
           JsonObject response = session.get(path(session, target, ""));
-          versions.add(version(response));
+          versions.add(response.stringOrEmpty("metadata", "resourceVersion"));
           items.addAll(objects(target, response));
         });
     boolean single = targets.size() == 1 && targets.getFirst().name().isPresent();

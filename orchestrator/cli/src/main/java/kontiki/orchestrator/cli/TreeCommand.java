@@ -42,8 +42,8 @@ final class TreeCommand extends AbstractCtlCommand {
       ResourceArgument target = ResourceArgument.one(session.discovery(), arguments);
       JsonObject object =
           session.get(target.resource().path(session.namespace(), target.requireName()));
-      String namespace = object.stringAt("metadata", "namespace");
-      OwnershipTree graph = OwnershipTree.read(session, namespace == null ? "" : namespace);
+      String namespace = object.stringOrEmpty("metadata", "namespace");
+      OwnershipTree graph = OwnershipTree.read(session, namespace);
       OwnershipTree.Node root = graph.rootOwner(String.valueOf(object.stringAt("metadata", "uid")));
       if (output == null) {
         print(out(), graph, root, "", "");

@@ -150,9 +150,7 @@ record ContextSettings(Connection connection, JsonObject cluster, JsonObject use
     if (!usesPlugin()) {
       return null;
     }
-    JsonObject exec = user.object("exec");
-    return new ExecPlugin(
-        exec == null ? new JsonObject() : exec, clusterInfo(), InstantSource.system());
+    return new ExecPlugin(user.objectOrEmpty("exec"), clusterInfo(), InstantSource.system());
   }
 
   /** Returns the {@code spec.cluster} of an ExecCredential. */

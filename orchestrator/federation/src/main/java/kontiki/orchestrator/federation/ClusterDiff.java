@@ -13,7 +13,6 @@ import kontiki.orchestrator.cli.history.ObjectDiff;
 import kontiki.orchestrator.federation.api.ApiKind;
 import kontiki.orchestrator.federation.api.ManifestId;
 import kontiki.orchestrator.federation.api.ManifestSet;
-import kontiki.orchestrator.federation.api.ObjectFields;
 import kontiki.orchestrator.federation.api.Work;
 import kontiki.orchestrator.federation.api.WorkHealth;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +106,6 @@ final class ClusterDiff {
   }
 
   private static long replicas(JsonObject manifest) {
-    return ObjectFields.child(manifest, "spec").integer("replicas", 1);
+    return manifest.objectOrEmpty("spec").integer("replicas", 1);
   }
 }

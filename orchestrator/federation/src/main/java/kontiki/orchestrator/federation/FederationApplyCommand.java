@@ -1,7 +1,5 @@
 package kontiki.orchestrator.federation;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
-
 import java.io.IOException;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.FilenameOptions;
@@ -50,7 +48,7 @@ final class FederationApplyCommand extends AbstractFederationCommand {
     }
     if (overwrite) {
       // The time exceeds the values that a restored hub has lost, which a counter would not.
-      long previous = child(set, "spec").integer(ManifestSet.OVERWRITE_SEQUENCE, 0);
+      long previous = set.objectOrEmpty("spec").integer(ManifestSet.OVERWRITE_SEQUENCE, 0);
       set.ensureObject("spec")
           .put(ManifestSet.OVERWRITE_SEQUENCE, Math.max(previous + 1, System.currentTimeMillis()));
     }

@@ -1,9 +1,7 @@
 package kontiki.orchestrator.federation;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.label;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,26 +27,25 @@ final class FederationClustersCommand extends AbstractFederationCommand {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("CLUSTER", "STATE", "VERSION", "POD CIDRS", "LABELS", "MESSAGE"));
     for (JsonObject profile : new ManifestSetClient(hub).profiles()) {
-      JsonObject status = child(profile, "status");
+      JsonObject status = profile.objectOrEmpty("status");
       JsonObject health = StatusCondition.find(status, ProfileConditions.HEALTHY);
-      boolean ready = text(health, "status").equals("True");
+      boolean ready = health.stringOrEmpty("status").equals("True");
       String state =
           ready ? "Ready" : MemberRegistry.hasJoined(profile) ? "Unreachable" : "NotJoined";
       String labels =
-          child(profile, "metadata", "labels").keys().stream()
+          profile.objectOrEmpty("metadata", "labels").keys().stream()
               .filter(
                   key -> !key.equals(FederationNames.CLUSTER_LABEL) && !key.startsWith("x-k8s.io/"))
               .map(key -> key + "=" + label(profile, key))
               .collect(Collectors.joining(","));
       String message =
-          text(
-              ready ? StatusCondition.find(status, ProfileConditions.UNIQUE_CIDRS) : health,
-              "message");
+          (ready ? StatusCondition.find(status, ProfileConditions.UNIQUE_CIDRS) : health)
+              .stringOrEmpty("message");
       rows.add(
           List.of(
               name(profile),
               state,
-              text(status, "version", "kubernetes"),
+              status.stringOrEmpty("version", "kubernetes"),
               String.join(",", ProfileConditions.podCidrs(profile)),
               labels,
               message));

@@ -1,9 +1,7 @@
 package kontiki.orchestrator.federation;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.generation;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,11 +40,11 @@ final class FederationStatusCommand extends AbstractFederationCommand {
   }
 
   private static String describe(JsonObject set, List<ManifestSet> revisions) {
-    JsonObject status = child(set, "status");
-    String message = text(status, "message");
+    JsonObject status = set.objectOrEmpty("status");
+    String message = status.stringOrEmpty("message");
     String phase =
         status.integer("observedGeneration", 0) == generation(set)
-            ? text(status, "phase") + (message.isEmpty() ? "" : ": " + message)
+            ? status.stringOrEmpty("phase") + (message.isEmpty() ? "" : ": " + message)
             : "waiting for 'kontiki federation hub'";
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("CLUSTER", "WAVE", "REVISION", "STATE", "MESSAGE"));
@@ -54,11 +52,11 @@ final class FederationStatusCommand extends AbstractFederationCommand {
       long revision = cluster.integer("revision", 0);
       rows.add(
           List.of(
-              text(cluster, "name"),
-              text(cluster, "wave"),
+              cluster.stringOrEmpty("name"),
+              cluster.stringOrEmpty("wave"),
               revision == 0 ? "<none>" : Long.toString(revision),
-              text(cluster, "state"),
-              text(cluster, "message")));
+              cluster.stringOrEmpty("state"),
+              cluster.stringOrEmpty("message")));
     }
     String completed =
         revisions.reversed().stream()

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.federation;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 
 import java.io.IOException;
@@ -79,7 +78,7 @@ final class FederationTokenCommand extends AbstractFederationCommand {
     if (member.isEmpty()) {
       return;
     }
-    JsonObject before = child(member.get(), "metadata", "labels");
+    JsonObject before = member.get().objectOrEmpty("metadata", "labels");
     JsonObject after = before.deepCopy();
     labels.forEach(after::put);
     for (JsonObject object : hub.list(ApiKind.MANIFEST_SET, "", "")) {

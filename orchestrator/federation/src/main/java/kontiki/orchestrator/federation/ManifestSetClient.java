@@ -1,7 +1,6 @@
 package kontiki.orchestrator.federation;
 
 import static kontiki.orchestrator.federation.api.FederationNames.NAMESPACE;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.generation;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.resourceVersion;
@@ -74,9 +73,10 @@ final class ManifestSetClient {
         withSpec(
             hub.find(ApiKind.MANIFEST_SET, "", name)
                 .orElse(ApiKind.MANIFEST_SET.newObject("", name)),
-            child(set, "spec"));
+            set.objectOrEmpty("spec"));
     for (String field : List.of("labels", "annotations")) {
-      child(set, "metadata", field).forEach(next.ensureObject("metadata").ensureObject(field)::put);
+      set.objectOrEmpty("metadata", field)
+          .forEach(next.ensureObject("metadata").ensureObject(field)::put);
     }
     return next.put("spec", write(next, hub::dryRun).get("spec"));
   }
@@ -94,7 +94,7 @@ final class ManifestSetClient {
     Map<String, JsonObject> labels = new TreeMap<>();
     profiles().stream()
         .filter(MemberRegistry::hasJoined)
-        .forEach(profile -> labels.put(name(profile), child(profile, "metadata", "labels")));
+        .forEach(profile -> labels.put(name(profile), profile.objectOrEmpty("metadata", "labels")));
     return new ClusterDiff(
         ManifestSet.of(set),
         labels,

@@ -1,9 +1,7 @@
 package kontiki.orchestrator.federation;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.generation;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 import static kontiki.orchestrator.federation.api.ObjectFields.uid;
 
 import java.io.IOException;
@@ -43,28 +41,28 @@ final class RolloutWaiter {
       if (generation(set) != generation(saved) || !uid(set).equals(uid(saved))) {
         throw new IOException(title + " was replaced by revision " + generation(set));
       }
-      JsonObject status = child(set, "status");
+      JsonObject status = set.objectOrEmpty("status");
       if (status.integer("observedGeneration", 0) != generation(set)) {
         continue;
       }
       for (JsonObject cluster : status.objects("clusters")) {
-        String message = text(cluster, "message");
+        String message = cluster.stringOrEmpty("message");
         String line =
             "  "
-                + text(cluster, "name")
+                + cluster.stringOrEmpty("name")
                 + ": "
-                + text(cluster, "state")
+                + cluster.stringOrEmpty("state")
                 + (message.isEmpty() ? "" : ": " + message);
-        if (!line.equals(printed.put(text(cluster, "name"), line))) {
+        if (!line.equals(printed.put(cluster.stringOrEmpty("name"), line))) {
           out.println(line);
         }
       }
-      reason = text(status, "message");
-      if (text(status, "phase").equals("Complete")) {
+      reason = status.stringOrEmpty("message");
+      if (status.stringOrEmpty("phase").equals("Complete")) {
         out.println("Completed " + title);
         return true;
       }
-      if (text(status, "phase").equals("Stopped")) {
+      if (status.stringOrEmpty("phase").equals("Stopped")) {
         throw new IOException(
             "the rollout stopped: %s. It continues when that is fixed. To go back, run 'kontiki federation undo %s', which also deletes the objects that were added since"
                 .formatted(reason, name(saved)));

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.logs;
 
 import java.time.Instant;
-import java.util.Objects;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -34,8 +33,7 @@ public final class EventFields {
 
   /** Returns the object that the event is about, such as {@code Pod/web-0}. */
   public static String object(JsonObject event) {
-    JsonObject object =
-        Objects.requireNonNullElse(event.object("involvedObject"), new JsonObject());
+    JsonObject object = event.objectOrEmpty("involvedObject");
     return object.string("kind", "") + "/" + object.string("name", "");
   }
 

@@ -53,8 +53,7 @@ enum ChaosObjectKind {
 
   /** Returns the value that a client of the run wrote to an object, or else an empty string. */
   static String value(JsonObject object) {
-    String value = object.stringAt("metadata", "annotations", VALUE_ANNOTATION);
-    return value == null ? "" : value;
+    return object.stringOrEmpty("metadata", "annotations", VALUE_ANNOTATION);
   }
 
   static long version(@Nullable JsonObject object) {

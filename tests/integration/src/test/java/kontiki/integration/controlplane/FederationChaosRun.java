@@ -1,9 +1,7 @@
 package kontiki.integration.controlplane;
 
 import static kontiki.orchestrator.federation.api.FederationNames.AGENT;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -182,13 +180,13 @@ final class FederationChaosRun implements AutoCloseable {
   }
 
   private void check(String member, JsonObject event, AtomicInteger lastRelease) {
-    JsonObject object = child(event, "object");
-    if (text(event, "type").equals("DELETED")) {
+    JsonObject object = event.objectOrEmpty("object");
+    if (event.stringOrEmpty("type").equals("DELETED")) {
       deletions.incrementAndGet();
       if (!removedByUser.contains(name(object))) {
         violations.add(member + " deleted " + ManifestId.of(object));
       }
-    } else if (text(object, "kind").equals("Deployment")) {
+    } else if (object.stringOrEmpty("kind").equals("Deployment")) {
       int current = Integer.parseInt(FederationFixture.image(object).replace("web:", ""));
       if (lastRelease.getAndSet(current) > current) {
         violations.add(member + " went back to release " + current);

@@ -2,9 +2,7 @@ package kontiki.integration.controlplane;
 
 import static kontiki.orchestrator.federation.api.FederationNames.AGENT;
 import static kontiki.orchestrator.federation.api.FederationNames.memberNamespace;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.resourceVersion;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -148,8 +146,8 @@ final class FederationFixture implements AutoCloseable {
   }
 
   static String image(JsonObject deployment) {
-    return child(deployment, "spec", "template", "spec").objects("containers").stream()
-        .map(container -> text(container, "image"))
+    return deployment.objectOrEmpty("spec", "template", "spec").objects("containers").stream()
+        .map(container -> container.stringOrEmpty("image"))
         .collect(Collectors.joining());
   }
 

@@ -1,7 +1,6 @@
 package kontiki.integration.controlplane;
 
 import static kontiki.orchestrator.federation.api.ObjectFields.isTerminating;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -64,7 +63,7 @@ final class FederationNode implements AutoCloseable {
                   JsonObject.of("gracePeriodSeconds", 0L));
         } else if (!paused
             && pod.object("spec").has("nodeName")
-            && !text(pod.condition("Ready"), "status").equals("True")) {
+            && !pod.condition("Ready").stringOrEmpty("status").equals("True")) {
           boolean bad = pod.object("spec").toString().contains(BAD_IMAGE);
           client.mergePatch(pod.path() + "/status", Json.parseObject(bad ? PULL_FAILED : READY));
         }

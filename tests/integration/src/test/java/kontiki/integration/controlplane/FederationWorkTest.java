@@ -2,7 +2,6 @@ package kontiki.integration.controlplane;
 
 import static kontiki.orchestrator.federation.api.ObjectFields.isTerminating;
 import static kontiki.orchestrator.federation.api.ObjectFields.putAnnotation;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 import static kontiki.orchestrator.federation.api.ObjectFields.uid;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -149,7 +148,7 @@ class FederationWorkTest {
     sync(agent);
     member.mergePatch(mapPath("a"), yaml("data: {key: local}"));
     sync(agent);
-    assertThat(text(member.connection().get(mapPath("a")), "data", "key")).isEqualTo("hub");
+    assertThat(member.connection().get(mapPath("a")).stringOrEmpty("data", "key")).isEqualTo("hub");
 
     JsonObject local = member.apply(mapPath("b"), map("b"));
     assertThat(update(map("b")).message()).contains("already exists");

@@ -1,9 +1,7 @@
 package kontiki.integration.controlplane;
 
 import static kontiki.integration.controlplane.FederationCluster.await;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.putLabel;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -189,7 +187,8 @@ class MultiClusterServicesTest {
                 .client
                 .find(kind, "default", name)
                 .filter(object ->
-                    text(StatusCondition.find(child(object, "status"), type), "reason")
+                    StatusCondition.find(object.objectOrEmpty("status"), type)
+                        .stringOrEmpty("reason")
                         .equals(reason))
                 .isPresent());
   }

@@ -5,7 +5,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.DefinitionRules;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.Warnings;
@@ -21,7 +20,7 @@ record CompatibilityChecker(MigrationReport report) {
       return;
     }
     String subject = type.kind() + " " + key.name();
-    JsonObject spec = JsonFields.objectOrEmpty(object, "spec");
+    JsonObject spec = object.objectOrEmpty("spec");
     switch (type.kind()) {
       case "Pod" -> checkPod(subject, spec);
       case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "ReplicationController", "Job" ->
@@ -65,9 +64,7 @@ record CompatibilityChecker(MigrationReport report) {
         .forEach(warning -> report.warn(subject, "on a Kontiki node, " + warning));
     Stream.concat(spec.objects("initContainers").stream(), spec.objects("containers").stream())
         .flatMap(container ->
-            JsonFields.objectOrEmpty(JsonFields.objectOrEmpty(container, "resources"), "limits")
-                .keys()
-                .stream())
+            container.objectOrEmpty("resources").objectOrEmpty("limits").keys().stream())
         .filter(resource -> resource.startsWith("hugepages-"))
         .distinct()
         .forEach(resource ->

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import kontiki.base.files.DurableFiles;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.encryption.EncryptionSettings;
 import kontiki.orchestrator.apiserver.options.EncryptionConfigFile;
@@ -133,8 +132,7 @@ final class KubeadmCredentials {
   void checkSameCluster(RegistryKey key, JsonObject object, MigrationReport report) {
     if (key.name().equals("kube-system/kube-root-ca.crt")
         && key.resource().equals("configmaps")
-        && !Pem.certificates(
-                JsonFields.objectOrEmpty(object, "data").string("ca.crt", ""), key.name())
+        && !Pem.certificates(object.objectOrEmpty("data").string("ca.crt", ""), key.name())
             .contains(ca)) {
       report.error(
           "ConfigMap " + key.name(), "it lacks this host's CA: use a snapshot of this cluster");

@@ -9,7 +9,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.NetworkSpec;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -27,7 +26,7 @@ final class NetworkDetector {
     if (key.resource().equals("nodes")) {
       nodeAddresses.put(
           key.name(),
-          JsonFields.objectOrEmpty(object, "status").objects("addresses").stream()
+          object.objectOrEmpty("status").objects("addresses").stream()
               .filter(address -> "InternalIP".equals(address.string("type")))
               .map(address -> address.string("address", ""))
               .toList());
@@ -35,7 +34,7 @@ final class NetworkDetector {
     switch (key.resource() + " " + key.name()) {
       case "services kube-system/kube-dns" -> dnsAddress = object.stringAt("spec", "clusterIP");
       case "configmaps kube-system/kubeadm-config" -> {
-        String text = JsonFields.objectOrEmpty(object, "data").string("ClusterConfiguration", "{}");
+        String text = object.objectOrEmpty("data").string("ClusterConfiguration", "{}");
         clusterConfiguration =
             Yaml.parseObject(text.getBytes(StandardCharsets.UTF_8), JsonLimits.REQUEST, _ -> {});
       }

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Set;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.ObjectSchema;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -102,8 +101,7 @@ final class StoredObjectDecoder {
         List.of("schema", "subresources", "additionalPrinterColumns", "selectableFields")) {
       Object shared = spec.remove(field);
       spec.objects("versions")
-          .forEach(
-              version -> JsonFields.putUnlessNull(version, field, JsonObject.deepCopyOf(shared)));
+          .forEach(version -> version.putUnlessNull(field, JsonObject.deepCopyOf(shared)));
     }
     for (JsonObject version : spec.objects("versions")) {
       version
@@ -113,14 +111,14 @@ final class StoredObjectDecoder {
     if (!spec.has("preserveUnknownFields")) {
       spec.put("preserveUnknownFields", true);
     }
-    JsonObject conversion = JsonFields.objectOrEmpty(spec, "conversion");
+    JsonObject conversion = spec.objectOrEmpty("conversion");
     JsonObject webhook = new JsonObject();
     move(conversion, "webhookClientConfig", webhook, "clientConfig");
     move(conversion, "conversionReviewVersions", webhook, "conversionReviewVersions");
-    JsonFields.putUnlessEmpty(conversion, "webhook", webhook);
+    conversion.putUnlessEmpty("webhook", webhook);
   }
 
   private static void move(JsonObject from, String oldName, JsonObject to, String newName) {
-    JsonFields.putUnlessNull(to, newName, from.remove(oldName));
+    to.putUnlessNull(newName, from.remove(oldName));
   }
 }

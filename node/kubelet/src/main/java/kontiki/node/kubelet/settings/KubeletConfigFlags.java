@@ -235,40 +235,32 @@ public final class KubeletConfigFlags {
 
   private JsonObject flags() {
     JsonObject fields = new JsonObject();
-    put(fields, "staticPodPath", staticPodPath);
-    put(fields, "resolvConf", resolvConf);
-    put(fields, "providerID", providerId);
-    put(fields, "evictionHard", parsePairs("--eviction-hard", evictionHard, "<"));
-    put(fields, "evictionSoft", parsePairs("--eviction-soft", evictionSoft, "<"));
-    put(
-        fields,
+    fields.putUnlessNull("staticPodPath", staticPodPath);
+    fields.putUnlessNull("resolvConf", resolvConf);
+    fields.putUnlessNull("providerID", providerId);
+    fields.putUnlessNull("evictionHard", parsePairs("--eviction-hard", evictionHard, "<"));
+    fields.putUnlessNull("evictionSoft", parsePairs("--eviction-soft", evictionSoft, "<"));
+    fields.putUnlessNull(
         "evictionSoftGracePeriod",
         parsePairs("--eviction-soft-grace-period", evictionSoftGracePeriod, "="));
-    put(fields, "evictionMaxPodGracePeriod", evictionMaxPodGracePeriod);
-    put(
-        fields,
+    fields.putUnlessNull("evictionMaxPodGracePeriod", evictionMaxPodGracePeriod);
+    fields.putUnlessNull(
         "evictionMinimumReclaim",
         parsePairs("--eviction-minimum-reclaim", evictionMinimumReclaim, "="));
-    put(fields, "evictionPressureTransitionPeriod", evictionPressureTransitionPeriod);
-    put(fields, "systemReserved", parsePairs("--system-reserved", systemReserved, "="));
-    put(fields, "kubeReserved", parsePairs("--kube-reserved", kubeReserved, "="));
-    put(fields, "shutdownGracePeriod", shutdownGracePeriod);
-    put(fields, "shutdownGracePeriodCriticalPods", shutdownGracePeriodCriticalPods);
-    put(fields, "podPidsLimit", podPidsLimit);
-    put(fields, "containerLogMaxSize", containerLogMaxSize);
-    put(fields, "containerLogMaxFiles", containerLogMaxFiles);
-    put(fields, "containerLogArchiveMaxSize", containerLogArchiveMaxSize);
-    put(fields, "containerLogArchiveMaxAge", containerLogArchiveMaxAge);
-    put(fields, "imageGCHighThresholdPercent", imageGcHighThresholdPercent);
-    put(fields, "imageGCLowThresholdPercent", imageGcLowThresholdPercent);
-    put(fields, "imageMinimumGCAge", imageMinimumGcAge);
+    fields.putUnlessNull("evictionPressureTransitionPeriod", evictionPressureTransitionPeriod);
+    fields.putUnlessNull("systemReserved", parsePairs("--system-reserved", systemReserved, "="));
+    fields.putUnlessNull("kubeReserved", parsePairs("--kube-reserved", kubeReserved, "="));
+    fields.putUnlessNull("shutdownGracePeriod", shutdownGracePeriod);
+    fields.putUnlessNull("shutdownGracePeriodCriticalPods", shutdownGracePeriodCriticalPods);
+    fields.putUnlessNull("podPidsLimit", podPidsLimit);
+    fields.putUnlessNull("containerLogMaxSize", containerLogMaxSize);
+    fields.putUnlessNull("containerLogMaxFiles", containerLogMaxFiles);
+    fields.putUnlessNull("containerLogArchiveMaxSize", containerLogArchiveMaxSize);
+    fields.putUnlessNull("containerLogArchiveMaxAge", containerLogArchiveMaxAge);
+    fields.putUnlessNull("imageGCHighThresholdPercent", imageGcHighThresholdPercent);
+    fields.putUnlessNull("imageGCLowThresholdPercent", imageGcLowThresholdPercent);
+    fields.putUnlessNull("imageMinimumGCAge", imageMinimumGcAge);
     return fields;
-  }
-
-  private static void put(JsonObject fields, String name, @Nullable Object value) {
-    if (value != null) {
-      fields.put(name, value);
-    }
   }
 
   /** Parses a list such as {@code memory.available<100Mi,nodefs.available<10%}. */

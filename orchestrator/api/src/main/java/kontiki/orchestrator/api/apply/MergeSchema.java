@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.Canonical;
 import kontiki.orchestrator.api.schema.Field;
@@ -129,7 +128,7 @@ record MergeSchema(@Nullable StructType struct, @Nullable Schema schema, boolean
     JsonObject keys = new JsonObject();
     for (String name : listKeys()) {
       Object value = item.get(name);
-      JsonFields.putUnlessNull(keys, name, value == null ? item().keyDefault(name) : value);
+      keys.putUnlessNull(name, value == null ? item().keyDefault(name) : value);
     }
     return keys;
   }

@@ -184,8 +184,10 @@ public final class PolicyScope {
    */
   public Mutation mutation(JsonObject mutation) {
     boolean applies = mutation.string("patchType", "").equals("ApplyConfiguration");
-    JsonObject source = mutation.object(applies ? "applyConfiguration" : "jsonPatch");
-    String text = source == null ? "" : source.string("expression", "");
+    String text =
+        mutation
+            .objectOrEmpty(applies ? "applyConfiguration" : "jsonPatch")
+            .string("expression", "");
     return Mutation.of(environment, text, applies);
   }
 

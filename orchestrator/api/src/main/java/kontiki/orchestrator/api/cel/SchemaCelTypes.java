@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.cel.internal.functions.CelBaseEnvironment;
 import kontiki.orchestrator.api.cel.internal.schema.CelIdentifierEscaper;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +97,7 @@ final class SchemaCelTypes {
       return value == null ? null : MapType.create(SimpleType.STRING, value);
     }
     Map<String, CelType> fields = new LinkedHashMap<>();
-    JsonObject properties = JsonFields.objectOrEmpty(schema, "properties");
+    JsonObject properties = schema.objectOrEmpty("properties");
     for (String key : properties.keys()) {
       String identifier = CelIdentifierEscaper.escape(key);
       CelType type = childType(properties.object(key), name + "." + key);

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -90,8 +89,7 @@ public final class TypeChecking {
   /** Returns the kinds that the rules name explicitly. Wildcards and subresources are skipped. */
   private static Collection<ResourceType> matchedKinds(JsonObject spec, ResourceCatalog catalog) {
     List<ResourceType> found = new ArrayList<>();
-    for (JsonObject rule :
-        JsonFields.objectOrEmpty(spec, "matchConstraints").objects("resourceRules")) {
+    for (JsonObject rule : spec.objectOrEmpty("matchConstraints").objects("resourceRules")) {
       for (String group : rule.strings("apiGroups")) {
         for (String version : rule.strings("apiVersions")) {
           for (String plural : rule.strings("resources")) {

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.table.TableLayout;
 import kontiki.orchestrator.api.tree.Json;
@@ -57,8 +56,7 @@ public final class CustomVersion {
     this.successor = successor;
     this.definition = definition;
     this.converter = converter;
-    JsonObject root = definition.objectAt("schema", "openAPIV3Schema");
-    this.schema = StructuralSchema.of(root == null ? new JsonObject() : root);
+    this.schema = StructuralSchema.of(definition.objectOrEmpty("schema", "openAPIV3Schema"));
 
     this.shape = CrdMergeTypeBuilder.of(kind, schema);
     this.table = CrdPrinterColumns.of(definition.objects("additionalPrinterColumns"));
@@ -171,10 +169,9 @@ public final class CustomVersion {
    * @param old the previous object, or null on create
    */
   public List<String> warnings(JsonObject object, @Nullable JsonObject old) {
-    Set<String> added =
-        new TreeSet<>(JsonFields.objectOrEmpty(object, "metadata").strings("finalizers"));
+    Set<String> added = new TreeSet<>(object.objectOrEmpty("metadata").strings("finalizers"));
     if (old != null) {
-      JsonFields.objectOrEmpty(old, "metadata").strings("finalizers").forEach(added::remove);
+      old.objectOrEmpty("metadata").strings("finalizers").forEach(added::remove);
     }
     return added.stream()
         .filter(name -> !name.contains("/") && !STANDARD_FINALIZERS.contains(name))

@@ -81,8 +81,7 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
   }
 
   static List<JsonObject> versions(JsonObject definition) {
-    JsonObject spec = definition.object("spec");
-    return spec == null ? List.of() : spec.objects("versions");
+    return definition.objectOrEmpty("spec").objects("versions");
   }
 
   /** Returns the name of the storage version, or null if none is marked. */
@@ -97,7 +96,7 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
 
   private static ResourceType type(
       JsonObject definition, JsonObject names, JsonObject version, VersionConverter converter) {
-    String group = stringAt(definition, "spec", "group");
+    String group = definition.stringOrEmpty("spec", "group");
     String name = version.string("name", "");
     String kind = names.string("kind", "");
     boolean terminating = definition.at("metadata", "deletionTimestamp") != null;
@@ -108,7 +107,7 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
         names.string("plural", ""),
         names.string("singular", ""),
         names.strings("shortNames"),
-        stringAt(definition, "spec", "scope").equals("Namespaced"),
+        definition.stringOrEmpty("spec", "scope").equals("Namespaced"),
         terminating ? TERMINATING_VERBS : VERBS,
         names.strings("categories"),
         subresources(group, name, kind, version),
@@ -122,7 +121,7 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
         .map(each -> each.string("name", ""))
         .filter(name -> VersionOrder.NEWEST_FIRST.compare(name, version) < 0)
         .min(VersionOrder.NEWEST_FIRST)
-        .map(name -> stringAt(definition, "spec", "group") + "/" + name)
+        .map(name -> definition.stringOrEmpty("spec", "group") + "/" + name)
         .orElse("");
   }
 
@@ -136,10 +135,5 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
       result.add(new Subresource("scale", "autoscaling", "v1", "Scale", SUBRESOURCE_VERBS));
     }
     return result;
-  }
-
-  static String stringAt(JsonObject object, String... path) {
-    String text = object.stringAt(path);
-    return text == null ? "" : text;
   }
 }

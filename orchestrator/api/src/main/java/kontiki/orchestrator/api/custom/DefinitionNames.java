@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -33,19 +32,18 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
     List<JsonObject> ordered = new ArrayList<>(definitions);
     ordered.sort(
         Comparator.<JsonObject, Boolean>comparing(each -> !isEstablished(each))
-            .thenComparing(each -> Definition.stringAt(each, "metadata", "creationTimestamp"))
+            .thenComparing(each -> each.stringOrEmpty("metadata", "creationTimestamp"))
             .thenComparing(DefinitionNames::name));
     Map<String, Set<String>> taken = new LinkedHashMap<>();
     for (JsonObject definition : ordered) {
       taken
-          .computeIfAbsent(
-              Definition.stringAt(definition, "spec", "group"), group -> new TreeSet<>())
-          .addAll(nameClaims(previouslyAccepted(definition), name(definition)));
+          .computeIfAbsent(definition.stringOrEmpty("spec", "group"), group -> new TreeSet<>())
+          .addAll(
+              nameClaims(definition.objectOrEmpty("status", "acceptedNames"), name(definition)));
     }
     Map<String, DefinitionNames> decided = new LinkedHashMap<>();
     for (JsonObject definition : ordered) {
-      Set<String> group =
-          taken.getOrDefault(Definition.stringAt(definition, "spec", "group"), Set.of());
+      Set<String> group = taken.getOrDefault(definition.stringOrEmpty("spec", "group"), Set.of());
       DefinitionNames names = decide(definition, group);
       group.addAll(nameClaims(names.accepted(), name(definition)));
       decided.put(name(definition), names);
@@ -54,12 +52,7 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
   }
 
   private static String name(JsonObject definition) {
-    return Definition.stringAt(definition, "metadata", "name");
-  }
-
-  private static JsonObject previouslyAccepted(JsonObject definition) {
-    JsonObject names = definition.objectAt("status", "acceptedNames");
-    return names == null ? new JsonObject() : names;
+    return definition.stringOrEmpty("metadata", "name");
   }
 
   /** Returns the claims on names: {@code resource/NAME=OWNER} and {@code kind/NAME=OWNER}. */
@@ -96,7 +89,7 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
     String owner = name(definition);
     long generation = generation(definition);
     JsonObject requested = definition.objectAt("spec", "names");
-    JsonObject accepted = previouslyAccepted(definition).deepCopy();
+    JsonObject accepted = definition.objectOrEmpty("status", "acceptedNames").deepCopy();
     String reason = "";
     String message = "";
     if (requested == null) {
@@ -140,8 +133,7 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
   }
 
   private static JsonObject condition(JsonObject definition, String type) {
-    for (JsonObject condition :
-        JsonFields.objectOrEmpty(definition, "status").objects("conditions")) {
+    for (JsonObject condition : definition.objectOrEmpty("status").objects("conditions")) {
       if (condition.string("type", "").equals(type)) {
         return condition;
       }

@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.internal.GoUrl;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -96,7 +95,7 @@ public final class DefinitionRules {
 
   private static void checkStoredVersions(JsonObject definition, CrdErrors errors) {
     String path = "status.storedVersions";
-    List<String> stored = JsonFields.objectOrEmpty(definition, "status").strings("storedVersions");
+    List<String> stored = definition.objectOrEmpty("status").strings("storedVersions");
     if (stored.isEmpty()) {
       errors.invalid(path, null, "must have at least one stored version");
       return;
@@ -123,11 +122,11 @@ public final class DefinitionRules {
   }
 
   private static String approval(JsonObject definition) {
-    return Definition.stringAt(definition, "metadata", "annotations", APPROVAL_ANNOTATION);
+    return definition.stringOrEmpty("metadata", "annotations", APPROVAL_ANNOTATION);
   }
 
   private static void checkApproval(JsonObject definition, CrdErrors errors) {
-    String group = "." + Definition.stringAt(definition, "spec", "group");
+    String group = "." + definition.stringOrEmpty("spec", "group");
     String approval = approval(definition);
     boolean isProtected = group.endsWith(".k8s.io") || group.endsWith(".kubernetes.io");
     if (!isProtected || approval.startsWith("unapproved")) {

@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Lists the schemas that are nested in a JSONSchemaProps. Pure. */
@@ -14,7 +13,8 @@ final class NestedSchemas {
   /** Returns the schemas under {@code properties} by name. */
   static Map<String, JsonObject> properties(JsonObject schema) {
     Map<String, JsonObject> properties = new LinkedHashMap<>();
-    JsonFields.objectOrEmpty(schema, "properties")
+    schema
+        .objectOrEmpty("properties")
         .forEach((name, value) -> {
           if (value instanceof JsonObject property) {
             properties.put(name, property);

@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.RegularExpressions;
@@ -34,9 +33,9 @@ public final class StructuralSchema {
   private StructuralSchema(JsonObject source) {
     this.source = source;
     Map<String, StructuralSchema> named = new LinkedHashMap<>();
-    JsonObject declared = JsonFields.objectOrEmpty(source, "properties");
+    JsonObject declared = source.objectOrEmpty("properties");
     for (String name : declared.keys()) {
-      named.put(name, new StructuralSchema(JsonFields.objectOrEmpty(declared, name)));
+      named.put(name, new StructuralSchema(declared.objectOrEmpty(name)));
     }
     this.properties = Collections.unmodifiableMap(named);
     this.additional =

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.cel.CompilationException;
 import kontiki.orchestrator.api.cel.ValidationRule;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,7 @@ final class ValidationRuleTree {
       all.addAll(all.get(i).objects("allOf"));
     }
     this.rules = all.stream().flatMap(each -> each.objects(KEY).stream()).toList();
-    JsonObject declared = JsonFields.objectOrEmpty(schema, "properties");
+    JsonObject declared = schema.objectOrEmpty("properties");
     for (String name : declared.keys()) {
       List<JsonObject> childSchemas = childSchemas(all, "properties", name);
       ValidationRuleTree child = of(declared.object(name), childSchemas);

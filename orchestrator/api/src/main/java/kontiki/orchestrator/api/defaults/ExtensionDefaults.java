@@ -2,7 +2,6 @@ package kontiki.orchestrator.api.defaults;
 
 import java.util.List;
 import java.util.Locale;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +78,7 @@ final class ExtensionDefaults {
       spec.put("conversion", JsonObject.of("strategy", "None"));
     }
     JsonObject conversion = spec.ensureObject("conversion");
-    JsonObject webhook = JsonFields.objectOrEmpty(conversion, "webhook");
+    JsonObject webhook = conversion.objectOrEmpty("webhook");
     if (webhook.object("clientConfig") == null
         && webhook.strings("conversionReviewVersions").isEmpty()) {
       conversion.remove("webhook");

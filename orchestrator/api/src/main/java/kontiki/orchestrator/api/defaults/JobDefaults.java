@@ -1,6 +1,5 @@
 package kontiki.orchestrator.api.defaults;
 
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Sets the defaults of Jobs and CronJobs. */
@@ -33,7 +32,7 @@ final class JobDefaults {
 
   private static void failurePolicy(JsonObject jobSpec) {
     FieldDefaulter.clearIfEmpty(jobSpec.object("podFailurePolicy"), "rules");
-    for (JsonObject rule : JsonFields.objectOrEmpty(jobSpec, "podFailurePolicy").objects("rules")) {
+    for (JsonObject rule : jobSpec.objectOrEmpty("podFailurePolicy").objects("rules")) {
       for (JsonObject pattern : rule.objects("onPodConditions")) {
         FieldDefaulter.setIfEmpty(pattern, "status", "True");
       }

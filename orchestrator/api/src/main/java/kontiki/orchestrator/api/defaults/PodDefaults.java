@@ -1,7 +1,6 @@
 package kontiki.orchestrator.api.defaults;
 
 import java.util.List;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.quota.PodAmounts;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -34,7 +33,7 @@ final class PodDefaults {
     for (JsonObject volume : spec.objects("volumes")) {
       FieldDefaulter.clearIfEmpty(volume.object("projected"), "sources");
     }
-    podIps(JsonFields.objectOrEmpty(pod, "status"));
+    podIps(pod.objectOrEmpty("status"));
     if (pod.at("metadata", "creationTimestamp") == null
         && !"windows".equals(spec.stringAt("os", "name"))) {
       spec.objects("initContainers").forEach(container -> appArmor(pod, container));
@@ -48,7 +47,7 @@ final class PodDefaults {
     List<JsonObject> ips = status.objects("podIPs");
     String first = ips.isEmpty() ? "" : ips.getFirst().string("ip", "");
     if (ip.isEmpty()) {
-      JsonFields.putUnlessEmpty(status, "podIP", first);
+      status.putUnlessEmpty("podIP", first);
     } else if (!ip.equals(first)) {
       status.put("podIPs", JsonArray.of(JsonObject.of("ip", ip)));
     }
@@ -65,7 +64,7 @@ final class PodDefaults {
     AppArmorAnnotation.parse(value)
         .ifPresent(named -> {
           JsonObject profile = JsonObject.of("type", named.type());
-          JsonFields.putUnlessEmpty(profile, "localhostProfile", named.localhostProfile());
+          profile.putUnlessEmpty("localhostProfile", named.localhostProfile());
           if (!profile.equals(pod.at("spec", "securityContext", "appArmorProfile"))) {
             container.ensureObject("securityContext").put("appArmorProfile", profile);
           }

@@ -55,8 +55,7 @@ final class ServiceDefaults {
   }
 
   private static List<JsonObject> loadBalancerIngress(JsonObject service) {
-    JsonArray ingress = service.listAt("status", "loadBalancer", "ingress");
-    return ingress == null ? List.of() : ingress.objects();
+    return service.objectOrEmpty("status", "loadBalancer").objects("ingress");
   }
 
   static void endpoints(JsonObject endpoints) {

@@ -10,7 +10,6 @@ import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.catalog.Subresource;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
@@ -149,8 +148,8 @@ public final class Discovery {
   }
 
   private static void addShortNamesAndCategories(JsonObject resource, ResourceType type) {
-    JsonFields.putUnlessEmpty(resource, "shortNames", type.shortNames());
-    JsonFields.putUnlessEmpty(resource, "categories", type.categories());
+    resource.putUnlessEmpty("shortNames", type.shortNames());
+    resource.putUnlessEmpty("categories", type.categories());
   }
 
   private static JsonObject subresource(ResourceType type, Subresource subresource) {
@@ -195,7 +194,7 @@ public final class Discovery {
           JsonObject.of("version", version, "resources", resources, "freshness", "Current"));
     }
     JsonObject metadata = new JsonObject();
-    JsonFields.putUnlessEmpty(metadata, "name", group);
+    metadata.putUnlessEmpty("name", group);
     metadata.put("creationTimestamp", null);
     return JsonObject.of("metadata", metadata, "versions", versions);
   }

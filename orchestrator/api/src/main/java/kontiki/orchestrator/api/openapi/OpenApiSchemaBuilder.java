@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.CustomVersion;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.Field;
 import kontiki.orchestrator.api.schema.ListType;
@@ -136,7 +135,7 @@ final class OpenApiSchemaBuilder {
   private JsonObject struct(StructType type) {
     Documentation docs = documentation(type);
     JsonObject schema = new JsonObject();
-    JsonFields.putUnlessEmpty(schema, "description", docs.type(type.name()));
+    schema.putUnlessEmpty("description", docs.type(type.name()));
     JsonArray required = new JsonArray();
     JsonObject properties = new JsonObject();
     if (type.typed()) {
@@ -153,8 +152,8 @@ final class OpenApiSchemaBuilder {
             required.append(name);
           }
         });
-    JsonFields.putUnlessEmpty(schema, "properties", properties);
-    JsonFields.putUnlessEmpty(schema, "required", required);
+    schema.putUnlessEmpty("properties", properties);
+    schema.putUnlessEmpty("required", required);
     schema.put("type", "object");
     if (type.typed()) {
       addGroupVersionKind(schema, type);
@@ -168,7 +167,7 @@ final class OpenApiSchemaBuilder {
   private static void addTypeMeta(JsonObject properties, Documentation docs, StructType type) {
     for (String name : new String[] {"apiVersion", "kind"}) {
       JsonObject property = new JsonObject();
-      JsonFields.putUnlessEmpty(property, "description", docs.field(type.name(), name));
+      property.putUnlessEmpty("description", docs.field(type.name(), name));
       properties.append(name, property.put("type", "string"));
     }
   }
@@ -186,7 +185,7 @@ final class OpenApiSchemaBuilder {
     if (v3 && schema.has("$ref") && !description.isEmpty()) {
       property = JsonObject.of("allOf", List.of(schema));
     }
-    JsonFields.putUnlessEmpty(property, "description", description);
+    property.putUnlessEmpty("description", description);
     addMergeExtensions(property, field.schema());
     return property;
   }
@@ -236,7 +235,7 @@ final class OpenApiSchemaBuilder {
     } else if (!list && merge != Merge.PLAIN && merge.patchStrategies().isEmpty()) {
       property.put("x-kubernetes-map-type", "granular");
     }
-    JsonFields.putUnlessNull(property, "x-kubernetes-patch-merge-key", merge.patchKey());
+    property.putUnlessNull("x-kubernetes-patch-merge-key", merge.patchKey());
     if (!merge.patchStrategies().isEmpty()) {
       property.put(
           "x-kubernetes-patch-strategy",

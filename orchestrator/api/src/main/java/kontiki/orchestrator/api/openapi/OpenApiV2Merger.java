@@ -5,7 +5,6 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.api.catalog.GroupVersion;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +50,8 @@ public final class OpenApiV2Merger {
 
   private OpenApiV2Merger(JsonObject document, JsonObject other) {
     this.definitions = document.ensureObject("definitions");
-    this.remoteDefinitions = JsonFields.objectOrEmpty(other, "definitions");
-    this.remoteParameters = JsonFields.objectOrEmpty(other, "parameters");
+    this.remoteDefinitions = other.objectOrEmpty("definitions");
+    this.remoteParameters = other.objectOrEmpty("parameters");
   }
 
   /**
@@ -63,7 +62,7 @@ public final class OpenApiV2Merger {
    */
   public static void merge(JsonObject document, JsonObject other, GroupVersion version) {
     new OpenApiV2Merger(document, other)
-        .join(document, JsonFields.objectOrEmpty(other, "paths"), version.path() + "/");
+        .join(document, other.objectOrEmpty("paths"), version.path() + "/");
   }
 
   private void join(JsonObject document, JsonObject paths, String prefix) {
@@ -89,7 +88,7 @@ public final class OpenApiV2Merger {
       if (operation != null) {
         JsonObject next = filterFields(operation, "operation");
         next.put("parameters", parameters(operation.objects("parameters")));
-        next.put("responses", responses(JsonFields.objectOrEmpty(operation, "responses")));
+        next.put("responses", responses(operation.objectOrEmpty("responses")));
         filtered.put(method, next);
       }
     }
@@ -133,7 +132,7 @@ public final class OpenApiV2Merger {
       String reference = each.string("$ref", "");
       JsonObject parameter =
           reference.startsWith(PARAMETER)
-              ? JsonFields.objectOrEmpty(remoteParameters, reference.substring(PARAMETER.length()))
+              ? remoteParameters.objectOrEmpty(reference.substring(PARAMETER.length()))
               : each;
       switch (parameter.string("in", "")) {
         case "body" -> filtered.append(withSchema(filterFields(parameter, "body")));
@@ -150,8 +149,7 @@ public final class OpenApiV2Merger {
   private JsonObject responses(JsonObject responses) {
     JsonObject filtered = new JsonObject(responses.size());
     for (String code : responses.keys()) {
-      filtered.put(
-          code, withSchema(filterFields(JsonFields.objectOrEmpty(responses, code), "response")));
+      filtered.put(code, withSchema(filterFields(responses.objectOrEmpty(code), "response")));
     }
     return filtered;
   }

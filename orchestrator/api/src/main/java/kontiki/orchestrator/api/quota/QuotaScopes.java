@@ -3,11 +3,9 @@ package kontiki.orchestrator.api.quota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
@@ -37,8 +35,7 @@ public final class QuotaScopes {
     }
     return switch (resource) {
       case QuotaUsage.PODS ->
-          selectors.stream()
-              .allMatch(each -> matches(each, JsonFields.objectOrEmpty(object, "spec")));
+          selectors.stream().allMatch(each -> matches(each, object.objectOrEmpty("spec")));
       case QuotaUsage.CLAIMS -> {
         Set<String> classes = attributesClasses(object);
         yield selectors.stream().allMatch(each -> matchesAny(each, classes));
@@ -50,15 +47,12 @@ public final class QuotaScopes {
   /** Returns the requested, current and target VolumeAttributesClass names of a PVC. */
   private static Set<String> attributesClasses(JsonObject claim) {
     Set<String> names = new TreeSet<>();
-    names.add(stringAt(claim, "spec", "volumeAttributesClassName"));
-    names.add(stringAt(claim, "status", "currentVolumeAttributesClassName"));
-    names.add(stringAt(claim, "status", "modifyVolumeStatus", "targetVolumeAttributesClassName"));
+    names.add(claim.stringOrEmpty("spec", "volumeAttributesClassName"));
+    names.add(claim.stringOrEmpty("status", "currentVolumeAttributesClassName"));
+    names.add(
+        claim.stringOrEmpty("status", "modifyVolumeStatus", "targetVolumeAttributesClassName"));
     names.remove("");
     return names;
-  }
-
-  private static String stringAt(JsonObject object, String... path) {
-    return Objects.requireNonNullElse(object.stringAt(path), "");
   }
 
   private static boolean matchesAny(JsonObject selector, Set<String> classes) {
@@ -119,7 +113,7 @@ public final class QuotaScopes {
           new ArrayList<>(affinity.objects("requiredDuringSchedulingIgnoredDuringExecution"));
       affinity
           .objects("preferredDuringSchedulingIgnoredDuringExecution")
-          .forEach(each -> terms.add(JsonFields.objectOrEmpty(each, "podAffinityTerm")));
+          .forEach(each -> terms.add(each.objectOrEmpty("podAffinityTerm")));
       for (JsonObject term : terms) {
         if (!term.strings("namespaces").isEmpty() || term.object("namespaceSelector") != null) {
           return true;

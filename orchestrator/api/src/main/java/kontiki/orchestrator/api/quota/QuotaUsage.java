@@ -6,7 +6,6 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
@@ -111,10 +110,8 @@ public final class QuotaUsage {
     Amounts count = Amounts.of(COUNT + resource, ONE);
     return switch (resource) {
       case PODS ->
-          consumesQuota(object, now)
-              ? count.plus(podUsage(JsonFields.objectOrEmpty(object, "spec")))
-              : count;
-      case SERVICES -> count.plus(serviceUsage(JsonFields.objectOrEmpty(object, "spec")));
+          consumesQuota(object, now) ? count.plus(podUsage(object.objectOrEmpty("spec"))) : count;
+      case SERVICES -> count.plus(serviceUsage(object.objectOrEmpty("spec")));
       case CLAIMS -> count.plus(pvcUsage(object));
       case DEVICE_CLAIMS -> count.plus(ResourceClaimQuotaUsage.of(object));
       default -> LEGACY_COUNT_NAMES.contains(resource) ? count.with(resource, ONE) : count;

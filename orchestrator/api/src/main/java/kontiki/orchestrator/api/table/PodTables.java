@@ -62,8 +62,7 @@ final class PodTables {
   }
 
   private static String readinessGates(JsonObject pod) {
-    JsonObject spec = pod.object("spec");
-    List<JsonObject> gates = spec == null ? List.of() : spec.objects("readinessGates");
+    List<JsonObject> gates = pod.objectOrEmpty("spec").objects("readinessGates");
     if (gates.isEmpty()) {
       return "<none>";
     }
@@ -111,8 +110,7 @@ final class PodTables {
     }
 
     private List<JsonObject> list(String part, String name) {
-      JsonObject object = pod.object(part);
-      return object == null ? List.of() : object.objects(name);
+      return pod.objectOrEmpty(part).objects(name);
     }
 
     String restarts(Instant now) {

@@ -176,10 +176,8 @@ final class PolicyPrinterColumns {
       return "cpu: " + (now == null ? "<unknown>" : now + "%") + "/" + percent + "%";
     }
     List<String> formatted = new ArrayList<>();
-    JsonObject spec = object.object("spec");
-    JsonObject status = object.object("status");
-    List<JsonObject> current = status == null ? List.of() : status.objects("currentMetrics");
-    List<JsonObject> specMetrics = spec == null ? List.of() : spec.objects("metrics");
+    List<JsonObject> current = object.objectOrEmpty("status").objects("currentMetrics");
+    List<JsonObject> specMetrics = object.objectOrEmpty("spec").objects("metrics");
     for (int i = 0; i < specMetrics.size(); i++) {
       formatted.add(target(specMetrics.get(i), i < current.size() ? current.get(i) : null));
     }

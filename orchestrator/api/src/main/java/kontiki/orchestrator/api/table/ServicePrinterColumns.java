@@ -64,8 +64,7 @@ final class ServicePrinterColumns {
         "ServiceCIDR.networking.k8s.io",
         TableLayout.of(
             (object, row) -> {
-              JsonObject spec = object.object("spec");
-              List<String> cidrs = spec == null ? List.of() : spec.strings("cidrs");
+              List<String> cidrs = object.objectOrEmpty("spec").strings("cidrs");
               row.name(object).add(String.join(",", cidrs)).age(object);
             },
             "Name",
@@ -113,8 +112,7 @@ final class ServicePrinterColumns {
   }
 
   private static String ports(JsonObject object) {
-    JsonObject spec = object.object("spec");
-    List<JsonObject> ports = spec == null ? List.of() : spec.objects("ports");
+    List<JsonObject> ports = object.objectOrEmpty("spec").objects("ports");
     if (ports.isEmpty()) {
       return "<none>";
     }

@@ -127,8 +127,8 @@ final class StorageTables {
   }
 
   private static String className(JsonObject object) {
-    JsonObject annotations = object.objectAt("metadata", "annotations");
-    String betaClass = annotations == null ? "" : annotations.string(BETA_CLASS_ANNOTATION, "");
+    String betaClass =
+        object.objectOrEmpty("metadata", "annotations").string(BETA_CLASS_ANNOTATION, "");
     return betaClass.isEmpty() ? TableCells.text(object, "spec", "storageClassName") : betaClass;
   }
 
@@ -177,13 +177,11 @@ final class StorageTables {
   }
 
   private static void csiNode(JsonObject object, TableLayout.Row row) {
-    JsonObject spec = object.object("spec");
-    row.name(object).add(spec == null ? 0L : (long) spec.objects("drivers").size()).age(object);
+    row.name(object).add((long) object.objectOrEmpty("spec").objects("drivers").size()).age(object);
   }
 
   private static void csiDriver(JsonObject object, TableLayout.Row row) {
-    JsonObject spec = object.object("spec");
-    JsonObject driverSpec = spec == null ? new JsonObject() : spec;
+    JsonObject driverSpec = object.objectOrEmpty("spec");
     List<String> modes = driverSpec.strings("volumeLifecycleModes");
     List<JsonObject> tokens = driverSpec.objects("tokenRequests");
     row.name(object)

@@ -13,8 +13,7 @@ final class TableCells {
 
   /** Adds the container names and images of the pod spec at {@code path}. */
   static void addContainers(TableLayout.Row row, JsonObject object, String... path) {
-    JsonObject spec = object.objectAt(path);
-    List<JsonObject> containers = spec == null ? List.of() : spec.objects("containers");
+    List<JsonObject> containers = object.objectOrEmpty(path).objects("containers");
     row.add(join(containers, one -> one.string("name", "")));
     row.add(join(containers, one -> one.string("image", "")));
   }

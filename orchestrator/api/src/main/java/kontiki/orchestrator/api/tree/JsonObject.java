@@ -149,6 +149,28 @@ public final class JsonObject {
     return this;
   }
 
+  /** Sets a key, or removes it if the value is null. */
+  public void putOrRemove(String key, @Nullable Object value) {
+    if (value == null) {
+      remove(key);
+    } else {
+      put(key, value);
+    }
+  }
+
+  public JsonObject putUnlessNull(String key, @Nullable Object value) {
+    return value == null ? this : put(key, value);
+  }
+
+  /** Sets a key unless the value is an empty string, list or object. */
+  public JsonObject putUnlessEmpty(String key, Object value) {
+    boolean empty =
+        value.equals("")
+            || value instanceof List<?> list && list.isEmpty()
+            || value instanceof JsonObject object && object.isEmpty();
+    return empty ? this : put(key, value);
+  }
+
   /** Appends a key without checking for duplicates. The caller must know that the key is absent. */
   public void append(String key, @Nullable Object value) {
     appendTreeValue(key, treeValue(value));
@@ -272,6 +294,16 @@ public final class JsonObject {
 
   public @Nullable JsonObject objectAt(String... path) {
     return at(path) instanceof JsonObject object ? object : null;
+  }
+
+  /** Returns the string at a path of keys, or an empty string if there is none. */
+  public String stringOrEmpty(String... path) {
+    return at(path) instanceof String text ? text : "";
+  }
+
+  /** Returns the object at a path of keys, or a new empty object that is not inserted. */
+  public JsonObject objectOrEmpty(String... path) {
+    return at(path) instanceof JsonObject object ? object : new JsonObject();
   }
 
   public @Nullable JsonArray listAt(String... path) {

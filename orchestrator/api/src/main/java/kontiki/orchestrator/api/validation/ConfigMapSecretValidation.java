@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
@@ -81,7 +80,7 @@ final class ConfigMapSecretValidation {
       object.forbidden("immutable", IMMUTABLE_MESSAGE);
     }
     for (String key : keys) {
-      if (!object.child(key).fields().equals(JsonFields.objectOrEmpty(old, key))) {
+      if (!object.child(key).fields().equals(old.objectOrEmpty(key))) {
         object.forbidden(key, IMMUTABLE_MESSAGE);
       }
     }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
@@ -41,18 +40,18 @@ final class CrdSpecValidation {
     names(names);
     spec.ifSet("conversion", CrdSpecValidation::conversion);
     if (old != null) {
-      JsonObject before = JsonFields.objectOrEmpty(old, "spec");
+      JsonObject before = old.objectOrEmpty("spec");
       if (isEstablished(old)) {
         spec.checkImmutable("scope", before);
-        names.checkImmutable("kind", JsonFields.objectOrEmpty(before, "names"));
+        names.checkImmutable("kind", before.objectOrEmpty("names"));
       }
       spec.checkImmutable("group", before);
-      names.checkImmutable("plural", JsonFields.objectOrEmpty(before, "names"));
+      names.checkImmutable("plural", before.objectOrEmpty("names"));
     }
   }
 
   private static boolean isEstablished(JsonObject crd) {
-    return JsonFields.objectOrEmpty(crd, "status").objects("conditions").stream()
+    return crd.objectOrEmpty("status").objects("conditions").stream()
         .anyMatch(
             each -> "Established".equals(each.get("type")) && "True".equals(each.get("status")));
   }

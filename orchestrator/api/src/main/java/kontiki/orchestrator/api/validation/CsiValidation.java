@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
@@ -43,7 +42,7 @@ final class CsiValidation {
           "serviceAccountTokenInSecrets is set but no tokenRequests are specified");
     }
     if (old != null) {
-      JsonObject before = JsonFields.objectOrEmpty(old, "spec");
+      JsonObject before = old.objectOrEmpty("spec");
       if (spec.bool("attachRequired") != before.bool("attachRequired")) {
         // Kubernetes misspells the field in this path.
         spec.invalid(
@@ -68,7 +67,7 @@ final class CsiValidation {
     if (old == null) {
       return;
     }
-    for (JsonObject before : JsonFields.objectOrEmpty(old, "spec").objects("drivers")) {
+    for (JsonObject before : old.objectOrEmpty("spec").objects("drivers")) {
       for (ValidatedObjectView driver : drivers) {
         // Only the allocatable count may change.
         if (driver.string("name").equals(before.string("name", ""))

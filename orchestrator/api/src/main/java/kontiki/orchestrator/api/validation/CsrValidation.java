@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -112,8 +111,7 @@ final class CsrValidation {
       }
     }
     String certificate = status.string("certificate");
-    String before =
-        old == null ? "" : JsonFields.objectOrEmpty(old, "status").string("certificate", "");
+    String before = old == null ? "" : old.objectOrEmpty("status").string("certificate", "");
     if (certificate.equals(before)) {
       return;
     }
@@ -128,7 +126,7 @@ final class CsrValidation {
   private static long count(@Nullable JsonObject csr, String type) {
     return csr == null
         ? 0
-        : JsonFields.objectOrEmpty(csr, "status").objects("conditions").stream()
+        : csr.objectOrEmpty("status").objects("conditions").stream()
             .filter(condition -> condition.string("type", "").equals(type))
             .count();
   }

@@ -4,7 +4,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 
@@ -30,7 +29,7 @@ final class JobStatusValidation {
   private JobStatusValidation(ValidatedObjectView job, JsonObject old) {
     this.status = job.child("status");
     this.newStatus = status.fields();
-    this.oldStatus = JsonFields.objectOrEmpty(old, "status");
+    this.oldStatus = old.objectOrEmpty("status");
     this.spec = job.child("spec").fields();
     this.complete = isConditionTrue(newStatus, "Complete");
     this.failed = isConditionTrue(newStatus, "Failed");

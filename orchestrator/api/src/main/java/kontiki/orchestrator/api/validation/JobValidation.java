@@ -4,7 +4,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -58,7 +57,7 @@ final class JobValidation {
   }
 
   private static void update(ValidatedObjectView spec, JsonObject old) {
-    JsonObject before = JsonFields.objectOrEmpty(old, "spec");
+    JsonObject before = old.objectOrEmpty("spec");
     Object completions = spec.value("completions");
     if (!Objects.equals(completions, before.get("completions"))) {
       if (!spec.string("completionMode").equals("Indexed")) {
@@ -72,7 +71,7 @@ final class JobValidation {
     boolean suspendedBeforeStart =
         before.bool("suspend") && old.stringAt("status", "startTime") == null;
     JsonObject template = spec.child("template").fields();
-    JsonObject oldTemplate = JsonFields.objectOrEmpty(before, "template");
+    JsonObject oldTemplate = before.objectOrEmpty("template");
     if (!(suspendedBeforeStart ? withoutSchedulingDirectives(template) : template)
         .equals(suspendedBeforeStart ? withoutSchedulingDirectives(oldTemplate) : oldTemplate)) {
       spec.invalid("template", template, ValidatedObjectView.IMMUTABLE);

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.api.validation;
 
 import java.util.List;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
@@ -39,7 +38,7 @@ final class MiscKindValidation {
       spec.required("parentRef", "");
     }
     if (old != null) {
-      spec.checkImmutable("parentRef", JsonFields.objectOrEmpty(old, "spec"));
+      spec.checkImmutable("parentRef", old.objectOrEmpty("spec"));
     }
   }
 
@@ -50,7 +49,7 @@ final class MiscKindValidation {
       return;
     }
     List<String> given = spec.strings("cidrs");
-    List<String> before = JsonFields.objectOrEmpty(old, "spec").strings("cidrs");
+    List<String> before = old.objectOrEmpty("spec").strings("cidrs");
     boolean addsSecondCidr = before.size() == 1 && given.size() == 2;
     if (given.size() != before.size() && !addsSecondCidr) {
       spec.invalid("cidrs", given, ValidatedObjectView.IMMUTABLE);

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.api.validation;
 
 import java.util.List;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
@@ -122,7 +121,7 @@ final class NetworkValidation {
   static void ingressClass(ValidatedObjectView type, @Nullable JsonObject old) {
     ValidatedObjectView spec = type.child("spec");
     if (old != null) {
-      spec.checkImmutable("controller", JsonFields.objectOrEmpty(old, "spec"));
+      spec.checkImmutable("controller", old.objectOrEmpty("spec"));
     }
     String controller = spec.string("controller");
     if (controller.length() > CONTROLLER_MAX) {

@@ -3,7 +3,6 @@ package kontiki.orchestrator.api.validation;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.Names;
@@ -23,7 +22,7 @@ final class NodeValidation {
     if (old == null) {
       return;
     }
-    JsonObject before = JsonFields.objectOrEmpty(old, "spec");
+    JsonObject before = old.objectOrEmpty("spec");
     List<String> oldCidrs = before.strings("podCIDRs");
     if (!oldCidrs.isEmpty() && !oldCidrs.equals(spec.strings("podCIDRs"))
         || before.has("podCIDR") && !before.string("podCIDR", "").equals(spec.string("podCIDR"))) {

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
@@ -89,7 +88,7 @@ final class PersistentVolumeValidation {
     spec.oneOf("volumeMode", List.of("Block", "Filesystem"));
     attributesClass(spec);
     if (old != null) {
-      volumeUpdate(volume, spec, JsonFields.objectOrEmpty(old, "spec"));
+      volumeUpdate(volume, spec, old.objectOrEmpty("spec"));
     }
   }
 
@@ -149,7 +148,7 @@ final class PersistentVolumeValidation {
     JsonObject source = source(spec.fields());
     if (before.at("csi", "controllerExpandSecretRef") == null) {
       // This secret may be added later.
-      JsonFields.objectOrEmpty(source, "csi").remove("controllerExpandSecretRef");
+      source.objectOrEmpty("csi").remove("controllerExpandSecretRef");
     }
     if (!source.equals(source(before))) {
       spec.forbidden(
@@ -184,12 +183,9 @@ final class PersistentVolumeValidation {
   }
 
   private static List<JsonObject> affinityExpressions(JsonObject spec) {
-    JsonObject required = spec.objectAt("nodeAffinity", "required");
-    return required == null
-        ? List.of()
-        : required.objects("nodeSelectorTerms").stream()
-            .flatMap(term -> term.objects("matchExpressions").stream())
-            .toList();
+    return spec.objectOrEmpty("nodeAffinity", "required").objects("nodeSelectorTerms").stream()
+        .flatMap(term -> term.objects("matchExpressions").stream())
+        .toList();
   }
 
   /** Returns a copy of the volume source fields of a PV spec. */

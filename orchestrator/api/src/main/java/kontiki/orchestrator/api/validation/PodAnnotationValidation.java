@@ -4,7 +4,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.AppArmorAnnotation;
@@ -70,8 +69,7 @@ final class PodAnnotationValidation {
   /** Checks that the AppArmor annotations and the mirror pod annotation do not change. */
   static void update(ValidatedObjectView pod, JsonObject old) {
     ValidatedObjectView annotations = pod.child("metadata").child("annotations");
-    JsonObject before =
-        JsonFields.objectOrEmpty(JsonFields.objectOrEmpty(old, "metadata"), "annotations");
+    JsonObject before = old.objectOrEmpty("metadata").objectOrEmpty("annotations");
     for (String key : before.keys()) {
       if (!Objects.equals(before.get(key), annotations.value(key))) {
         forbidChange(annotations, key, "remove or update");

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -25,7 +24,7 @@ final class PodStatusValidation {
   private PodStatusValidation() {}
 
   static void update(ValidatedObjectView pod, @Nullable JsonObject old) {
-    JsonObject before = JsonFields.objectOrEmpty(Objects.requireNonNull(old), "status");
+    JsonObject before = Objects.requireNonNull(old).objectOrEmpty("status");
     ValidatedObjectView spec = pod.child("spec");
     ValidatedObjectView status = pod.child("status");
     PodAnnotationValidation.update(pod, old);

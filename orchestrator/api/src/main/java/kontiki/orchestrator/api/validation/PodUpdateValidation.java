@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Difference;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ final class PodUpdateValidation {
 
   static void check(ValidatedObjectView pod, JsonObject old) {
     ValidatedObjectView spec = pod.child("spec");
-    JsonObject before = JsonFields.objectOrEmpty(old, "spec");
+    JsonObject before = old.objectOrEmpty("spec");
     for (String list : List.of("containers", "initContainers")) {
       if (spec.children(list).size() != before.objects(list).size()) {
         spec.forbidden(list, "pod updates may not add or remove containers");
@@ -123,7 +122,7 @@ final class PodUpdateValidation {
   /** A pod with scheduling gates may tighten its node selector and node affinity. */
   private static void checkGatedPodUpdate(
       ValidatedObjectView spec, JsonObject comparable, JsonObject old) {
-    JsonObject selector = JsonFields.objectOrEmpty(old, "nodeSelector");
+    JsonObject selector = old.objectOrEmpty("nodeSelector");
     for (String key : selector.keys()) {
       if (!Objects.equals(spec.child("nodeSelector").value(key), selector.get(key))) {
         spec.invalid(
@@ -135,7 +134,7 @@ final class PodUpdateValidation {
     restore(comparable, old, "nodeSelector");
     nodeAffinity(spec, old);
     JsonObject affinity = comparable.object("affinity");
-    JsonObject before = JsonFields.objectOrEmpty(old, "affinity");
+    JsonObject before = old.objectOrEmpty("affinity");
     if (affinity != null) {
       restore(affinity, before, "nodeAffinity");
       if (affinity.isEmpty() && !old.has("affinity")) {
@@ -148,8 +147,8 @@ final class PodUpdateValidation {
 
   private static void nodeAffinity(ValidatedObjectView spec, JsonObject old) {
     String required = "requiredDuringSchedulingIgnoredDuringExecution";
-    JsonObject before = old.objectAt("affinity", "nodeAffinity", required);
-    List<JsonObject> terms = before == null ? List.of() : before.objects("nodeSelectorTerms");
+    List<JsonObject> terms =
+        old.objectOrEmpty("affinity", "nodeAffinity", required).objects("nodeSelectorTerms");
     if (terms.isEmpty()) {
       return;
     }
@@ -206,7 +205,7 @@ final class PodUpdateValidation {
     ValidatedObjectView spec = pod.child("spec");
     spec.children("ephemeralContainers")
         .forEach(each -> after.put(each.string("name"), each.fields()));
-    for (JsonObject before : JsonFields.objectOrEmpty(old, "spec").objects("ephemeralContainers")) {
+    for (JsonObject before : old.objectOrEmpty("spec").objects("ephemeralContainers")) {
       JsonObject updated = after.get(before.string("name", ""));
       if (!before.equals(updated)) {
         spec.forbidden(
@@ -222,7 +221,7 @@ final class PodUpdateValidation {
   static void resize(ValidatedObjectView pod, JsonObject old) {
     PodValidation.checkCommon(pod);
     ValidatedObjectView spec = pod.child("spec");
-    JsonObject before = JsonFields.objectOrEmpty(old, "spec");
+    JsonObject before = old.objectOrEmpty("spec");
     if (PodValidation.isMirror(old)) {
       pod.forbidden("<nil>", "static pods cannot be resized");
       return;
@@ -242,7 +241,7 @@ final class PodUpdateValidation {
       JsonObject old,
       boolean isInitContainer) {
     JsonObject after = container.child("resources").fields();
-    JsonObject before = JsonFields.objectOrEmpty(old, "resources");
+    JsonObject before = old.objectOrEmpty("resources");
     if (isInitContainer && !ContainerValidation.isSidecar(old)) {
       if (!after.equals(before)) {
         spec.forbidden("", "resources for non-sidecar init containers are immutable");
@@ -251,8 +250,8 @@ final class PodUpdateValidation {
     }
     boolean others = false;
     for (String list : List.of("requests", "limits")) {
-      JsonObject updated = JsonFields.objectOrEmpty(after, list);
-      JsonObject existing = JsonFields.objectOrEmpty(before, list);
+      JsonObject updated = after.objectOrEmpty(list);
+      JsonObject existing = before.objectOrEmpty(list);
       if (existing.keys().stream().anyMatch(name -> !updated.has(name))) {
         container.forbidden("resources." + list, "resource " + list + " cannot be removed");
       }

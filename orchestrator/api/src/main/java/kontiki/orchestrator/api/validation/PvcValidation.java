@@ -2,7 +2,6 @@ package kontiki.orchestrator.api.validation;
 
 import java.util.List;
 import java.util.Objects;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
@@ -75,8 +74,7 @@ final class PvcValidation {
     if (old.child("status").string("phase").equals("Bound")) {
       for (JsonObject copy : List.of(before, after)) {
         copy.remove(ATTRIBUTES_CLASS);
-        JsonFields.objectOrEmpty(JsonFields.objectOrEmpty(copy, "resources"), "requests")
-            .remove("storage");
+        copy.objectOrEmpty("resources").objectOrEmpty("requests").remove("storage");
       }
     }
     if (before.string("volumeName", "").isEmpty()) {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.api.value.Quantity;
@@ -65,7 +64,7 @@ final class QuotaAndLimitRangeValidation {
     conflicts(spec, "scopes", new HashSet<>(scopes));
     scopeSelector(spec);
     if (old != null) {
-      Set<String> before = new HashSet<>(JsonFields.objectOrEmpty(old, "spec").strings("scopes"));
+      Set<String> before = new HashSet<>(old.objectOrEmpty("spec").strings("scopes"));
       if (!before.equals(new HashSet<>(scopes))) {
         spec.invalid("scopes", scopes, ValidatedObjectView.IMMUTABLE);
       }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ final class ResourceClaimStatusValidation {
 
   static void status(ValidatedObjectView claim, @Nullable JsonObject old) {
     ValidatedObjectView status = claim.child("status");
-    JsonObject before = JsonFields.objectOrEmpty(Objects.requireNonNull(old), "status");
+    JsonObject before = Objects.requireNonNull(old).objectOrEmpty("status");
     ListValidation.keyed(
         ListValidation.atMost(status, "reservedFor", CONSUMERS_MAX),
         "uid",

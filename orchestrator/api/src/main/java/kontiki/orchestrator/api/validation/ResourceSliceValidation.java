@@ -3,7 +3,6 @@ package kontiki.orchestrator.api.validation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +38,8 @@ final class ResourceSliceValidation {
       pool.invalid("generation", "must be greater than or equal to zero");
     }
     if (old != null) {
-      JsonObject before = JsonFields.objectOrEmpty(old, "spec");
-      pool.checkImmutable("name", JsonFields.objectOrEmpty(before, "pool"));
+      JsonObject before = old.objectOrEmpty("spec");
+      pool.checkImmutable("name", before.objectOrEmpty("pool"));
       spec.checkImmutable("driver", before);
       spec.checkImmutable("nodeName", before);
     }
@@ -135,7 +134,7 @@ final class ResourceSliceValidation {
   private static ValidatedObjectView entry(ValidatedObjectView device, String map, String key) {
     return device
         .child(map, map + "[" + key + "]")
-        .withFields(JsonFields.objectOrEmpty(device.child(map).fields(), key));
+        .withFields(device.child(map).fields().objectOrEmpty(key));
   }
 
   private static void attribute(ValidatedObjectView attribute) {

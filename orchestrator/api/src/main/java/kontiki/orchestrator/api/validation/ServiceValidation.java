@@ -4,7 +4,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ final class ServiceValidation {
       return;
     }
     if (old != null) {
-      update(spec, JsonFields.objectOrEmpty(old, "spec"));
+      update(spec, old.objectOrEmpty("spec"));
     }
     topologyAnnotations(service.child("metadata"));
     boolean headless = spec.strings("clusterIPs").equals(List.of("None"));
@@ -193,7 +192,7 @@ final class ServiceValidation {
     }
     if (isLoadBalancer) {
       spec.checkFormatIfPresent("loadBalancerClass", Names::qualifiedName);
-      JsonObject before = old == null ? null : JsonFields.objectOrEmpty(old, "spec");
+      JsonObject before = old == null ? null : old.objectOrEmpty("spec");
       if (before != null
           && before.string("type", "").equals("LoadBalancer")
           && !Objects.equals(before.get("loadBalancerClass"), spec.value("loadBalancerClass"))) {

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.function.Function;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.defaults.Defaults;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.schema.TypedReader;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -150,7 +149,7 @@ public final class Validation {
             MetadataValidation.create(type, root.child("metadata"));
           } else {
             MetadataValidation.update(
-                type, root.child("metadata"), JsonFields.objectOrEmpty(before, "metadata"));
+                type, root.child("metadata"), before.objectOrEmpty("metadata"));
           }
         };
     return errors(rules, object, old);

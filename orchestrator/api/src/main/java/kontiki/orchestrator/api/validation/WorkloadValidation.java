@@ -3,7 +3,6 @@ package kontiki.orchestrator.api.validation;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -166,8 +165,7 @@ final class WorkloadValidation {
       PodValidation.template(template.withFields(withClaims(template.fields(), spec)));
     }
     PodValidation.checkLongRunningTemplate(spec.child("template"), "StatefulSet");
-    if (old != null
-        && immutableFieldsChanged(spec.fields(), JsonFields.objectOrEmpty(old, "spec"))) {
+    if (old != null && immutableFieldsChanged(spec.fields(), old.objectOrEmpty("spec"))) {
       object.forbidden(
           "spec",
           "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template',"
@@ -273,7 +271,7 @@ final class WorkloadValidation {
 
   private static void checkSelectorImmutable(ValidatedObjectView spec, @Nullable JsonObject old) {
     if (old != null) {
-      spec.checkImmutable("selector", JsonFields.objectOrEmpty(old, "spec"));
+      spec.checkImmutable("selector", old.objectOrEmpty("spec"));
     }
   }
 

@@ -11,6 +11,30 @@ import org.junit.jupiter.api.Test;
 
 class JsonObjectTest {
   @Test
+  void missingAndMistypedFieldsReadAsEmpty() {
+    JsonObject object = JsonObject.of("a", JsonObject.of("b", "text"), "n", 1);
+    assertThat(object.stringOrEmpty("a", "b")).isEqualTo("text");
+    assertThat(object.stringOrEmpty("n")).isEmpty();
+    assertThat(object.objectOrEmpty("a")).isSameAs(object.get("a"));
+    assertThat(object.objectOrEmpty("a", "b").isEmpty()).isTrue();
+    object.objectOrEmpty("missing").put("key", "value");
+    assertThat(object.keys()).containsExactly("a", "n");
+  }
+
+  @Test
+  void omitsNullAndEmptyValues() {
+    JsonObject object = JsonObject.of("kept", 1, "removed", 2);
+    object.putUnlessNull("kept", null).putUnlessNull("text", "");
+    for (Object empty : List.of("", List.of(), new JsonObject())) {
+      object.putUnlessEmpty("kept", empty);
+    }
+    object.putUnlessEmpty("list", List.of("x"));
+    object.putOrRemove("removed", null);
+    object.putOrRemove("added", 3);
+    assertThat(object).hasToString("{\"kept\":1,\"text\":\"\",\"list\":[\"x\"],\"added\":3}");
+  }
+
+  @Test
   void behavesAsAMapInInsertionOrder() {
     Random random = new Random(7);
     for (int round = 0; round < 200; round++) {

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.admission;
 
 import java.util.List;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
@@ -58,7 +57,7 @@ public final class DeviceAdminAccessAdmission implements AdmissionPlugin {
     }
     JsonObject claim =
         request.isForResource(GROUP, "resourceclaimtemplates")
-            ? JsonFields.objectOrEmpty(object, "spec")
+            ? object.objectOrEmpty("spec")
             : object;
     return firstAdminAccess(claim.objectAt("spec", "devices"), "spec.devices", "requests");
   }
@@ -68,8 +67,7 @@ public final class DeviceAdminAccessAdmission implements AdmissionPlugin {
     List<JsonObject> items = devices == null ? List.of() : devices.objects(list);
     for (int i = 0; i < items.size(); i++) {
       JsonObject item = items.get(i);
-      if (item.bool("adminAccess")
-          || JsonFields.objectOrEmpty(item, "exactly").bool("adminAccess")) {
+      if (item.bool("adminAccess") || item.objectOrEmpty("exactly").bool("adminAccess")) {
         return path + "." + list + "[" + i + "].adminAccess";
       }
     }

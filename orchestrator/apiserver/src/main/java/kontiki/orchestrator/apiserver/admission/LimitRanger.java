@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.BiFunction;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.quota.PodAmounts;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -74,7 +73,7 @@ public final class LimitRanger implements AdmissionPlugin {
   }
 
   private static List<JsonObject> items(JsonObject range) {
-    return JsonFields.objectOrEmpty(range, "spec").objects("limits");
+    return range.objectOrEmpty("spec").objects("limits");
   }
 
   /** Sets missing requests and limits on each container and records them in a pod annotation. */

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.admission;
 
 import java.util.Objects;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
 import kontiki.orchestrator.apiserver.status.StatusException;
@@ -36,8 +35,7 @@ public final class RuntimeClassAdmission implements AdmissionPlugin {
     JsonObject overhead =
         runtimeClass == null ? null : runtimeClass.objectAt("overhead", "podFixed");
     if (overhead != null && !overhead.isEmpty()) {
-      if (!JsonFields.objectOrEmpty(spec, "overhead").isEmpty()
-          && !overhead.equals(spec.get("overhead"))) {
+      if (!spec.objectOrEmpty("overhead").isEmpty() && !overhead.equals(spec.get("overhead"))) {
         throw forbidden(call, OVERHEAD_MISMATCH);
       }
       spec.put("overhead", overhead.deepCopy());
@@ -55,11 +53,11 @@ public final class RuntimeClassAdmission implements AdmissionPlugin {
     if (pod == null) {
       return;
     }
-    JsonObject spec = JsonFields.objectOrEmpty(pod, "spec");
+    JsonObject spec = pod.objectOrEmpty("spec");
     String name = spec.string("runtimeClassName", "");
     JsonObject runtimeClass = name.isEmpty() ? null : classes.find("", name);
     JsonObject fixed = runtimeClass == null ? null : runtimeClass.objectAt("overhead", "podFixed");
-    JsonObject given = JsonFields.objectOrEmpty(spec, "overhead");
+    JsonObject given = spec.objectOrEmpty("overhead");
     if (fixed != null && !fixed.equals(given)) {
       throw forbidden(request.call(), OVERHEAD_MISMATCH);
     }

@@ -39,9 +39,7 @@ record AuditBody(String contentType, byte[] bytes) {
         object.objects("items").forEach(AuditBody::dropManagedFields);
       }
     }
-    if (body != null) {
-      event.put(key, body);
-    }
+    event.putUnlessNull(key, body);
   }
 
   private @Nullable Object read() {

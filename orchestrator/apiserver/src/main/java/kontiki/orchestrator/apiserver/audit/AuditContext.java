@@ -5,7 +5,6 @@ import java.time.InstantSource;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -107,7 +106,7 @@ public final class AuditContext {
             "verb", request.verb(),
             "user", user(request.user()),
             "sourceIPs", JsonArray.of(origin.address()));
-    JsonFields.putUnlessEmpty(event, "userAgent", origin.userAgent());
+    event.putUnlessEmpty("userAgent", origin.userAgent());
     if (request.resourceRequest()) {
       event.put("objectRef", reference(request));
     }
@@ -122,17 +121,17 @@ public final class AuditContext {
 
   private static JsonObject user(ApiUserInfo user) {
     JsonObject userInfo = new JsonObject();
-    JsonFields.putUnlessEmpty(userInfo, "username", user.name());
+    userInfo.putUnlessEmpty("username", user.name());
     return user.addDetailsTo(userInfo);
   }
 
   private static JsonObject reference(AuthorizationAttributes request) {
     JsonObject reference = JsonObject.of("resource", request.resource());
-    JsonFields.putUnlessEmpty(reference, "namespace", request.namespace());
-    JsonFields.putUnlessEmpty(reference, "name", request.name());
-    JsonFields.putUnlessEmpty(reference, "apiGroup", request.group());
+    reference.putUnlessEmpty("namespace", request.namespace());
+    reference.putUnlessEmpty("name", request.name());
+    reference.putUnlessEmpty("apiGroup", request.group());
     reference.put("apiVersion", request.version());
-    JsonFields.putUnlessEmpty(reference, "subresource", request.subresource());
+    reference.putUnlessEmpty("subresource", request.subresource());
     return reference;
   }
 

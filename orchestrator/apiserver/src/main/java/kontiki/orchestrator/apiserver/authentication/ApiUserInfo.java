@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -36,7 +35,7 @@ public record ApiUserInfo(
   /** Reads a user's {@code uid}, {@code groups} and {@code extra} from a review. */
   public static ApiUserInfo fromJson(String name, JsonObject fields) {
     Map<String, List<String>> extra = new TreeMap<>();
-    JsonObject given = JsonFields.objectOrEmpty(fields, "extra");
+    JsonObject given = fields.objectOrEmpty("extra");
     given.keys().forEach(key -> extra.put(key, given.strings(key)));
     return new ApiUserInfo(name, fields.string("uid", ""), fields.strings("groups"), extra);
   }
@@ -79,9 +78,9 @@ public record ApiUserInfo(
 
   /** Adds the user's {@code uid}, {@code groups} and {@code extra}, unless they are empty. */
   public JsonObject addDetailsTo(JsonObject target) {
-    JsonFields.putUnlessEmpty(target, "uid", uid);
-    JsonFields.putUnlessEmpty(target, "groups", groups);
-    JsonFields.putUnlessEmpty(target, "extra", extraJson());
+    target.putUnlessEmpty("uid", uid);
+    target.putUnlessEmpty("groups", groups);
+    target.putUnlessEmpty("extra", extraJson());
     return target;
   }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.TokenWebhook;
@@ -38,7 +37,7 @@ public final class WebhookTokenAuthenticator implements TokenAuthenticator, Auto
       return cached;
     }
     JsonObject spec = JsonObject.of("token", token);
-    JsonFields.putUnlessEmpty(spec, "audiences", audiences);
+    spec.putUnlessEmpty("audiences", audiences);
     JsonObject review =
         new JsonObject()
             .put("kind", "TokenReview")

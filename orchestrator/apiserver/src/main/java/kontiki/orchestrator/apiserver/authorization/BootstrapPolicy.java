@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.base.files.ClassPathText;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -139,7 +138,7 @@ public final class BootstrapPolicy {
             namespace.isEmpty() ? "ClusterRole" : "Role",
             "name",
             names.getLast()));
-    JsonFields.putUnlessEmpty(binding, "subjects", all);
+    binding.putUnlessEmpty("subjects", all);
     objects.put(key, binding);
     return key;
   }
@@ -163,7 +162,7 @@ public final class BootstrapPolicy {
 
   private static JsonObject newObject(String kind, String namespace, String name) {
     JsonObject metadata = JsonObject.of("name", name);
-    JsonFields.putUnlessEmpty(metadata, "namespace", namespace);
+    metadata.putUnlessEmpty("namespace", namespace);
     metadata.put(
         "annotations", JsonObject.of("rbac.authorization.kubernetes.io/autoupdate", "true"));
     metadata.put("labels", JsonObject.of("kubernetes.io/bootstrapping", "rbac-defaults"));

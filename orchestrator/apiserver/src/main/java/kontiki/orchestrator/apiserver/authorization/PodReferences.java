@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +62,7 @@ public final class PodReferences {
 
   private static boolean hasToken(JsonObject pod, Predicate<String> audience) {
     for (JsonObject volume : pod.ensureObject("spec").objects("volumes")) {
-      for (JsonObject source : JsonFields.objectOrEmpty(volume, "projected").objects("sources")) {
+      for (JsonObject source : volume.objectOrEmpty("projected").objects("sources")) {
         JsonObject token = source.object("serviceAccountToken");
         if (token != null && audience.test(token.string("audience", ""))) {
           return true;
@@ -159,7 +158,7 @@ public final class PodReferences {
   }
 
   private static boolean inProjectedVolume(JsonObject volume, String kind, Predicate<String> name) {
-    return JsonFields.objectOrEmpty(volume, "projected").objects("sources").stream()
+    return volume.objectOrEmpty("projected").objects("sources").stream()
         .anyMatch(source -> matches(source.stringAt(kind, "name"), name));
   }
 

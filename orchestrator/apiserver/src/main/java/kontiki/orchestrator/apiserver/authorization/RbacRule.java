@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.authorization;
 
 import java.util.List;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -46,10 +45,10 @@ public record RbacRule(
   public JsonObject toObject() {
     JsonObject rule = new JsonObject();
     rule.put("verbs", JsonArray.copyOf(verbs));
-    JsonFields.putUnlessEmpty(rule, "apiGroups", groups);
-    JsonFields.putUnlessEmpty(rule, "resources", resources);
-    JsonFields.putUnlessEmpty(rule, "resourceNames", resourceNames);
-    JsonFields.putUnlessEmpty(rule, "nonResourceURLs", paths);
+    rule.putUnlessEmpty("apiGroups", groups);
+    rule.putUnlessEmpty("resources", resources);
+    rule.putUnlessEmpty("resourceNames", resourceNames);
+    rule.putUnlessEmpty("nonResourceURLs", paths);
     return rule;
   }
 

@@ -8,7 +8,6 @@ import kontiki.orchestrator.api.cel.BudgetException;
 import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.Expression;
 import kontiki.orchestrator.api.cel.IdentityExpressions;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.outbound.KubeconfigWebhookClient;
 import kontiki.orchestrator.apiserver.outbound.TtlCache;
@@ -132,20 +131,20 @@ public final class WebhookAuthorizer implements Authorizer, AutoCloseable {
     JsonObject spec = new JsonObject();
     if (attributes.resourceRequest()) {
       JsonObject resource = new JsonObject();
-      JsonFields.putUnlessEmpty(resource, "namespace", attributes.namespace());
-      JsonFields.putUnlessEmpty(resource, "verb", attributes.verb());
-      JsonFields.putUnlessEmpty(resource, "group", attributes.group());
-      JsonFields.putUnlessEmpty(resource, "version", attributes.version());
-      JsonFields.putUnlessEmpty(resource, "resource", attributes.resource());
-      JsonFields.putUnlessEmpty(resource, "subresource", attributes.subresource());
-      JsonFields.putUnlessEmpty(resource, "name", attributes.name());
+      resource.putUnlessEmpty("namespace", attributes.namespace());
+      resource.putUnlessEmpty("verb", attributes.verb());
+      resource.putUnlessEmpty("group", attributes.group());
+      resource.putUnlessEmpty("version", attributes.version());
+      resource.putUnlessEmpty("resource", attributes.resource());
+      resource.putUnlessEmpty("subresource", attributes.subresource());
+      resource.putUnlessEmpty("name", attributes.name());
       spec.put("resourceAttributes", resource);
     } else {
       spec.put(
           "nonResourceAttributes",
           JsonObject.of("path", attributes.path(), "verb", attributes.verb()));
     }
-    JsonFields.putUnlessEmpty(spec, "user", attributes.user().name());
+    spec.putUnlessEmpty("user", attributes.user().name());
     return attributes.user().addDetailsTo(spec);
   }
 

@@ -4,7 +4,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -86,7 +85,7 @@ public final class FlowControlDefaultsEnsurer {
       DefaultObject initial, JsonObject existing, JsonObject desired) {
     String autoUpdate = ObjectMetadataAccessor.annotation(existing, FlowControlDefaults.AUTOUPDATE);
     if (!initial.required() && autoUpdate.equals("false")) {
-      return JsonFields.objectOrEmpty(existing, "spec");
+      return existing.objectOrEmpty("spec");
     }
     JsonObject spec = desired.ensureObject("spec").deepCopy();
     JsonObject exempt = existing.objectAt("spec", EXEMPT_FIELD);

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.custom.ObjectSchema;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.FieldSelector;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -79,7 +78,7 @@ record AccessReviewRoutes(
     JsonObject spec = review.ensureObject("spec");
     JsonObject resource = spec.object("resourceAttributes");
 
-    JsonObject path = JsonFields.objectOrEmpty(spec, "nonResourceAttributes");
+    JsonObject path = spec.objectOrEmpty("nonResourceAttributes");
     AuthorizationAttributes attributes =
         resource != null
             ? resource(user, resource, namespace)
@@ -90,9 +89,9 @@ record AccessReviewRoutes(
     if (decision instanceof AuthorizationDecision.Deny) {
       status.put("denied", true);
     }
-    JsonFields.putUnlessEmpty(status, "reason", decision.reason());
+    status.putUnlessEmpty("reason", decision.reason());
     if (resource != null) {
-      JsonFields.putUnlessEmpty(status, "evaluationError", selectorErrors(resource));
+      status.putUnlessEmpty("evaluationError", selectorErrors(resource));
     }
     review.put("status", status);
     responses.sendOtherKind(request, 201, review);
@@ -102,7 +101,7 @@ record AccessReviewRoutes(
   private static String selectorErrors(JsonObject resource) {
     List<String> errors = new ArrayList<>();
     for (String key : List.of("fieldSelector", "labelSelector")) {
-      String raw = JsonFields.objectOrEmpty(resource, key).string("rawSelector", "");
+      String raw = resource.objectOrEmpty(key).string("rawSelector", "");
       try {
         var _ = key.equals("fieldSelector") ? FieldSelector.parse(raw) : LabelSelector.parse(raw);
       } catch (IllegalArgumentException e) {

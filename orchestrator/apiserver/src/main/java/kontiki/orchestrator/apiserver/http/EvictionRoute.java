@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import kontiki.orchestrator.api.catalog.Subresource;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -42,7 +41,7 @@ record EvictionRoute(ResourceRegistry registry, ResponseWriter responses, Instan
     }
     JsonObject eviction = registry.admissionAdapter().admit(call, body);
     registry.admissionAdapter().validate(call, eviction);
-    DeleteOptions options = DeleteOptions.of(JsonFields.objectOrEmpty(eviction, "deleteOptions"));
+    DeleteOptions options = DeleteOptions.of(eviction.objectOrEmpty("deleteOptions"));
     evict(
         call.ofSubresource("").asAdmitted(),
         options.asDryRun(options.dryRun() || call.options().dryRun()),

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import kontiki.orchestrator.api.catalog.ResourceType;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -75,7 +74,7 @@ record ListWriter(ResourceType type, ResponseFormat format, ObjectList list) {
     if (isCustom || !list.continueToken().isEmpty()) {
       metadata.put("continue", list.continueToken());
     }
-    JsonFields.putUnlessNull(metadata, "remainingItemCount", list.remaining());
+    metadata.putUnlessNull("remainingItemCount", list.remaining());
     return metadata;
   }
 

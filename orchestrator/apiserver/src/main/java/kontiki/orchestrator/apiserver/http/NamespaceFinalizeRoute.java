@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.http;
 
 import kontiki.orchestrator.api.catalog.Subresource;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
@@ -21,11 +20,9 @@ record NamespaceFinalizeRoute(ResourceRegistry registry, ResponseWriter response
   }
 
   private static JsonObject withFinalizers(JsonObject old, JsonObject given) {
-    JsonFields.putOrRemove(old.ensureObject("spec"), "finalizers", given.at("spec", "finalizers"));
-    JsonFields.putUnlessEmpty(
-        ObjectMetadataAccessor.of(old),
-        "resourceVersion",
-        ObjectMetadataAccessor.resourceVersion(given));
+    old.ensureObject("spec").putOrRemove("finalizers", given.at("spec", "finalizers"));
+    ObjectMetadataAccessor.of(old)
+        .putUnlessEmpty("resourceVersion", ObjectMetadataAccessor.resourceVersion(given));
     return old;
   }
 }

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.apiserver.http;
 
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ final class PodConditions {
       condition.put("status", value);
       condition.put("lastTransitionTime", now);
     }
-    JsonFields.putOrRemove(condition, "reason", reason);
-    JsonFields.putOrRemove(condition, "message", message);
+    condition.putOrRemove("reason", reason);
+    condition.putOrRemove("message", message);
   }
 }

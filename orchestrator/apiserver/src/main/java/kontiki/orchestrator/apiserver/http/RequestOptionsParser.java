@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.api.apply.FieldManager;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.apiserver.registry.DeleteOptions;
@@ -106,8 +105,8 @@ final class RequestOptionsParser {
 
   private static JsonObject deleteQuery(QueryParameters query) {
     JsonObject options = new JsonObject();
-    JsonFields.putUnlessNull(options, "gracePeriodSeconds", query.number("gracePeriodSeconds"));
-    JsonFields.putUnlessEmpty(options, "propagationPolicy", query.get("propagationPolicy"));
+    options.putUnlessNull("gracePeriodSeconds", query.number("gracePeriodSeconds"));
+    options.putUnlessEmpty("propagationPolicy", query.get("propagationPolicy"));
     if (query.has("orphanDependents")) {
       options.put("orphanDependents", query.isTrue("orphanDependents"));
     }

@@ -5,7 +5,6 @@ import java.time.InstantSource;
 import java.util.function.Function;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.CustomVersion;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.table.TableLayout;
 import kontiki.orchestrator.api.table.Tables;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -24,7 +23,7 @@ public final class TableConverter {
     JsonObject metadata = new JsonObject();
     if (!objects.isEmpty()) {
       String version = objects.objects().getFirst().stringAt("metadata", "resourceVersion");
-      JsonFields.putUnlessNull(metadata, "resourceVersion", version);
+      metadata.putUnlessNull("resourceVersion", version);
     }
     JsonArray rows = new JsonArray(objects.size());
     Function<JsonObject, JsonObject> row =

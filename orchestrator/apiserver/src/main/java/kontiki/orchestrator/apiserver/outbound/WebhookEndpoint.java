@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.outbound;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,7 @@ public record WebhookEndpoint(
    * @throws IllegalArgumentException if the CA bundle is not valid base64
    */
   public static WebhookEndpoint of(JsonObject clientConfig) {
-    JsonObject reference = JsonFields.objectOrEmpty(clientConfig, "service");
+    JsonObject reference = clientConfig.objectOrEmpty("service");
     String path = reference.string("path", "");
     return new WebhookEndpoint(
         clientConfig.string("url", ""),

@@ -6,7 +6,6 @@ import kontiki.orchestrator.api.apply.FieldManager;
 import kontiki.orchestrator.api.apply.LastAppliedAnnotation;
 import kontiki.orchestrator.api.apply.ServerSideApply;
 import kontiki.orchestrator.api.custom.ObjectSchema;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -134,9 +133,8 @@ final class ApplyPatcher {
           if (live == null) {
             // A new object keeps the fields that nobody can own; its strategy decides about them.
             ignoredFields(call)
-                .forEach(path ->
-                    JsonFields.putUnlessNull(
-                        object, path.getFirst(), desired.get(path.getFirst())));
+                .forEach(
+                    path -> object.putUnlessNull(path.getFirst(), desired.get(path.getFirst())));
           }
           return ObjectPruningAndDefaulting.normalizeWithDefaults(call.type(), object);
         },

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -136,8 +135,7 @@ public final class BuiltinStrategies {
       Object transitionTime = status.get(TRANSITION_TIME);
       Object oldTime = old.at("status", TRANSITION_TIME);
       if (Objects.equals(status.get("phase"), old.at("status", "phase"))) {
-        JsonFields.putOrRemove(
-            status, TRANSITION_TIME, transitionTime == null ? oldTime : transitionTime);
+        status.putOrRemove(TRANSITION_TIME, transitionTime == null ? oldTime : transitionTime);
       } else if (transitionTime == null || transitionTime.equals(oldTime)) {
         status.put(TRANSITION_TIME, Timestamps.seconds(now));
       }

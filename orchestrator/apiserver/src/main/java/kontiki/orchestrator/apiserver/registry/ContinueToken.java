@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record ContinueToken(long revision, String start, @Nullable Long left) {
   String encode() {
     JsonObject token = JsonObject.of("v", "meta.k8s.io/v1", "rv", revision, "start", start);
-    JsonFields.putUnlessNull(token, "left", left);
+    token.putUnlessNull("left", left);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(Json.write(token));
   }
 

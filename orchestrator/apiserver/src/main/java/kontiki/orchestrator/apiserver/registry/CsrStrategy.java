@@ -10,7 +10,6 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
@@ -98,7 +97,7 @@ final class CsrStrategy implements ResourceStrategy {
   /** Sets the missing times of the conditions. */
   @Override
   public void prepareForSubresourceUpdate(JsonObject request, JsonObject old, Instant now) {
-    for (JsonObject condition : JsonFields.objectOrEmpty(request, "status").objects("conditions")) {
+    for (JsonObject condition : request.objectOrEmpty("status").objects("conditions")) {
       if (condition.get(UPDATE_TIME) == null) {
         condition.put(UPDATE_TIME, Timestamps.seconds(now));
       }
@@ -116,7 +115,7 @@ final class CsrStrategy implements ResourceStrategy {
   }
 
   private static List<JsonObject> conditions(JsonObject request, String type) {
-    return JsonFields.objectOrEmpty(request, "status").objects("conditions").stream()
+    return request.objectOrEmpty("status").objects("conditions").stream()
         .filter(condition -> type.equals(condition.get("type")))
         .toList();
   }

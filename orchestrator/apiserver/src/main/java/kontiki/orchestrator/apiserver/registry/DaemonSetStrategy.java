@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.registry;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -42,9 +41,8 @@ final class DaemonSetStrategy implements ResourceStrategy {
   }
 
   private static void setTemplateGeneration(JsonObject set, long generation) {
-    JsonFields.putOrRemove(
-        ObjectMetadataAccessor.of(set).ensureObject("annotations"),
-        TEMPLATE_GENERATION,
-        generation == 0 ? null : Long.toString(generation));
+    ObjectMetadataAccessor.of(set)
+        .ensureObject("annotations")
+        .putOrRemove(TEMPLATE_GENERATION, generation == 0 ? null : Long.toString(generation));
   }
 }

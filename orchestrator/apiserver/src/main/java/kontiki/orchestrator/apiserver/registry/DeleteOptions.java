@@ -47,12 +47,12 @@ public record DeleteOptions(
     } catch (TypeMismatchException e) {
       throw ApiErrors.badRequest("cannot parse the delete options: " + e.getMessage());
     }
-    JsonObject preconditions = body.object("preconditions");
+    JsonObject preconditions = body.objectOrEmpty("preconditions");
 
     return new DeleteOptions(
         body.integer("gracePeriodSeconds"),
-        preconditions == null ? null : preconditions.string("uid"),
-        preconditions == null ? null : preconditions.string("resourceVersion"),
+        preconditions.string("uid"),
+        preconditions.string("resourceVersion"),
         propagation(body),
         DryRun.isRequested("DeleteOptions", body.strings("dryRun")));
   }

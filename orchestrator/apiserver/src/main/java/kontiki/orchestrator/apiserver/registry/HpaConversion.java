@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -46,7 +45,7 @@ final class HpaConversion {
     status.put("desiredReplicas", status.integer("desiredReplicas", 0));
     for (JsonObject metric : status.objects("currentMetrics")) {
       Long utilization = cpuUtilization(metric, "current");
-      JsonFields.putUnlessNull(status, "currentCPUUtilizationPercentage", utilization);
+      status.putUnlessNull("currentCPUUtilizationPercentage", utilization);
     }
     annotate(object, CURRENT, status.remove("currentMetrics"));
     annotate(object, CONDITIONS, status.remove("conditions"));
@@ -81,15 +80,15 @@ final class HpaConversion {
     if (removeAnnotation(object, METRICS) instanceof JsonArray others) {
       metrics.addAll(others);
     }
-    JsonFields.putUnlessEmpty(spec, "metrics", metrics);
-    JsonFields.putUnlessNull(spec, "behavior", removeAnnotation(object, BEHAVIOR));
+    spec.putUnlessEmpty("metrics", metrics);
+    spec.putUnlessNull("behavior", removeAnnotation(object, BEHAVIOR));
     JsonObject status = object.object("status");
     Object current = removeAnnotation(object, CURRENT);
     Object conditions = removeAnnotation(object, CONDITIONS);
     if (status != null) {
       status.remove("currentCPUUtilizationPercentage");
-      JsonFields.putUnlessNull(status, "currentMetrics", current);
-      JsonFields.putUnlessNull(status, "conditions", conditions);
+      status.putUnlessNull("currentMetrics", current);
+      status.putUnlessNull("conditions", conditions);
     }
     return object;
   }

@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
@@ -47,7 +46,7 @@ final class JobStrategy implements ResourceStrategy {
     putIfAbsent(
         spec.ensureObject("selector").ensureObject("matchLabels"), UID_LABELS.getLast(), uid);
     JsonObject metadata = ObjectMetadataAccessor.of(job);
-    if (copyLabels && JsonFields.objectOrEmpty(metadata, "labels").isEmpty()) {
+    if (copyLabels && metadata.objectOrEmpty("labels").isEmpty()) {
       metadata.put("labels", labels.deepCopy());
     }
   }
@@ -61,7 +60,7 @@ final class JobStrategy implements ResourceStrategy {
   /** Rejects a Job copied with another Job's labels, since it would adopt that Job's pods. */
   @Override
   public List<FieldError> validate(JsonObject job) {
-    JsonObject spec = JsonFields.objectOrEmpty(job, "spec");
+    JsonObject spec = job.objectOrEmpty("spec");
     if (spec.bool("manualSelector") || !spec.has("selector")) {
       return List.of();
     }

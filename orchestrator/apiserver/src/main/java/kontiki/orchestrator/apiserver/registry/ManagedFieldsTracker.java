@@ -10,7 +10,6 @@ import kontiki.orchestrator.api.apply.ManagedFields;
 import kontiki.orchestrator.api.apply.Versions;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.ObjectSchema;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -59,7 +58,7 @@ final class ManagedFieldsTracker {
         FieldManager.update(
             call.options().fieldManager(), call.type().apiVersion(), call.subresource()),
         now);
-    JsonFields.putOrRemove(ObjectMetadataAccessor.of(object), KEY, requested.at("metadata", KEY));
+    ObjectMetadataAccessor.of(object).putOrRemove(KEY, requested.at("metadata", KEY));
   }
 
   /** Records the owner of an object that bypasses {@link ObjectWriter}, such as a review. */
@@ -75,9 +74,9 @@ final class ManagedFieldsTracker {
     if (old != null && call.subresource().equals(STATUS)) {
       JsonObject metadata = shallowCopy(ObjectMetadataAccessor.of(object));
       StatusRules.protectedMetadata(call.type())
-          .forEach(key -> JsonFields.putOrRemove(metadata, key, old.at("metadata", key)));
+          .forEach(key -> metadata.putOrRemove(key, old.at("metadata", key)));
       JsonObject result = shallowCopy(old).put("metadata", metadata);
-      JsonFields.putOrRemove(result, STATUS, object.get(STATUS));
+      result.putOrRemove(STATUS, object.get(STATUS));
       return result;
     }
     if (old != null && !call.subresource().isEmpty()) {
@@ -85,10 +84,10 @@ final class ManagedFieldsTracker {
     }
     JsonObject result = shallowCopy(object);
     if (call.type().hasSubresource(STATUS)) {
-      JsonFields.putOrRemove(result, STATUS, old == null ? null : old.get(STATUS));
+      result.putOrRemove(STATUS, old == null ? null : old.get(STATUS));
     }
     if (call.type().groupResource().equals(CSRS)) {
-      JsonFields.putOrRemove(result, "spec", old == null ? null : old.get("spec"));
+      result.putOrRemove("spec", old == null ? null : old.get("spec"));
     }
     return result;
   }
@@ -103,7 +102,7 @@ final class ManagedFieldsTracker {
   static void restoreIfMalformed(ResourceCall call, JsonObject admitted, @Nullable Object before) {
     if (!Json.equal(admitted.at("metadata", KEY), before)
         && !ManagedFields.isWellFormed(admitted)) {
-      JsonFields.putOrRemove(ObjectMetadataAccessor.of(admitted), KEY, before);
+      ObjectMetadataAccessor.of(admitted).putOrRemove(KEY, before);
       call.warn(
           ".metadata.managedFields was in an invalid state after admission; this could be caused by"
               + " an outdated mutating admission controller; please fix your requests");
@@ -114,7 +113,7 @@ final class ManagedFieldsTracker {
   static void keepTimesIfUnchanged(JsonObject object, JsonObject old) {
     if (withoutVolatileMetadata(object).equals(withoutVolatileMetadata(old))
         && entriesWithoutTimes(object).equals(entriesWithoutTimes(old))) {
-      JsonFields.putOrRemove(ObjectMetadataAccessor.of(object), KEY, old.at("metadata", KEY));
+      ObjectMetadataAccessor.of(object).putOrRemove(KEY, old.at("metadata", KEY));
     }
   }
 

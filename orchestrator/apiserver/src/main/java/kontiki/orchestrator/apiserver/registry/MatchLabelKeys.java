@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -14,16 +13,15 @@ final class MatchLabelKeys {
   private MatchLabelKeys() {}
 
   static void mergeIntoSelectors(JsonObject pod) {
-    JsonObject labels = JsonFields.objectOrEmpty(ObjectMetadataAccessor.of(pod), "labels");
+    JsonObject labels = ObjectMetadataAccessor.of(pod).objectOrEmpty("labels");
     JsonObject spec = pod.ensureObject("spec");
     List<JsonObject> terms = new ArrayList<>(spec.objects("topologySpreadConstraints"));
     for (String kind : List.of("podAffinity", "podAntiAffinity")) {
-      JsonObject affinity =
-          JsonFields.objectOrEmpty(JsonFields.objectOrEmpty(spec, "affinity"), kind);
+      JsonObject affinity = spec.objectOrEmpty("affinity").objectOrEmpty(kind);
       terms.addAll(affinity.objects("requiredDuringSchedulingIgnoredDuringExecution"));
       for (JsonObject weighted :
           affinity.objects("preferredDuringSchedulingIgnoredDuringExecution")) {
-        terms.add(JsonFields.objectOrEmpty(weighted, "podAffinityTerm"));
+        terms.add(weighted.objectOrEmpty("podAffinityTerm"));
       }
     }
     for (JsonObject term : terms) {

@@ -5,7 +5,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
@@ -175,7 +174,7 @@ public final class ObjectDeleter {
         }
       }
     }
-    JsonFields.putOrRemove(metadata, "finalizers", finalizers.isEmpty() ? null : finalizers);
+    metadata.putOrRemove("finalizers", finalizers.isEmpty() ? null : finalizers);
   }
 
   private static void add(List<String> finalizers, String finalizer) {

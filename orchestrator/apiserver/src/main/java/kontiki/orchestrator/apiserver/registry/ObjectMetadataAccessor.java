@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.registry;
 import java.util.List;
 import java.util.Objects;
 import kontiki.orchestrator.api.catalog.ResourceType;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -42,8 +41,7 @@ public final class ObjectMetadataAccessor {
 
   /** Returns an annotation's value, or an empty string if it is absent. */
   public static String annotation(JsonObject object, String key) {
-    String value = object.stringAt("metadata", "annotations", key);
-    return value == null ? "" : value;
+    return object.stringOrEmpty("metadata", "annotations", key);
   }
 
   /** Sets the server-managed fields of a new object. */
@@ -62,13 +60,13 @@ public final class ObjectMetadataAccessor {
     JsonObject metadata = of(object);
     JsonObject before = of(old);
     for (String key : List.of("uid", "creationTimestamp", "generation")) {
-      JsonFields.putOrRemove(metadata, key, before.get(key));
+      metadata.putOrRemove(key, before.get(key));
     }
     // Validation rejects any other change to these two fields.
-    JsonFields.putUnlessNull(metadata, "deletionTimestamp", before.get("deletionTimestamp"));
+    metadata.putUnlessNull("deletionTimestamp", before.get("deletionTimestamp"));
     if (metadata.get("deletionGracePeriodSeconds") == null) {
-      JsonFields.putUnlessNull(
-          metadata, "deletionGracePeriodSeconds", before.get("deletionGracePeriodSeconds"));
+      metadata.putUnlessNull(
+          "deletionGracePeriodSeconds", before.get("deletionGracePeriodSeconds"));
     }
     metadata.remove("selfLink");
   }

@@ -10,7 +10,6 @@ import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.custom.CustomVersion;
 import kontiki.orchestrator.api.custom.DefinitionRules;
 import kontiki.orchestrator.api.custom.ObjectSchema;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.schema.TypeMismatchException;
 import kontiki.orchestrator.api.tree.Json;
@@ -83,7 +82,7 @@ public final class ObjectPruningAndDefaulting {
 
   /** Removes owner references that equal an earlier one, with a warning. */
   private static void removeDuplicateOwners(ResourceCall call, JsonObject object) {
-    JsonObject metadata = JsonFields.objectOrEmpty(object, "metadata");
+    JsonObject metadata = object.objectOrEmpty("metadata");
     Set<JsonObject> distinct = new LinkedHashSet<>();
     List<String> uids = new ArrayList<>();
     for (JsonObject owner : metadata.objects("ownerReferences")) {

@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -44,7 +43,7 @@ final class PodStrategy implements ResourceStrategy {
     if (status.string("qosClass", "").isEmpty() && before != null) {
       status.put("qosClass", before);
     }
-    JsonObject oldStatus = JsonFields.objectOrEmpty(old, "status");
+    JsonObject oldStatus = old.objectOrEmpty("status");
     keepObservedGeneration(status, oldStatus);
     Map<String, Deque<JsonObject>> oldConditions = new HashMap<>();
     for (JsonObject condition : oldStatus.objects("conditions")) {
@@ -63,7 +62,7 @@ final class PodStrategy implements ResourceStrategy {
   /** A client that does not know observedGeneration must not clear it. */
   private static void keepObservedGeneration(JsonObject object, JsonObject old) {
     if (object.integer("observedGeneration", 0) == 0) {
-      JsonFields.putUnlessNull(object, "observedGeneration", old.get("observedGeneration"));
+      object.putUnlessNull("observedGeneration", old.get("observedGeneration"));
     }
   }
 

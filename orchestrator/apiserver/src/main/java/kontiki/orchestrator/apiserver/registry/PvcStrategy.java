@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.registry;
 
 import java.time.Instant;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Sets the initial phase of a PVC, and keeps its two data source fields in sync. */
@@ -17,7 +16,7 @@ final class PvcStrategy implements ResourceStrategy {
 
   @Override
   public void prepareForUpdate(JsonObject pvc, JsonObject old) {
-    syncDataSources(pvc.ensureObject("spec"), JsonFields.objectOrEmpty(old, "spec"));
+    syncDataSources(pvc.ensureObject("spec"), old.objectOrEmpty("spec"));
   }
 
   private static void syncDataSources(JsonObject spec, JsonObject oldSpec) {

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.registry;
 
 import kontiki.orchestrator.api.custom.CustomVersion.ScalePaths;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ public final class ScaleConversion {
     JsonObject selector = workload.objectAt("spec", "selector");
     if (paths != null) {
       String text = paths.selector() == null ? null : paths.selector().text(workload);
-      JsonFields.putUnlessNull(status, "selector", text);
+      status.putUnlessNull("selector", text);
     } else if (selector != null) {
       boolean mapSelector = workload.string("kind", "").equals("ReplicationController");
       status.put(

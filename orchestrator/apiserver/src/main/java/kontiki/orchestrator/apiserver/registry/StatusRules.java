@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.registry;
 import java.util.List;
 import java.util.Set;
 import kontiki.orchestrator.api.catalog.ResourceType;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -44,7 +43,7 @@ final class StatusRules {
 
   static void keepStatus(ResourceType type, JsonObject object, JsonObject old) {
     if (type.hasSubresource(STATUS)) {
-      JsonFields.putOrRemove(object, STATUS, JsonObject.deepCopyOf(old.get(STATUS)));
+      object.putOrRemove(STATUS, JsonObject.deepCopyOf(old.get(STATUS)));
     }
   }
 
@@ -57,10 +56,10 @@ final class StatusRules {
     List<String> protectedKeys = protectedMetadata(type);
     for (String key : METADATA) {
       if (!protectedKeys.contains(key)) {
-        JsonFields.putOrRemove(metadata, key, given.get(key));
+        metadata.putOrRemove(key, given.get(key));
       }
     }
-    JsonFields.putUnlessNull(metadata, "managedFields", given.get("managedFields"));
+    metadata.putUnlessNull("managedFields", given.get("managedFields"));
     return merged;
   }
 

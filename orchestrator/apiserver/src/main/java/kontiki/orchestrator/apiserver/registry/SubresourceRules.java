@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.registry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import kontiki.orchestrator.api.validation.Validation;
@@ -65,7 +64,7 @@ final class SubresourceRules {
   }
 
   private static void copy(JsonObject from, JsonObject to, String key) {
-    JsonFields.putOrRemove(to, key, JsonObject.deepCopyOf(from.get(key)));
+    to.putOrRemove(key, JsonObject.deepCopyOf(from.get(key)));
   }
 
   /** Validates an update of the subresource. */

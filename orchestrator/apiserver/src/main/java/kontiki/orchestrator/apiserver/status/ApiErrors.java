@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.status;
 
 import java.util.List;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
@@ -28,9 +27,9 @@ public final class ApiErrors {
   /** Returns the details of a Status, which identify an object. */
   public static JsonObject details(String name, String group, String kind) {
     JsonObject details = new JsonObject();
-    JsonFields.putUnlessEmpty(details, "name", name);
-    JsonFields.putUnlessEmpty(details, "group", group);
-    JsonFields.putUnlessEmpty(details, "kind", kind);
+    details.putUnlessEmpty("name", name);
+    details.putUnlessEmpty("group", group);
+    details.putUnlessEmpty("kind", kind);
     return details;
   }
 

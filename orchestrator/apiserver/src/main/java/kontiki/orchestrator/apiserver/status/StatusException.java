@@ -1,6 +1,5 @@
 package kontiki.orchestrator.apiserver.status;
 
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** An expected error, without a stack trace, that clients receive as a {@code meta/v1 Status}. */
@@ -50,10 +49,10 @@ public final class StatusException extends RuntimeException {
             "metadata", metadata(),
             "status", "Failure",
             "message", text());
-    JsonFields.putUnlessEmpty(status, "reason", reason);
+    status.putUnlessEmpty("reason", reason);
     JsonObject sent = details.deepCopy();
     sent.remove(ApiErrors.CONTINUE);
-    JsonFields.putUnlessEmpty(status, "details", sent);
+    status.putUnlessEmpty("details", sent);
     return status.put("code", (long) code);
   }
 

@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.usage;
 
 import java.time.InstantSource;
 import java.util.Map;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.GoDuration;
@@ -49,9 +48,9 @@ final class MetricsApiObjectBuilder {
 
   private JsonObject newMetrics(CachedObject object, MetricsApiUsage usage) {
     JsonObject metadata = JsonObject.of("name", object.name());
-    JsonFields.putUnlessEmpty(metadata, "namespace", object.namespace());
+    metadata.putUnlessEmpty("namespace", object.namespace());
     metadata.put("creationTimestamp", Timestamps.seconds(clock.instant()));
-    JsonFields.putUnlessEmpty(metadata, "labels", object.labels());
+    metadata.putUnlessEmpty("labels", object.labels());
     return new JsonObject()
         .put("metadata", metadata)
         .put("timestamp", Timestamps.seconds(usage.timestamp()))

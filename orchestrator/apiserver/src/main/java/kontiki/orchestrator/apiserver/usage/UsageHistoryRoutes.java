@@ -16,7 +16,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.catalog.ResourceType;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -167,7 +166,7 @@ public final class UsageHistoryRoutes implements RequestDispatcher.PathRoute {
 
   private static JsonObject item(CachedObject object, JsonObject history) {
     JsonObject metadata = JsonObject.of("name", object.name());
-    JsonFields.putUnlessEmpty(metadata, "namespace", object.namespace());
+    metadata.putUnlessEmpty("namespace", object.namespace());
     return new JsonObject()
         .put("metadata", metadata)
         .put("start", Timestamps.seconds(Instant.parse(history.string("start", ""))))

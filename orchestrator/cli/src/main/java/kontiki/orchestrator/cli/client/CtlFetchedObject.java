@@ -66,7 +66,7 @@ public record CtlFetchedObject(ResourceDiscovery.Resource resource, JsonObject j
 
   /** Returns a string field, or an empty string if it is not set. */
   public String string(String... path) {
-    return Objects.requireNonNullElse(json.stringAt(path), "");
+    return json.stringOrEmpty(path);
   }
 
   /** Returns an integer field, or 0 if it is not set. */
@@ -76,7 +76,7 @@ public record CtlFetchedObject(ResourceDiscovery.Resource resource, JsonObject j
 
   /** Returns an object field, or an empty object if it is not set. */
   public JsonObject object(String... path) {
-    return Objects.requireNonNullElseGet(json.objectAt(path), JsonObject::new);
+    return json.objectOrEmpty(path);
   }
 
   /** Returns the status condition of a type, ignoring case, or an empty object. */

@@ -98,8 +98,7 @@ public final class ManifestReader {
 
   /** Returns {@code metadata.name}, or an empty string. */
   public static String name(JsonObject document) {
-    String name = document.stringAt("metadata", "name");
-    return name == null ? "" : name;
+    return document.stringOrEmpty("metadata", "name");
   }
 
   /**

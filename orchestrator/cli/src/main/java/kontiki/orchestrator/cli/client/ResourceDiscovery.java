@@ -148,11 +148,10 @@ public final class ResourceDiscovery {
   }
 
   private static Resource resource(String group, String version, JsonObject one) {
-    JsonObject kind = one.object("responseKind");
     return new Resource(
         group,
         version,
-        kind == null ? "" : kind.string("kind", ""),
+        one.objectOrEmpty("responseKind").string("kind", ""),
         one.string("resource", ""),
         one.string("singularResource", ""),
         one.strings("shortNames"),

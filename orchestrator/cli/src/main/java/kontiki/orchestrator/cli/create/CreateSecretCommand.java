@@ -47,9 +47,7 @@ final class CreateSecretCommand {
       JsonObject secret = ResourceDiscovery.SECRETS.newObject(name);
       new TreeMap<>(data)
           .forEach((key, value) -> secret.ensureObject("data").put(key, base64(value)));
-      if (type != null) {
-        secret.put("type", type);
-      }
+      secret.putUnlessNull("type", type);
       write.create(cluster, ResourceDiscovery.SECRETS, secret);
       return 0;
     }
@@ -138,9 +136,7 @@ final class CreateSecretCommand {
                 + " required");
       }
       JsonObject entry = JsonObject.of("username", username, "password", password);
-      if (!email.isEmpty()) {
-        entry.put("email", email);
-      }
+      entry.putUnlessEmpty("email", email);
       entry.put("auth", base64((username + ":" + password).getBytes(StandardCharsets.UTF_8)));
       return create(
           TYPE, Map.of(KEY, Json.write(JsonObject.of("auths", JsonObject.of(server, entry)))));

@@ -161,9 +161,7 @@ public final class ExposeCommand extends AbstractCtlCommand {
             "sessionAffinity", sessionAffinity,
             "externalIPs", externalIp == null ? null : List.of(externalIp))
         .forEach((key, value) -> {
-          if (value != null) {
-            spec.put(key, value);
-          }
+          spec.putUnlessNull(key, value);
         });
     return service.put("status", JsonObject.of("loadBalancer", new JsonObject()));
   }

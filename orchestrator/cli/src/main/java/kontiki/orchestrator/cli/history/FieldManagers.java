@@ -53,7 +53,6 @@ public final class FieldManagers {
   }
 
   private static List<JsonObject> managers(JsonObject object) {
-    JsonObject metadata = object.object("metadata");
-    return metadata == null ? List.of() : metadata.objects("managedFields");
+    return object.objectOrEmpty("metadata").objects("managedFields");
   }
 }

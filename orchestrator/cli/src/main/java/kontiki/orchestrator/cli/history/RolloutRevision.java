@@ -92,9 +92,7 @@ record RolloutRevision(long number, JsonObject template, JsonObject annotations)
     for (String key : keys) {
       if (from.get(key) instanceof JsonObject a && to.get(key) instanceof JsonObject b) {
         JsonObject inner = difference(a, b);
-        if (!inner.isEmpty()) {
-          patch.put(key, inner);
-        }
+        patch.putUnlessEmpty(key, inner);
       } else if (!Objects.equals(from.get(key), to.get(key))) {
         patch.put(key, to.get(key));
       }

@@ -44,8 +44,7 @@ public final class ObjectDescriber {
             ? SecretOutputRedactor.summarize(original)
             : SecretOutputRedactor.mask(original);
     ObjectDescriber text = new ObjectDescriber();
-    JsonObject metadata = object.object("metadata");
-    JsonObject meta = metadata == null ? new JsonObject() : metadata;
+    JsonObject meta = object.objectOrEmpty("metadata");
     text.appendLine(0, "Name", meta.string("name", ""));
     if (meta.has("namespace")) {
       text.appendLine(0, "Namespace", meta.string("namespace", ""));

@@ -71,9 +71,9 @@ public final class TableFormatter {
 
   public static List<String> cells(List<JsonObject> columns, JsonObject row, Style style) {
     List<String> out = new ArrayList<>();
-    JsonObject metadata = row.objectAt("object", "metadata");
+    JsonObject metadata = row.objectOrEmpty("object", "metadata");
     if (style.namespaces()) {
-      out.add(metadata == null ? "" : metadata.string("namespace", ""));
+      out.add(metadata.string("namespace", ""));
     }
     JsonArray cells = row.list("cells");
     for (int i = 0; i < columns.size(); i++) {
@@ -84,7 +84,7 @@ public final class TableFormatter {
       }
     }
     if (style.labels()) {
-      out.add(labels(metadata == null ? null : metadata.object("labels")));
+      out.add(labels(metadata.object("labels")));
     }
     return out;
   }

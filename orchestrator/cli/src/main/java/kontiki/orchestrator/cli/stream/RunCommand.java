@@ -213,9 +213,7 @@ public final class RunCommand extends AbstractCtlCommand {
           .ensureList("env")
           .append(pair.getValue().isEmpty() ? variable : variable.put("value", pair.getValue()));
     }
-    if (pullPolicy != null) {
-      container.put("imagePullPolicy", pullPolicy);
-    }
+    container.putUnlessNull("imagePullPolicy", pullPolicy);
     if (port != null) {
       container.put("ports", List.of(JsonObject.of("containerPort", port)));
     }

@@ -63,9 +63,7 @@ final class SecurityTranslator {
       }
     }
     service.get("security_opt").items().forEach(option -> addOption(service, option, context));
-    if (!context.isEmpty()) {
-      container.put("securityContext", context);
-    }
+    container.putUnlessEmpty("securityContext", context);
   }
 
   private static void addSysctls(ServiceContext service, JsonObject podContext) {

@@ -57,8 +57,7 @@ final class QuotaObjectLister {
       if (countOnly && remaining != null) {
         return new ListResult(objects.size() + remaining, List.of());
       }
-      String next = response.stringAt("metadata", "continue");
-      token = next == null ? "" : next;
+      token = response.stringOrEmpty("metadata", "continue");
       limit = PAGE_SIZE;
     } while (!token.isEmpty());
     return new ListResult(objects.size(), objects);

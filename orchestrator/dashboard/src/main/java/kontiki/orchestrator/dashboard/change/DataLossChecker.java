@@ -83,9 +83,11 @@ public final class DataLossChecker {
       Predicate<JsonObject> isDeleted =
           target.is(CRDS)
               ? owner ->
-                  text(owner, "kind").equals(text(object, "spec", "names", "kind"))
-                      && text(owner, "apiVersion").startsWith(text(object, "spec", "group") + "/")
-              : owner -> text(owner, "uid").equals(text(object, "metadata", "uid"));
+                  owner.stringOrEmpty("kind").equals(object.stringOrEmpty("spec", "names", "kind"))
+                      && owner
+                          .stringOrEmpty("apiVersion")
+                          .startsWith(object.stringOrEmpty("spec", "group") + "/")
+              : owner -> owner.stringOrEmpty("uid").equals(object.stringOrEmpty("metadata", "uid"));
       addPvcs(
           target.namespace(),
           pvc -> hasOwner(pvc, isDeleted, new HashSet<>()),
@@ -99,8 +101,8 @@ public final class DataLossChecker {
   private void checkWrite(JsonObject before, JsonObject after) {
     if (target.is(PVS)) {
       // A PV without its PVC is reclaimed at once.
-      JsonObject pvc = child(after, "spec", "claimRef");
-      if (!isRetained(after) && pvc.has("uid") && isGone(pvc, text(pvc, "namespace"))) {
+      JsonObject pvc = after.objectOrEmpty("spec", "claimRef");
+      if (!isRetained(after) && pvc.has("uid") && isGone(pvc, pvc.stringOrEmpty("namespace"))) {
         volumes.add(target.name());
       }
     } else if (target.is(PVCS)) {
@@ -113,7 +115,7 @@ public final class DataLossChecker {
     } else if (target.is(MANIFEST_SETS)) {
       incomplete =
           changed(before, after, "spec")
-              && child(before, "spec").objects("manifests").stream()
+              && before.objectOrEmpty("spec").objects("manifests").stream()
                   .anyMatch(one ->
                       deletesPvcs(one, "whenDeleted")
                           || deletesPvcs(one, "whenScaled")
@@ -149,7 +151,7 @@ public final class DataLossChecker {
   }
 
   private void addPvc(JsonObject pvc) {
-    String volume = text(pvc, "spec", "volumeName");
+    String volume = pvc.stringOrEmpty("spec", "volumeName");
     if (!Target.isSegment(volume)) {
       return;
     }
@@ -158,7 +160,8 @@ public final class DataLossChecker {
     } else if (read(cluster.resources().resource(PVS).path("", volume))
         .filter(pv -> !isRetained(pv))
         .isPresent()) {
-      volumes.add(text(pvc, "metadata", "namespace") + "/" + text(pvc, "metadata", "name"));
+      volumes.add(
+          pvc.stringOrEmpty("metadata", "namespace") + "/" + pvc.stringOrEmpty("metadata", "name"));
     }
   }
 
@@ -167,10 +170,10 @@ public final class DataLossChecker {
    */
   private boolean hasOwner(JsonObject object, Predicate<JsonObject> wanted, Set<String> seen) {
     return owners(object).stream()
-        .filter(owner -> seen.add(text(owner, "uid")))
+        .filter(owner -> seen.add(owner.stringOrEmpty("uid")))
         .anyMatch(owner ->
             wanted.test(owner)
-                || read(owner, text(object, "metadata", "namespace"))
+                || read(owner, object.stringOrEmpty("metadata", "namespace"))
                     .filter(found -> hasOwner(found, wanted, seen))
                     .isPresent());
   }
@@ -178,7 +181,8 @@ public final class DataLossChecker {
   private boolean isGone(JsonObject reference, String namespace) {
     return read(reference, namespace)
         .map(found ->
-            !found.isEmpty() && !text(found, "metadata", "uid").equals(text(reference, "uid")))
+            !found.isEmpty()
+                && !found.stringOrEmpty("metadata", "uid").equals(reference.stringOrEmpty("uid")))
         .orElse(true);
   }
 
@@ -188,10 +192,10 @@ public final class DataLossChecker {
         cluster
             .resources()
             .ref(
-                text(reference, "apiVersion"),
+                reference.stringOrEmpty("apiVersion"),
                 reference.string("kind", "PersistentVolumeClaim"),
                 namespace,
-                text(reference, "name"));
+                reference.stringOrEmpty("name"));
     return cluster
         .resources()
         .find(ref.resource())
@@ -225,13 +229,13 @@ public final class DataLossChecker {
 
   /** Returns whether a PVC belongs to one of a StatefulSet's replicas. */
   private boolean uses(JsonObject set, JsonObject pvc) {
-    String name = text(pvc, "metadata", "name");
-    for (JsonObject template : child(set, "spec").objects("volumeClaimTemplates")) {
-      String prefix = text(template, "metadata", "name") + "-" + target.name() + "-";
+    String name = pvc.stringOrEmpty("metadata", "name");
+    for (JsonObject template : set.objectOrEmpty("spec").objects("volumeClaimTemplates")) {
+      String prefix = template.stringOrEmpty("metadata", "name") + "-" + target.name() + "-";
       if (name.matches(Pattern.quote(prefix) + "[0-9]{1,10}")) {
         long index =
             Long.parseLong(name.substring(prefix.length()))
-                - child(set, "spec", "ordinals").integer("start", 0);
+                - set.objectOrEmpty("spec", "ordinals").integer("start", 0);
         return index >= 0 && index < replicas(set);
       }
     }
@@ -239,20 +243,20 @@ public final class DataLossChecker {
   }
 
   private static boolean deletesPvcs(JsonObject set, String when) {
-    return text(set, "spec", "persistentVolumeClaimRetentionPolicy", when).equals("Delete");
+    return set.stringOrEmpty("spec", "persistentVolumeClaimRetentionPolicy", when).equals("Delete");
   }
 
   private static boolean hasEphemeralVolumes(JsonObject object) {
     return Stream.of(
-            child(object, "spec"),
-            child(object, "spec", "template", "spec"),
-            child(object, "spec", "jobTemplate", "spec", "template", "spec"))
+            object.objectOrEmpty("spec"),
+            object.objectOrEmpty("spec", "template", "spec"),
+            object.objectOrEmpty("spec", "jobTemplate", "spec", "template", "spec"))
         .flatMap(pod -> pod.objects("volumes").stream())
         .anyMatch(volume -> volume.has("ephemeral"));
   }
 
   private static boolean isRetained(JsonObject pv) {
-    return text(pv, "spec", "persistentVolumeReclaimPolicy").equals("Retain");
+    return pv.stringOrEmpty("spec", "persistentVolumeReclaimPolicy").equals("Retain");
   }
 
   private static boolean changed(JsonObject before, JsonObject after, String... path) {
@@ -260,18 +264,10 @@ public final class DataLossChecker {
   }
 
   private static long replicas(JsonObject object) {
-    return child(object, "spec").integer("replicas", 0);
+    return object.objectOrEmpty("spec").integer("replicas", 0);
   }
 
   private static List<JsonObject> owners(JsonObject object) {
-    return child(object, "metadata").objects("ownerReferences");
-  }
-
-  private static JsonObject child(JsonObject object, String... path) {
-    return Objects.requireNonNullElseGet(object.objectAt(path), JsonObject::new);
-  }
-
-  private static String text(JsonObject object, String... path) {
-    return Objects.requireNonNullElse(object.stringAt(path), "");
+    return object.objectOrEmpty("metadata").objects("ownerReferences");
   }
 }

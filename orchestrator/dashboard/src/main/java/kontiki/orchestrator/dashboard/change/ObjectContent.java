@@ -73,11 +73,7 @@ public final class ObjectContent {
       copyField(source == null ? null : source.object(key), child, path.subList(1, path.size()));
       value = child.isEmpty() ? null : child;
     }
-    if (value == null) {
-      target.remove(key);
-    } else {
-      target.put(key, value);
-    }
+    target.putOrRemove(key, value);
   }
 
   /**

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.dashboard.object;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import kontiki.orchestrator.api.selector.LabelSelector;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -45,10 +44,7 @@ record GraphObject(
         OwnershipTree.Node.of(object.resource(), object.object("metadata"), ""),
         new Ref(resource, object.kind(), object.namespace(), object.name()),
         row.health(),
-        template.isEmpty()
-            ? null
-            : Objects.requireNonNullElseGet(
-                template.objectAt("metadata", "labels"), JsonObject::new),
+        template.isEmpty() ? null : template.objectOrEmpty("metadata", "labels"),
         resource.equals("services") && !selector.isEmpty()
             ? LabelSelector.ofMap(selector)
             : LabelSelector.NOTHING,

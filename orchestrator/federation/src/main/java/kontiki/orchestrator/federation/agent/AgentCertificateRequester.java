@@ -2,10 +2,8 @@ package kontiki.orchestrator.federation.agent;
 
 import static kontiki.orchestrator.federation.api.FederationNames.memberNamespace;
 import static kontiki.orchestrator.federation.api.ObjectFields.base64;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.decoded;
 import static kontiki.orchestrator.federation.api.ObjectFields.putLabel;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -38,13 +36,13 @@ public final class AgentCertificateRequester {
         .put("usages", JsonArray.of("digital signature", "client auth"));
     csr = hub.save(ApiKind.CSR, csr);
     long start = System.nanoTime();
-    while (text(csr, "status", "certificate").isEmpty()) {
-      List<JsonObject> conditions = child(csr, "status").objects("conditions");
+    while (csr.stringOrEmpty("status", "certificate").isEmpty()) {
+      List<JsonObject> conditions = csr.objectOrEmpty("status").objects("conditions");
       for (JsonObject condition : conditions) {
-        if (!text(condition, "type").equals("Approved")) {
+        if (!condition.stringOrEmpty("type").equals("Approved")) {
           throw new IOException(
               "the hub refused to issue a certificate: "
-                  + text(condition, "message")
+                  + condition.stringOrEmpty("message")
                   + "; join with a new token");
         }
       }

@@ -2,7 +2,6 @@ package kontiki.orchestrator.federation.agent;
 
 import static kontiki.orchestrator.federation.api.ObjectFields.generation;
 import static kontiki.orchestrator.federation.api.ObjectFields.isTerminating;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +30,7 @@ final class HealthChecker {
       case "deployment.apps", "statefulset.apps", "daemonset.apps" -> workload(member, object);
       case "job.batch" ->
           isTrue(object, "Failed")
-              ? WorkHealth.failed(text(object.condition("Failed"), "message"))
+              ? WorkHealth.failed(object.condition("Failed").stringOrEmpty("message"))
               : condition(object, "Complete");
       case "pod" ->
           object.string("status", "phase").equals("Succeeded")
@@ -57,7 +56,7 @@ final class HealthChecker {
   }
 
   private static boolean isTrue(CtlFetchedObject object, String type) {
-    return text(object.condition(type), "status").equals("True");
+    return object.condition(type).stringOrEmpty("status").equals("True");
   }
 
   private static WorkHealth workload(ClusterClient member, CtlFetchedObject workload) {
@@ -88,8 +87,8 @@ final class HealthChecker {
       Map<String, String> images = images(pod.object("spec"));
       for (String field : List.of("initContainerStatuses", "containerStatuses")) {
         for (JsonObject container : pod.object("status").objects(field)) {
-          String reason = text(container, "state", "waiting", "reason");
-          String image = images.getOrDefault(text(container, "name"), "");
+          String reason = container.stringOrEmpty("state", "waiting", "reason");
+          String image = images.getOrDefault(container.stringOrEmpty("name"), "");
           if (IMAGE_ERRORS.contains(reason)
               && wanted.containsValue(image)
               && !isTerminating(pod.json())) {
@@ -107,7 +106,8 @@ final class HealthChecker {
     for (String field : List.of("initContainers", "containers")) {
       podSpec
           .objects(field)
-          .forEach(container -> images.put(text(container, "name"), text(container, "image")));
+          .forEach(container ->
+              images.put(container.stringOrEmpty("name"), container.stringOrEmpty("image")));
     }
     return images;
   }

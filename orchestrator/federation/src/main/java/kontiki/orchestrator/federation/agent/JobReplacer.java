@@ -3,7 +3,6 @@ package kontiki.orchestrator.federation.agent;
 import static kontiki.orchestrator.federation.api.FederationNames.SPEC_HASH_ANNOTATION;
 import static kontiki.orchestrator.federation.api.ObjectFields.annotation;
 import static kontiki.orchestrator.federation.api.ObjectFields.isTerminating;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -66,7 +65,7 @@ final class JobReplacer {
 
   private static boolean isFinished(CtlFetchedObject job) {
     return Stream.of("Complete", "Failed")
-        .anyMatch(type -> text(job.condition(type), "status").equals("True"));
+        .anyMatch(type -> job.condition(type).stringOrEmpty("status").equals("True"));
   }
 
   private static boolean isRunning(CtlFetchedObject pod) {

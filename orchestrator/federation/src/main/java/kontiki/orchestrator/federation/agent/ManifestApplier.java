@@ -1,11 +1,9 @@
 package kontiki.orchestrator.federation.agent;
 
 import static kontiki.orchestrator.federation.api.ObjectFields.annotation;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.putAnnotation;
 import static kontiki.orchestrator.federation.api.ObjectFields.resourceVersion;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.util.HashMap;
 import java.util.List;
@@ -138,7 +136,7 @@ final class ManifestApplier {
       putAnnotation(
           configuration,
           FederationNames.SPEC_HASH_ANNOTATION,
-          Work.hash(List.of(child(manifest, "spec"))));
+          Work.hash(List.of(manifest.objectOrEmpty("spec"))));
     }
     if (autoscaled) {
       // Omitting the field would reset it if the autoscaler has not written it yet.
@@ -153,14 +151,14 @@ final class ManifestApplier {
       return Optional.empty();
     }
     for (JsonObject hpa : member.list(ApiKind.HPA, id.namespace(), "")) {
-      JsonObject target = child(hpa, "spec", "scaleTargetRef");
+      JsonObject target = hpa.objectOrEmpty("spec", "scaleTargetRef");
       if (id.kind().equals(target.string("kind")) && id.name().equals(target.string("name"))) {
         return Optional.of("HorizontalPodAutoscaler " + name(hpa));
       }
     }
-    return child(live, "metadata").objects("managedFields").stream()
+    return live.objectOrEmpty("metadata").objects("managedFields").stream()
         .filter(entry -> "scale".equals(entry.string("subresource")))
-        .map(entry -> text(entry, "manager"))
+        .map(entry -> entry.stringOrEmpty("manager"))
         .filter(manager -> NOT_AUTOSCALERS.stream().noneMatch(manager::startsWith))
         .findFirst();
   }

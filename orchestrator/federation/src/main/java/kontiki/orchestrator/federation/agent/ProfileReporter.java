@@ -1,8 +1,6 @@
 package kontiki.orchestrator.federation.agent;
 
 import static kontiki.orchestrator.federation.api.FederationNames.NAMESPACE;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -42,7 +40,8 @@ final class ProfileReporter {
       properties.add(JsonObject.of("name", FederationNames.POD_CIDRS_PROPERTY, "value", cidrs));
     }
     JsonObject version =
-        JsonObject.of("kubernetes", text(member.connection().get("/version"), "gitVersion"));
+        JsonObject.of(
+            "kubernetes", member.connection().get("/version").stringOrEmpty("gitVersion"));
     hub.mergePatch(
         ApiKind.CLUSTER_PROFILE.path(NAMESPACE, config.cluster()) + "/status",
         JsonObject.of("status", JsonObject.of("version", version, "properties", properties)));
@@ -55,7 +54,8 @@ final class ProfileReporter {
         .map(map -> map.stringAt("data", "ClusterConfiguration"))
         .map(yaml ->
             Yaml.parseObject(yaml.getBytes(StandardCharsets.UTF_8), JsonLimits.REQUEST, _ -> {}))
-        .map(configuration -> text(configuration, "networking", "podSubnet").replace(" ", ""))
+        .map(configuration ->
+            configuration.stringOrEmpty("networking", "podSubnet").replace(" ", ""))
         .filter(cidrs -> !cidrs.isEmpty());
   }
 
@@ -66,7 +66,7 @@ final class ProfileReporter {
         ResourceDiscovery.NODES.path(""),
         "",
         node -> {
-          cidrs.addAll(child(node, "spec").strings("podCIDRs"));
+          cidrs.addAll(node.objectOrEmpty("spec").strings("podCIDRs"));
           return true;
         });
     return String.join(",", cidrs);

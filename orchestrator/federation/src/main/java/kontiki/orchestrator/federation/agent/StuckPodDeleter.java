@@ -3,7 +3,6 @@ package kontiki.orchestrator.federation.agent;
 import static kontiki.orchestrator.federation.api.ObjectFields.generation;
 import static kontiki.orchestrator.federation.api.ObjectFields.isTerminating;
 import static kontiki.orchestrator.federation.api.ObjectFields.label;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 import static kontiki.orchestrator.federation.api.ObjectFields.uid;
 
 import java.util.Optional;
@@ -39,7 +38,7 @@ final class StuckPodDeleter {
       if (!isInRollout(set, pod)
           || isTerminating(pod.json())
           || revision.equals(set.string("status", "updateRevision"))
-          || text(pod.condition("Ready"), "status").equals("True")) {
+          || pod.condition("Ready").stringOrEmpty("status").equals("True")) {
         continue;
       }
       if (mayDelete

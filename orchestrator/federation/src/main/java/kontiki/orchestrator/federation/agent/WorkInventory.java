@@ -1,7 +1,6 @@
 package kontiki.orchestrator.federation.agent;
 
 import static kontiki.orchestrator.federation.api.ObjectFields.annotation;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.namespace;
 import static kontiki.orchestrator.federation.api.ObjectFields.numericAnnotation;
@@ -71,7 +70,8 @@ final class WorkInventory {
 
   Map<ManifestId, JsonObject> identifiers() {
     Map<ManifestId, JsonObject> identifiers = new LinkedHashMap<>();
-    child(appliedWork, "status")
+    appliedWork
+        .objectOrEmpty("status")
         .objects("appliedResources")
         .forEach(identifier -> identifiers.put(ManifestId.ofIdentifier(identifier), identifier));
     return identifiers;

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.federation.agent;
 
 import static kontiki.orchestrator.federation.api.ObjectFields.namespace;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -134,12 +133,12 @@ public final class WorkReconciler {
   private ManifestApplier.Result notServed(Item item, List<Item> items) {
     discovery = null;
     String message =
-        "the cluster does not serve this kind in " + text(item.manifest(), "apiVersion");
+        "the cluster does not serve this kind in " + item.manifest().stringOrEmpty("apiVersion");
     boolean hasCrd =
         items.stream()
             .anyMatch(other ->
                 other.id().is(ApiKind.CRD)
-                    && item.id().group().equals(text(other.manifest(), "spec", "group")));
+                    && item.id().group().equals(other.manifest().stringOrEmpty("spec", "group")));
     return new ManifestApplier.Result(
         false, false, hasCrd ? WorkHealth.progressing(message) : WorkHealth.failed(message));
   }
@@ -179,7 +178,8 @@ public final class WorkReconciler {
   private static Item resolve(ResourceDiscovery resources, int ordinal, JsonObject manifest) {
     ResourceDiscovery.Resource resource;
     try {
-      resource = resources.kind(text(manifest, "apiVersion"), text(manifest, "kind"));
+      resource =
+          resources.kind(manifest.stringOrEmpty("apiVersion"), manifest.stringOrEmpty("kind"));
     } catch (IllegalArgumentException notServed) {
       return new Item(ordinal, manifest, null);
     }

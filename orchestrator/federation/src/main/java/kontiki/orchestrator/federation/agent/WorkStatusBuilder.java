@@ -1,6 +1,5 @@
 package kontiki.orchestrator.federation.agent;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.generation;
 
 import java.time.Instant;
@@ -26,9 +25,10 @@ final class WorkStatusBuilder {
   WorkStatusBuilder(Work work, Instant now) {
     this.work = work;
     this.now = now;
-    child(work.json(), "status")
+    work.json()
+        .objectOrEmpty("status")
         .objects("manifestConditions")
-        .forEach(entry -> previous.put(child(entry, "identifier"), entry));
+        .forEach(entry -> previous.put(entry.objectOrEmpty("identifier"), entry));
   }
 
   void add(JsonObject identifier, ManifestApplier.Result result) {
@@ -64,7 +64,7 @@ final class WorkStatusBuilder {
   }
 
   private JsonObject status(StatusCondition... conditions) {
-    return conditions(child(work.json(), "status"), conditions)
+    return conditions(work.json().objectOrEmpty("status"), conditions)
         .put("manifestConditions", manifestConditions);
   }
 

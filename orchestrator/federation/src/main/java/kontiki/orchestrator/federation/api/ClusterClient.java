@@ -1,6 +1,5 @@
 package kontiki.orchestrator.federation.api;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.namespace;
 import static kontiki.orchestrator.federation.api.ObjectFields.resourceVersion;
@@ -64,7 +63,7 @@ public final class ClusterClient implements AutoCloseable {
     for (JsonObject item : connection.get(path, METADATA_LIST).objects("items")) {
       // A restored datastore reuses resource versions, so compare all of the metadata.
       Optional.ofNullable(previous.get(uid(item)))
-          .filter(cached -> child(cached, "metadata").equals(child(item, "metadata")))
+          .filter(cached -> cached.objectOrEmpty("metadata").equals(item.objectOrEmpty("metadata")))
           .or(() -> find(kind, namespace(item), name(item)))
           .ifPresent(object -> current.put(uid(object), object));
     }

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.federation.api;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 
 import java.io.IOException;
@@ -46,7 +45,7 @@ public final class FederationInstaller {
       versions = Yaml.parseObject(input.readAllBytes(), JsonLimits.REQUEST, _ -> {});
     }
     for (ApiKind kind : kinds) {
-      JsonObject crd = crd(kind.resource(), child(versions, kind.resource().kind()));
+      JsonObject crd = crd(kind.resource(), versions.objectOrEmpty(kind.resource().kind()));
       if (kind.resource().group().equals(FederationNames.GROUP)
           || client.find(ApiKind.CRD, "", name(crd)).isEmpty()) {
         client.apply(ApiKind.CRD, crd);

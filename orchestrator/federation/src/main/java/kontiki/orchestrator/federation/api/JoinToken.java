@@ -1,7 +1,6 @@
 package kontiki.orchestrator.federation.api;
 
 import static kontiki.orchestrator.federation.api.ObjectFields.base64;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.nio.file.Path;
 import java.util.Base64;
@@ -26,11 +25,11 @@ public record JoinToken(
     try {
       JsonObject json = Json.parseObject(Base64.getDecoder().decode(text.replaceAll("\\s", "")));
       return new JoinToken(
-          FederationNames.checkName(text(json, "cluster")),
-          text(json, "user"),
-          text(json, "server"),
-          text(json, "ca"),
-          text(json, "token"));
+          FederationNames.checkName(json.stringOrEmpty("cluster")),
+          json.stringOrEmpty("user"),
+          json.stringOrEmpty("server"),
+          json.stringOrEmpty("ca"),
+          json.stringOrEmpty("token"));
     } catch (IllegalArgumentException | TreeSyntaxException e) {
       throw new IllegalArgumentException(
           "the join token is malformed or incomplete; create one with 'kontiki federation token'");

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.federation.api;
 
 import static kontiki.orchestrator.federation.api.ObjectFields.annotation;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -16,10 +15,10 @@ public record ManifestId(String group, String kind, String namespace, String nam
           "apiextensions.k8s.io/CustomResourceDefinition");
 
   public static ManifestId of(JsonObject manifest) {
-    String apiVersion = text(manifest, "apiVersion");
+    String apiVersion = manifest.stringOrEmpty("apiVersion");
     return new ManifestId(
         apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/'))),
-        text(manifest, "kind"),
+        manifest.stringOrEmpty("kind"),
         ObjectFields.namespace(manifest),
         ObjectFields.name(manifest));
   }
@@ -27,10 +26,10 @@ public record ManifestId(String group, String kind, String namespace, String nam
   /** Reads a resource identifier of the Work API. */
   public static ManifestId ofIdentifier(JsonObject identifier) {
     return new ManifestId(
-        text(identifier, "group"),
-        text(identifier, "kind"),
-        text(identifier, "namespace"),
-        text(identifier, "name"));
+        identifier.stringOrEmpty("group"),
+        identifier.stringOrEmpty("kind"),
+        identifier.stringOrEmpty("namespace"),
+        identifier.stringOrEmpty("name"));
   }
 
   /** Returns whether an object is never deleted: it holds data or other objects, or opts out. */

@@ -1,9 +1,7 @@
 package kontiki.orchestrator.federation.api;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.generation;
 import static kontiki.orchestrator.federation.api.ObjectFields.namespace;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -47,7 +45,7 @@ public record ManifestSet(long revision, JsonObject spec) {
   public record Wave(int index, String name, long maxConcurrent) {}
 
   public static ManifestSet of(JsonObject object) {
-    return new ManifestSet(generation(object), child(object, "spec"));
+    return new ManifestSet(generation(object), object.objectOrEmpty("spec"));
   }
 
   public boolean isEmpty() {
@@ -69,14 +67,15 @@ public record ManifestSet(long revision, JsonObject spec) {
   }
 
   public Duration failoverDelay() {
-    return Duration.ofSeconds(child(spec, "failover").integer("afterSeconds", 300));
+    return Duration.ofSeconds(spec.objectOrEmpty("failover").integer("afterSeconds", 300));
   }
 
   public Wave wave(JsonObject labels) {
     List<JsonObject> waves = spec.objects("waves");
     for (int i = 0; i < waves.size(); i++) {
       if (matches(waves.get(i), labels)) {
-        return new Wave(i, text(waves.get(i), "name"), waves.get(i).integer("maxConcurrent", 1));
+        return new Wave(
+            i, waves.get(i).stringOrEmpty("name"), waves.get(i).integer("maxConcurrent", 1));
       }
     }
     return new Wave(waves.size(), "", 1);
@@ -85,10 +84,10 @@ public record ManifestSet(long revision, JsonObject spec) {
   /** Checks what does not depend on a cluster. */
   public void validate() {
     checkSize(spec);
-    checkSelector(child(spec, "clusterSelector"));
-    checkSelector(child(spec, "failover", "standbySelector"));
+    checkSelector(spec.objectOrEmpty("clusterSelector"));
+    checkSelector(spec.objectOrEmpty("failover", "standbySelector"));
     for (String field : List.of("waves", "patches")) {
-      spec.objects(field).forEach(item -> checkSelector(child(item, "clusterSelector")));
+      spec.objects(field).forEach(item -> checkSelector(item.objectOrEmpty("clusterSelector")));
     }
     List<JsonObject> manifests = withNamespaces();
     checkManifests(manifests);
@@ -122,7 +121,8 @@ public record ManifestSet(long revision, JsonObject spec) {
     for (JsonObject original : spec.objects("manifests")) {
       JsonObject manifest = original.deepCopy();
       ResourceType type =
-          ResourceCatalog.builtin().byKind(text(manifest, "apiVersion"), text(manifest, "kind"));
+          ResourceCatalog.builtin()
+              .byKind(manifest.stringOrEmpty("apiVersion"), manifest.stringOrEmpty("kind"));
       if (type != null && !type.namespaced()) {
         manifest.ensureObject("metadata").remove("namespace");
       } else if (namespace(manifest).isEmpty()) {
@@ -135,7 +135,8 @@ public record ManifestSet(long revision, JsonObject spec) {
 
   /** The API server drops a label without a value, and the selector would match more clusters. */
   private static void checkSelector(JsonObject selector) {
-    child(selector, "matchLabels")
+    selector
+        .objectOrEmpty("matchLabels")
         .forEach((key, value) -> {
           if (value == null) {
             throw new IllegalArgumentException(
@@ -159,7 +160,9 @@ public record ManifestSet(long revision, JsonObject spec) {
     Set<ManifestId> seen = new HashSet<>();
     for (JsonObject manifest : manifests) {
       ManifestId id = ManifestId.of(manifest);
-      if (text(manifest, "apiVersion").isBlank() || id.kind().isBlank() || id.name().isBlank()) {
+      if (manifest.stringOrEmpty("apiVersion").isBlank()
+          || id.kind().isBlank()
+          || id.name().isBlank()) {
         throw new IllegalArgumentException(
             "manifest "
                 + (seen.size() + 1)
@@ -189,7 +192,7 @@ public record ManifestSet(long revision, JsonObject spec) {
   }
 
   private static boolean targets(JsonObject patch, JsonObject manifest) {
-    JsonObject target = child(patch, "target");
+    JsonObject target = patch.objectOrEmpty("target");
     ManifestId id = ManifestId.of(manifest);
     return id.kind().equals(target.string("kind"))
         && id.name().equals(target.string("name"))
@@ -201,7 +204,8 @@ public record ManifestSet(long revision, JsonObject spec) {
     try {
       if (content instanceof JsonObject merge) {
         StructType type =
-            BuiltinSchemas.forKind(text(manifest, "apiVersion"), text(manifest, "kind"));
+            BuiltinSchemas.forKind(
+                manifest.stringOrEmpty("apiVersion"), manifest.stringOrEmpty("kind"));
         return type == null
             ? MergePatch.apply(manifest, merge)
             : StrategicMergePatch.apply(type, manifest, merge);
@@ -215,7 +219,8 @@ public record ManifestSet(long revision, JsonObject spec) {
   private static Object parse(JsonObject patch) {
     try {
       List<Object> documents =
-          Yaml.parseAll(text(patch, "patch").getBytes(StandardCharsets.UTF_8), JsonLimits.REQUEST);
+          Yaml.parseAll(
+              patch.stringOrEmpty("patch").getBytes(StandardCharsets.UTF_8), JsonLimits.REQUEST);
       if (documents.size() == 1
           && (documents.getFirst() instanceof JsonObject
               || documents.getFirst() instanceof JsonArray)) {
@@ -229,6 +234,9 @@ public record ManifestSet(long revision, JsonObject spec) {
 
   private static IllegalArgumentException invalid(JsonObject patch, @Nullable String reason) {
     return new IllegalArgumentException(
-        "invalid patch for " + ManifestId.ofIdentifier(child(patch, "target")) + ": " + reason);
+        "invalid patch for "
+            + ManifestId.ofIdentifier(patch.objectOrEmpty("target"))
+            + ": "
+            + reason);
   }
 }

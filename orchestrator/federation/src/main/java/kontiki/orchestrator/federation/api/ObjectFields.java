@@ -2,51 +2,45 @@ package kontiki.orchestrator.federation.api;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Objects;
 import kontiki.orchestrator.api.tree.JsonObject;
 
-/** Accesses the fields of unstructured objects. A missing field reads as empty or zero. */
+/**
+ * Accesses the metadata and Secret data of unstructured objects. A missing field reads as empty or
+ * zero.
+ */
 public final class ObjectFields {
   private ObjectFields() {}
 
-  public static String text(JsonObject object, String... path) {
-    return Objects.requireNonNullElse(object.stringAt(path), "");
-  }
-
-  public static JsonObject child(JsonObject object, String... path) {
-    return Objects.requireNonNullElseGet(object.objectAt(path), JsonObject::new);
-  }
-
   public static String name(JsonObject object) {
-    return text(object, "metadata", "name");
+    return object.stringOrEmpty("metadata", "name");
   }
 
   public static String namespace(JsonObject object) {
-    return text(object, "metadata", "namespace");
+    return object.stringOrEmpty("metadata", "namespace");
   }
 
   public static String uid(JsonObject object) {
-    return text(object, "metadata", "uid");
+    return object.stringOrEmpty("metadata", "uid");
   }
 
   public static String resourceVersion(JsonObject object) {
-    return text(object, "metadata", "resourceVersion");
+    return object.stringOrEmpty("metadata", "resourceVersion");
   }
 
   public static long generation(JsonObject object) {
-    return child(object, "metadata").integer("generation", 0);
+    return object.objectOrEmpty("metadata").integer("generation", 0);
   }
 
   public static boolean isTerminating(JsonObject object) {
-    return !text(object, "metadata", "deletionTimestamp").isEmpty();
+    return !object.stringOrEmpty("metadata", "deletionTimestamp").isEmpty();
   }
 
   public static String label(JsonObject object, String key) {
-    return text(object, "metadata", "labels", key);
+    return object.stringOrEmpty("metadata", "labels", key);
   }
 
   public static String annotation(JsonObject object, String key) {
-    return text(object, "metadata", "annotations", key);
+    return object.stringOrEmpty("metadata", "annotations", key);
   }
 
   /** Returns 0 if the annotation is missing or is not a number. */
@@ -65,7 +59,8 @@ public final class ObjectFields {
 
   /** Reads a base64-encoded field as text. */
   public static String decoded(JsonObject object, String... path) {
-    return new String(Base64.getDecoder().decode(text(object, path)), StandardCharsets.UTF_8);
+    return new String(
+        Base64.getDecoder().decode(object.stringOrEmpty(path)), StandardCharsets.UTF_8);
   }
 
   public static String base64(String text) {

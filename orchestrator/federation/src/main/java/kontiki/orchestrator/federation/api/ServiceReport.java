@@ -1,7 +1,6 @@
 package kontiki.orchestrator.federation.api;
 
 import static kontiki.orchestrator.federation.api.FederationNames.NAMESPACE;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 
 import java.util.List;
@@ -34,11 +33,11 @@ public record ServiceReport(JsonObject json) {
   }
 
   public JsonObject spec() {
-    return child(json, "spec");
+    return json.objectOrEmpty("spec");
   }
 
   public JsonObject status() {
-    return child(json, "status");
+    return json.objectOrEmpty("status");
   }
 
   /** Returns the accepted CIDRs, which overlap with no other report's. */

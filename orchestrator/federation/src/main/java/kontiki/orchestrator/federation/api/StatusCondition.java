@@ -34,8 +34,7 @@ public record StatusCondition(String type, String status, String reason, String 
     JsonArray list = new JsonArray();
     for (StatusCondition condition : conditions) {
       list.add(
-          condition.toJson(
-              ObjectFields.child(object, "status"), ObjectFields.generation(object), now));
+          condition.toJson(object.objectOrEmpty("status"), ObjectFields.generation(object), now));
     }
     return JsonObject.of("conditions", list);
   }

@@ -1,10 +1,8 @@
 package kontiki.orchestrator.federation.api;
 
 import static kontiki.orchestrator.federation.api.ObjectFields.annotation;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.numericAnnotation;
 import static kontiki.orchestrator.federation.api.ObjectFields.putAnnotation;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.util.List;
 import java.util.TreeSet;
@@ -30,7 +28,7 @@ public record Work(JsonObject json) {
   private static final int MAX_HISTORY = 100;
 
   public List<JsonObject> manifests() {
-    return child(json, "spec", "workload").objects("manifests");
+    return json.objectOrEmpty("spec", "workload").objects("manifests");
   }
 
   public long revision() {
@@ -51,7 +49,8 @@ public record Work(JsonObject json) {
   public WorkHealth health() {
     // An update of only the annotations keeps the generation, so the agent confirms the ID too.
     boolean reported =
-        text(StatusCondition.find(child(json, "status"), "Applied"), "message")
+        StatusCondition.find(json.objectOrEmpty("status"), "Applied")
+            .stringOrEmpty("message")
             .equals(updateLabel());
     return reported ? WorkHealth.ofWork(json) : WorkHealth.progressing("waiting for the agent");
   }

@@ -1,8 +1,6 @@
 package kontiki.orchestrator.federation.api;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.generation;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import io.fabric8.kubernetes.api.model.Status;
 import java.util.Objects;
@@ -56,13 +54,14 @@ public record WorkHealth(State state, String message) {
 
   /** Reads a Work's status. A report about an earlier generation is ignored. */
   static WorkHealth ofWork(JsonObject work) {
-    JsonObject condition = StatusCondition.find(child(work, "status"), CONDITION);
+    JsonObject condition = StatusCondition.find(work.objectOrEmpty("status"), CONDITION);
     for (State state : State.values()) {
       if (state.reason.equals(condition.string("reason"))
           && condition.integer("observedGeneration", -1) == generation(work)) {
         // A member wrote the message, so limit its length here too.
         return new WorkHealth(
-            state, new WorkHealth(state, text(condition, "message")).toCondition().message());
+            state,
+            new WorkHealth(state, condition.stringOrEmpty("message")).toCondition().message());
       }
     }
     return progressing("waiting for the agent");

@@ -1,10 +1,8 @@
 package kontiki.orchestrator.federation.hub;
 
 import static kontiki.orchestrator.federation.api.FederationNames.memberNamespace;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.namespace;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -25,12 +23,12 @@ final class HeartbeatMonitor {
 
   List<MemberCluster> observe(List<JsonObject> profiles, List<JsonObject> leases, Instant now) {
     Map<String, JsonObject> specs = new HashMap<>();
-    leases.forEach(lease -> specs.put(namespace(lease), child(lease, "spec")));
+    leases.forEach(lease -> specs.put(namespace(lease), lease.objectOrEmpty("spec")));
     Map<String, Observation> next = new HashMap<>();
     List<MemberCluster> members = new ArrayList<>();
     for (JsonObject profile : profiles) {
       JsonObject lease = specs.getOrDefault(memberNamespace(name(profile)), new JsonObject());
-      String renewTime = text(lease, "renewTime");
+      String renewTime = lease.stringOrEmpty("renewTime");
       Observation last = observations.get(name(profile));
       if (last == null || !last.renewTime().equals(renewTime)) {
         last = new Observation(renewTime, now, last != null);
@@ -40,7 +38,8 @@ final class HeartbeatMonitor {
       boolean reachable =
           last.renewed() && age.toSeconds() < lease.integer("leaseDurationSeconds", 0);
       members.add(
-          new MemberCluster(name(profile), child(profile, "metadata", "labels"), reachable, age));
+          new MemberCluster(
+              name(profile), profile.objectOrEmpty("metadata", "labels"), reachable, age));
     }
     observations = next;
     return members;

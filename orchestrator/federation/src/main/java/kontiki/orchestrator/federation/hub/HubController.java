@@ -1,10 +1,8 @@
 package kontiki.orchestrator.federation.hub;
 
 import static kontiki.orchestrator.federation.api.FederationNames.NAMESPACE;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.generation;
 import static kontiki.orchestrator.federation.api.ObjectFields.isTerminating;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.io.IOException;
 import java.time.InstantSource;
@@ -80,11 +78,11 @@ public final class HubController implements PeriodicController {
 
   private void updateConditions(
       JsonObject profile, MemberCluster member, List<JsonObject> profiles) {
-    JsonObject status = child(profile, "status");
+    JsonObject status = profile.objectOrEmpty("status");
     Map<String, JsonObject> conditions = new LinkedHashMap<>();
     status
         .objects("conditions")
-        .forEach(condition -> conditions.put(text(condition, "type"), condition));
+        .forEach(condition -> conditions.put(condition.stringOrEmpty("type"), condition));
     for (StatusCondition condition :
         List.of(
             ProfileConditions.healthy(member), ProfileConditions.uniqueCidrs(profile, profiles))) {

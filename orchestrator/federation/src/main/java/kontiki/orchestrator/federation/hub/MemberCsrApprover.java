@@ -3,12 +3,10 @@ package kontiki.orchestrator.federation.hub;
 import static kontiki.orchestrator.federation.api.FederationNames.NAMESPACE;
 import static kontiki.orchestrator.federation.api.FederationNames.memberNamespace;
 import static kontiki.orchestrator.federation.api.ObjectFields.annotation;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.decoded;
 import static kontiki.orchestrator.federation.api.ObjectFields.label;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.putAnnotation;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 import static kontiki.orchestrator.federation.api.ObjectFields.uid;
 
 import java.util.Optional;
@@ -35,7 +33,7 @@ final class MemberCsrApprover {
   }
 
   void sync(JsonObject csr) {
-    if (!child(csr, "status").objects("conditions").isEmpty()) {
+    if (!csr.objectOrEmpty("status").objects("conditions").isEmpty()) {
       return;
     }
     String cluster = label(csr, FederationNames.CLUSTER_LABEL);
@@ -78,7 +76,7 @@ final class MemberCsrApprover {
               && !uid(csr).equals(annotation(profile, MemberRegistry.JOIN_CSR_ANNOTATION));
       return used ? Optional.of("the join token was already used") : checkRequest(csr, user);
     }
-    return !current.isEmpty() && current.equals(text(csr, "spec", "username"))
+    return !current.isEmpty() && current.equals(csr.stringOrEmpty("spec", "username"))
         ? checkRequest(csr, current)
         : Optional.of("the requester is not the agent of cluster " + name(profile));
   }
@@ -87,8 +85,8 @@ final class MemberCsrApprover {
     String account =
         "system:serviceaccount:" + memberNamespace(cluster) + ":" + MemberRegistry.JOIN_ACCOUNT;
     return !accountUid.isEmpty()
-        && accountUid.equals(text(csr, "spec", "uid"))
-        && account.equals(text(csr, "spec", "username"));
+        && accountUid.equals(csr.stringOrEmpty("spec", "uid"))
+        && account.equals(csr.stringOrEmpty("spec", "username"));
   }
 
   private static Optional<String> checkRequest(JsonObject csr, String user) {
@@ -96,7 +94,7 @@ final class MemberCsrApprover {
       CertificateRequest request = CertificateRequest.parse(decoded(csr, "spec", "request"));
       // The signer itself refuses usages other than client authentication.
       boolean valid =
-          text(csr, "spec", "signerName").equals(FederationNames.CLIENT_SIGNER)
+          csr.stringOrEmpty("spec", "signerName").equals(FederationNames.CLIENT_SIGNER)
               && request.commonName().equals(user)
               && request.organizations().isEmpty()
               && request.nameKinds().isEmpty();

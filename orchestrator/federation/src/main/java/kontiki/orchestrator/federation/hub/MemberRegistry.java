@@ -7,7 +7,6 @@ import static kontiki.orchestrator.federation.api.ObjectFields.annotation;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.namespace;
 import static kontiki.orchestrator.federation.api.ObjectFields.putLabel;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 import static kontiki.orchestrator.federation.api.ObjectFields.uid;
 
 import java.time.Duration;
@@ -88,7 +87,11 @@ public final class MemberRegistry {
     String path = ApiKind.SERVICE_ACCOUNT.path(namespace, JOIN_ACCOUNT) + "/token";
     JsonObject response = hub.connection().send("POST", path, CtlApiConnection.JSON, request);
     return new JoinToken(
-        cluster, user(cluster, uid(account)), server, caPem, text(response, "status", "token"));
+        cluster,
+        user(cluster, uid(account)),
+        server,
+        caPem,
+        response.stringOrEmpty("status", "token"));
   }
 
   /** Each token has its own user name, so that joining again revokes the earlier certificates. */

@@ -1,8 +1,6 @@
 package kontiki.orchestrator.federation.hub;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,9 +20,9 @@ public final class ProfileConditions {
 
   /** Returns the valid pod CIDRs that a member reported. */
   public static List<String> podCidrs(JsonObject profile) {
-    return child(profile, "status").objects("properties").stream()
+    return profile.objectOrEmpty("status").objects("properties").stream()
         .filter(property -> FederationNames.POD_CIDRS_PROPERTY.equals(property.string("name")))
-        .flatMap(property -> Stream.of(text(property, "value").split(",", -1)))
+        .flatMap(property -> Stream.of(property.stringOrEmpty("value").split(",", -1)))
         .limit(MAX_CIDRS)
         .filter(IpAddresses::isCidr)
         .toList();

@@ -2,7 +2,6 @@ package kontiki.orchestrator.federation.hub;
 
 import static kontiki.orchestrator.federation.api.FederationNames.NAMESPACE;
 import static kontiki.orchestrator.federation.api.FederationNames.memberNamespace;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.generation;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.putLabel;
@@ -70,7 +69,7 @@ final class RolloutController {
         health.isHealthy() ? "Complete" : health.stopsRollout() ? "Stopped" : "Progressing";
     JsonObject ready =
         StatusCondition.of("Ready", health.isHealthy(), phase, health.message())
-            .toJson(child(object, "status"), set.revision(), clock.instant());
+            .toJson(object.objectOrEmpty("status"), set.revision(), clock.instant());
     hub.updateStatus(
         ApiKind.MANIFEST_SET,
         object,

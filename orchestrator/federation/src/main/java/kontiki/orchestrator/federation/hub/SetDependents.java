@@ -1,7 +1,6 @@
 package kontiki.orchestrator.federation.hub;
 
 import static kontiki.orchestrator.federation.api.FederationNames.memberNamespace;
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.label;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.namespace;
@@ -56,13 +55,13 @@ public final class SetDependents {
   }
 
   public static ManifestSet content(JsonObject revision) {
-    return new ManifestSet(revision.integer("revision", 0), child(revision, "data"));
+    return new ManifestSet(revision.integer("revision", 0), revision.objectOrEmpty("data"));
   }
 
   private static Stream<JsonObject> owned(JsonObject set, List<JsonObject> candidates) {
     return candidates.stream()
         .filter(object ->
-            child(object, "metadata").objects("ownerReferences").stream()
+            object.objectOrEmpty("metadata").objects("ownerReferences").stream()
                 .anyMatch(owner -> uid(set).equals(owner.string("uid"))));
   }
 }

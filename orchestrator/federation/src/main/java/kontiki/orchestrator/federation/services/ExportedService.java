@@ -1,8 +1,5 @@
 package kontiki.orchestrator.federation.services;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
-
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -29,14 +26,14 @@ record ExportedService(ServiceReport source, JsonObject json) {
 
   /** Builds the entry for a ServiceExport. */
   static JsonObject entry(JsonObject export, JsonObject service, List<JsonObject> slices) {
-    JsonObject spec = child(service, "spec");
+    JsonObject spec = service.objectOrEmpty("spec");
     return select(spec, TRAFFIC_FIELDS)
         .put("namespace", ObjectFields.namespace(export))
         .put("name", ObjectFields.name(export))
-        .put("created", text(export, "metadata", "creationTimestamp"))
-        .put("labels", child(export, "spec", "exportedLabels"))
-        .put("annotations", child(export, "spec", "exportedAnnotations"))
-        .put("headless", text(spec, "clusterIP").equals("None"))
+        .put("created", export.stringOrEmpty("metadata", "creationTimestamp"))
+        .put("labels", export.objectOrEmpty("spec", "exportedLabels"))
+        .put("annotations", export.objectOrEmpty("spec", "exportedAnnotations"))
+        .put("headless", spec.stringOrEmpty("clusterIP").equals("None"))
         .put("ipFamilies", JsonArray.copyOf(spec.strings("ipFamilies").stream().sorted().toList()))
         .put("ports", selectEach(spec.objects("ports"), PORT_FIELDS))
         .put("slices", JsonArray.copyOf(slices.stream().map(ExportedService::sliceEntry).toList()));
@@ -44,7 +41,7 @@ record ExportedService(ServiceReport source, JsonObject json) {
 
   private static JsonObject sliceEntry(JsonObject slice) {
     return JsonObject.of(
-            "name", ObjectFields.name(slice), "addressType", text(slice, "addressType"))
+            "name", ObjectFields.name(slice), "addressType", slice.stringOrEmpty("addressType"))
         .put("ports", selectEach(slice.objects("ports"), PORT_FIELDS))
         .put(
             "endpoints",
@@ -67,7 +64,7 @@ record ExportedService(ServiceReport source, JsonObject json) {
   }
 
   ServiceName service() {
-    return new ServiceName(text(json, "namespace"), text(json, "name"));
+    return new ServiceName(json.stringOrEmpty("namespace"), json.stringOrEmpty("name"));
   }
 
   String cluster() {
@@ -80,7 +77,7 @@ record ExportedService(ServiceReport source, JsonObject json) {
 
   List<JsonObject> slices() {
     return json.objects("slices").stream()
-        .filter(slice -> List.of("IPv4", "IPv6").contains(text(slice, "addressType")))
+        .filter(slice -> List.of("IPv4", "IPv6").contains(slice.stringOrEmpty("addressType")))
         .toList();
   }
 

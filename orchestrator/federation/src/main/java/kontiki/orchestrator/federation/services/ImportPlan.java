@@ -1,8 +1,6 @@
 package kontiki.orchestrator.federation.services;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.child;
 import static kontiki.orchestrator.federation.api.ObjectFields.putLabel;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.util.List;
 import java.util.Set;
@@ -37,7 +35,7 @@ record ImportPlan(MergedService merged, String localCluster) {
 
   /** Takes the addresses from the stored derived Service, which is empty if there is none. */
   JsonObject serviceImport(JsonObject derived) {
-    JsonObject allocated = child(derived, "spec");
+    JsonObject allocated = derived.objectOrEmpty("spec");
     JsonObject spec =
         commonSpec()
             .put("type", isHeadless() ? "Headless" : "ClusterSetIP")
@@ -46,12 +44,12 @@ record ImportPlan(MergedService merged, String localCluster) {
       spec.put("ips", JsonArray.copyOf(allocated.strings("clusterIPs")));
     }
     JsonObject object = newObject(ApiKind.SERVICE_IMPORT, merged.oldest().service().name());
-    JsonObject labels = child(merged.oldest().json(), "labels").deepCopy();
-    child(object, "metadata", "labels").forEach(labels::put);
+    JsonObject labels = merged.oldest().json().objectOrEmpty("labels").deepCopy();
+    object.objectOrEmpty("metadata", "labels").forEach(labels::put);
     object
         .ensureObject("metadata")
         .put("labels", labels)
-        .put("annotations", child(merged.oldest().json(), "annotations"));
+        .put("annotations", merged.oldest().json().objectOrEmpty("annotations"));
     return object.put("spec", spec);
   }
 
@@ -107,11 +105,12 @@ record ImportPlan(MergedService merged, String localCluster) {
   }
 
   private JsonObject slice(ExportedService export, JsonObject source, Set<String> portNames) {
-    String type = text(source, "addressType");
+    String type = source.stringOrEmpty("addressType");
     JsonObject slice =
         newObject(
             ApiKind.ENDPOINT_SLICE,
-            String.join("-", derivedName(), export.cluster(), hash(text(source, "name") + type)));
+            String.join(
+                "-", derivedName(), export.cluster(), hash(source.stringOrEmpty("name") + type)));
     putLabel(slice, "kubernetes.io/service-name", derivedName());
     putLabel(slice, "multicluster.kubernetes.io/source-cluster", export.cluster());
     putLabel(slice, "endpointslice.kubernetes.io/managed-by", FederationNames.GROUP);
@@ -127,7 +126,7 @@ record ImportPlan(MergedService merged, String localCluster) {
             .toList();
     List<JsonObject> ports =
         source.objects("ports").stream()
-            .filter(port -> portNames.contains(text(port, "name")))
+            .filter(port -> portNames.contains(port.stringOrEmpty("name")))
             .toList();
     return slice
         .put("addressType", type)

@@ -3,7 +3,6 @@ package kontiki.orchestrator.federation.services;
 import static kontiki.orchestrator.federation.api.ObjectFields.isTerminating;
 import static kontiki.orchestrator.federation.api.ObjectFields.name;
 import static kontiki.orchestrator.federation.api.ObjectFields.namespace;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +47,7 @@ record LocalExport(JsonObject object, StatusCondition valid, JsonObject entry) {
     if (service.isEmpty()) {
       return invalid(export, "NoService", "this namespace has no Service with the export's name");
     }
-    if (text(service.get(), "spec", "type").equals("ExternalName")) {
+    if (service.get().stringOrEmpty("spec", "type").equals("ExternalName")) {
       return invalid(export, "InvalidServiceType", "an ExternalName Service cannot be exported");
     }
     List<JsonObject> slices =

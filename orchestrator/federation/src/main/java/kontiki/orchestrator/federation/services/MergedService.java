@@ -1,7 +1,5 @@
 package kontiki.orchestrator.federation.services;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -37,7 +35,7 @@ record MergedService(List<ExportedService> exports) {
             report -> report.exports().stream().map(entry -> new ExportedService(report, entry)))
         .filter(export -> export.service().isValid())
         .sorted(
-            Comparator.comparing((ExportedService export) -> text(export.json(), "created"))
+            Comparator.comparing((ExportedService export) -> export.json().stringOrEmpty("created"))
                 .thenComparing(ExportedService::cluster))
         .collect(
             Collectors.groupingBy(
@@ -68,14 +66,14 @@ record MergedService(List<ExportedService> exports) {
     return export.ports().stream()
         .filter(port ->
             union.stream().anyMatch(other -> agree(port, other, "name", "protocol", "port")))
-        .map(port -> text(port, "name"))
+        .map(port -> port.stringOrEmpty("name"))
         .collect(Collectors.toSet());
   }
 
   /** An unnamed port must be a Service's only port. */
   private static boolean excludes(JsonObject one, JsonObject other) {
-    return text(one, "name").isEmpty()
-        || text(other, "name").isEmpty()
+    return one.stringOrEmpty("name").isEmpty()
+        || other.stringOrEmpty("name").isEmpty()
         || agree(one, other, "name")
         || agree(one, other, "protocol", "port");
   }

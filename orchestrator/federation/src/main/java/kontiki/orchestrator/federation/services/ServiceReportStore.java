@@ -3,7 +3,6 @@ package kontiki.orchestrator.federation.services;
 import static kontiki.orchestrator.federation.api.FederationNames.NAMESPACE;
 import static kontiki.orchestrator.federation.api.ObjectFields.label;
 import static kontiki.orchestrator.federation.api.ObjectFields.putLabel;
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 
 import java.time.Instant;
 import java.util.Collection;
@@ -36,7 +35,8 @@ final class ServiceReportStore {
     this.member = member;
     for (JsonObject map : member.poll(ApiKind.CONFIG_MAP, NAMESPACE, LABEL)) {
       reports.put(
-          label(map, LABEL), new ServiceReport(Json.parseObject(text(map, "data", "report"))));
+          label(map, LABEL),
+          new ServiceReport(Json.parseObject(map.stringOrEmpty("data", "report"))));
     }
   }
 

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.federation.services;
 
-import static kontiki.orchestrator.federation.api.ObjectFields.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -128,7 +127,7 @@ class ImportPlanTest {
             .toList();
     assertThat(
             LocalExport.limitSize(exports).stream()
-                .map(export -> text(export.object(), "id") + " " + export.valid().reason()))
+                .map(export -> export.object().stringOrEmpty("id") + " " + export.valid().reason()))
         .containsExactly("1 Valid", "500 Valid", "600 TooLarge");
   }
 }

@@ -132,7 +132,8 @@ final class ClusterChecks {
     for (JsonObject node : nodes) {
       String name = DoctorApiClient.name(node);
       Map<String, JsonObject> conditions = new LinkedHashMap<>();
-      DoctorApiClient.status(node, "conditions")
+      node.objectOrEmpty("status")
+          .objects("conditions")
           .forEach(one -> conditions.put(one.string("type", ""), one));
       if (!DoctorApiClient.isReady(node)) {
         String reason = conditions.getOrDefault("Ready", JsonObject.of()).string("message", "");
@@ -189,7 +190,7 @@ final class ClusterChecks {
               .collect(Collectors.toSet());
       for (JsonObject lease :
           api.list("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases")) {
-        String renewed = DoctorApiClient.text(lease, "spec", "renewTime");
+        String renewed = lease.stringOrEmpty("spec", "renewTime");
         String node = DoctorApiClient.name(lease);
         if (ready.contains(node) && !renewed.isEmpty()) {
           skew("node " + node, Instant.parse(renewed), before.minus(MAX_LEASE_AGE), Instant.now())
@@ -214,7 +215,7 @@ final class ClusterChecks {
             """);
     event.ensureObject("involvedObject").put("name", spec.network().node());
     JsonObject stamped = api.create("/api/v1/namespaces/default/events?dryRun=All", event);
-    return Instant.parse(DoctorApiClient.text(stamped, "metadata", "creationTimestamp"));
+    return Instant.parse(stamped.stringOrEmpty("metadata", "creationTimestamp"));
   }
 
   /** Checks that another host's timestamp is between earliest and now, within the maximum skew. */

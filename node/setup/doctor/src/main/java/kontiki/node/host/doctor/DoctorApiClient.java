@@ -81,24 +81,15 @@ final class DoctorApiClient implements AutoCloseable {
     return Json.parseObject(Objects.requireNonNull(client).send(request.withTimeout(TIMEOUT)));
   }
 
-  /** Returns the string at a path in an object; empty if there is none. */
-  static String text(JsonObject object, String... path) {
-    return Objects.requireNonNullElse(object.stringAt(path), "");
-  }
-
   static String name(JsonObject object) {
-    return text(object, "metadata", "name");
-  }
-
-  /** Returns a list field of an object's status. */
-  static List<JsonObject> status(JsonObject object, String list) {
-    JsonObject status = object.object("status");
-    return status == null ? List.of() : status.objects(list);
+    return object.stringOrEmpty("metadata", "name");
   }
 
   static boolean isReady(JsonObject node) {
-    return status(node, "conditions").stream()
-        .anyMatch(one -> text(one, "type").equals("Ready") && text(one, "status").equals("True"));
+    return node.objectOrEmpty("status").objects("conditions").stream()
+        .anyMatch(one ->
+            one.stringOrEmpty("type").equals("Ready")
+                && one.stringOrEmpty("status").equals("True"));
   }
 
   @Override

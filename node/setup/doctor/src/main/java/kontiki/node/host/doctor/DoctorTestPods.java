@@ -145,7 +145,7 @@ final class DoctorTestPods {
   }
 
   private static Instant created(JsonObject object) {
-    return Instant.parse(DoctorApiClient.text(object, "metadata", "creationTimestamp"));
+    return Instant.parse(object.stringOrEmpty("metadata", "creationTimestamp"));
   }
 
   private void deleteLeftovers(Instant now) {
@@ -160,7 +160,7 @@ final class DoctorTestPods {
   static boolean isLeftover(JsonObject namespace, String machine, Instant now) {
     Matcher owner =
         Pattern.compile("(\\S+) (\\d{1,18}) (\\d{1,18})")
-            .matcher(DoctorApiClient.text(namespace, "metadata", "annotations", OWNER));
+            .matcher(namespace.stringOrEmpty("metadata", "annotations", OWNER));
     if (!DoctorApiClient.name(namespace).startsWith("kontiki-doctor-") || !owner.matches()) {
       return false;
     }
@@ -179,7 +179,7 @@ final class DoctorTestPods {
             "ports", JsonArray.of(JsonObject.of("port", PORT)));
     JsonObject created =
         api.create(path + "/services", object("Service", SERVER).put("spec", service));
-    serviceAddress = DoctorApiClient.text(created, "spec", "clusterIP");
+    serviceAddress = created.stringOrEmpty("spec", "clusterIP");
   }
 
   private void createPod(String name, String node, JsonObject overrides) {
@@ -213,32 +213,33 @@ final class DoctorTestPods {
   }
 
   private static JsonObject container(JsonObject pod) {
-    return DoctorApiClient.status(pod, "containerStatuses").stream()
+    return pod.objectOrEmpty("status").objects("containerStatuses").stream()
         .findFirst()
         .orElse(JsonObject.of());
   }
 
   private static boolean isRunning(JsonObject pod) {
     return container(pod).at("state", "running") != null
-        && !DoctorApiClient.status(pod, "podIPs").isEmpty();
+        && !pod.objectOrEmpty("status").objects("podIPs").isEmpty();
   }
 
   private static boolean isRejected(JsonObject pod) {
-    return DoctorApiClient.text(pod, "status", "phase").equals("Failed")
-        || DoctorApiClient.text(container(pod), "state", "waiting", "reason")
-            .equals("ErrImageNeverPull");
+    return pod.stringOrEmpty("status", "phase").equals("Failed")
+        || container(pod).stringOrEmpty("state", "waiting", "reason").equals("ErrImageNeverPull");
   }
 
   private static Pod pod(JsonObject pod) {
     return new Pod(
         DoctorApiClient.name(pod),
-        DoctorApiClient.text(pod, "spec", "nodeName"),
-        DoctorApiClient.status(pod, "podIPs").stream().map(ip -> ip.string("ip", "")).toList(),
+        pod.stringOrEmpty("spec", "nodeName"),
+        pod.objectOrEmpty("status").objects("podIPs").stream()
+            .map(ip -> ip.string("ip", ""))
+            .toList(),
         container(pod).string("containerID", "").replaceFirst(".*://", ""));
   }
 
   private CheckResult notRunning(JsonObject pod) {
-    String node = DoctorApiClient.text(pod, "spec", "nodeName");
+    String node = pod.stringOrEmpty("spec", "nodeName");
     Stream<String> events =
         api.list(path + "/events").reversed().stream()
             .filter(event -> event.string("type", "").equals("Warning"))
@@ -248,9 +249,9 @@ final class DoctorTestPods {
     String reason =
         Stream.concat(
                 Stream.of(
-                    DoctorApiClient.text(pod, "status", "message"),
-                    DoctorApiClient.text(container(pod), "state", "waiting", "message"),
-                    DoctorApiClient.text(container(pod), "state", "terminated", "message")),
+                    pod.stringOrEmpty("status", "message"),
+                    container(pod).stringOrEmpty("state", "waiting", "message"),
+                    container(pod).stringOrEmpty("state", "terminated", "message")),
                 events)
             .filter(message -> !message.isEmpty())
             .findFirst()
@@ -271,13 +272,10 @@ final class DoctorTestPods {
     while (true) {
       JsonObject pod = api.get(path + "/pods/pull");
       JsonObject container = container(pod);
-      String waiting = DoctorApiClient.text(container, "state", "waiting", "reason");
+      String waiting = container.stringOrEmpty("state", "waiting", "reason");
       if (waiting.contains("Image") || waiting.equals("RegistryUnavailable")) {
         return CheckResult.fail(
-            "cannot pull "
-                + image
-                + ": "
-                + DoctorApiClient.text(container, "state", "waiting", "message"),
+            "cannot pull " + image + ": " + container.stringOrEmpty("state", "waiting", "message"),
             "check the image name and the settings in '" + ProgramName.NAME + " registry show'");
       }
       if (container.at("state", "terminated") != null || waiting.endsWith("ContainerError")) {

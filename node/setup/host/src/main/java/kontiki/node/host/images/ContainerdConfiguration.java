@@ -37,9 +37,7 @@ public final class ContainerdConfiguration {
       JsonObject credentials) {
     Path runtimeDirectory = layout.runtimeDirectory(node);
     JsonObject registry = JsonObject.of("config_path", layout.registryHosts(node).toString());
-    if (!credentials.isEmpty()) {
-      registry.put("configs", credentials);
-    }
+    registry.putUnlessEmpty("configs", credentials);
     return JsonObject.of()
         .put("version", 2L)
         .put("root", runtimeDirectory.resolve("root").toString())

@@ -368,9 +368,7 @@ public record ClusterSpec(
     if (ingress.gateway()) {
       json.put("gateway", true);
     }
-    if (!ingress.loadBalancerPool().isEmpty()) {
-      json.put("loadBalancerPool", ingress.loadBalancerPool());
-    }
+    json.putUnlessEmpty("loadBalancerPool", ingress.loadBalancerPool());
     joined.ifPresent(store -> json.put("joined", store.toJson()));
     if (proxyMode != ProxyMode.NFTABLES) {
       json.put(PROXY_MODE, proxyMode.flagValue());

@@ -76,9 +76,7 @@ public record KubeadmConfigMap(
             "kontiki",
             "networking",
             JsonObject.of("dnsDomain", domain, "podSubnet", podCidr, "serviceSubnet", serviceCidr));
-    if (!endpoint.isEmpty()) {
-      configuration.put(ENDPOINT, endpoint);
-    }
+    configuration.putUnlessEmpty(ENDPOINT, endpoint);
     if (!balancerPool.isEmpty()) {
       JsonObject pool = JsonObject.of("name", BALANCER_POOL, "value", balancerPool);
       configuration.put(CONTROLLER_MANAGER, JsonObject.of(EXTRA_ARGS, JsonArray.of(pool)));

@@ -174,12 +174,8 @@ public record NetworkSpec(
             "podRange", podCidr,
             "serviceRange", serviceCidr,
             "domain", domain);
-    if (!endpoint.isEmpty()) {
-      json.put("endpoint", endpoint);
-    }
-    if (!secondaryAddress.isEmpty()) {
-      json.put("second", secondaryAddress);
-    }
+    json.putUnlessEmpty("endpoint", endpoint);
+    json.putUnlessEmpty("second", secondaryAddress);
     return json;
   }
 

@@ -250,9 +250,7 @@ public final class NodeJoinResourceWriter {
       JsonArray list,
       JsonObject extraFields) {
     JsonObject metadata = JsonObject.of("name", name);
-    if (!namespace.isEmpty()) {
-      metadata.put("namespace", namespace);
-    }
+    metadata.putUnlessEmpty("namespace", namespace);
     JsonObject object =
         JsonObject.of("apiVersion", RBAC + "/v1", "kind", kind, "metadata", metadata, key, list);
     extraFields.forEach(object::put);

@@ -4,7 +4,6 @@ import java.util.List;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.catalog.Subresource;
 import kontiki.orchestrator.api.custom.ObjectSchema;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
@@ -111,7 +110,7 @@ public record VersionedAttributes(AdmissionRequest request, ResourceType version
       attributes.put("requestSubResource", call.subresource());
     }
     attributes.put("name", call.name());
-    JsonFields.putUnlessEmpty(attributes, "namespace", call.namespace());
+    attributes.putUnlessEmpty("namespace", call.namespace());
     attributes.put("operation", request.operation().name());
     attributes.put("userInfo", user(call.user()));
     attributes.put("dryRun", call.options().dryRun());
@@ -135,9 +134,9 @@ public record VersionedAttributes(AdmissionRequest request, ResourceType version
 
   private static JsonObject user(ApiUserInfo user) {
     JsonObject info = JsonObject.of("username", user.name());
-    JsonFields.putUnlessEmpty(info, "uid", user.uid());
+    info.putUnlessEmpty("uid", user.uid());
     info.put("groups", user.groups());
-    JsonFields.putUnlessEmpty(info, "extra", user.extraJson());
+    info.putUnlessEmpty("extra", user.extraJson());
     return info;
   }
 

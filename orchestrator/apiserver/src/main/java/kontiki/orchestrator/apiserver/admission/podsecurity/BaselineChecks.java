@@ -1,6 +1,5 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
-import static kontiki.orchestrator.api.internal.JsonFields.objectOrEmpty;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.named;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.plural;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.quoted;
@@ -72,7 +71,8 @@ final class BaselineChecks {
     }
     List<String> values = new ArrayList<>(pod.values(BaselineChecks::badAppArmor));
     Set<String> annotations = new TreeSet<>();
-    objectOrEmpty(pod.metadata(), "annotations")
+    pod.metadata()
+        .objectOrEmpty("annotations")
         .forEach((key, value) -> {
           String profile = String.valueOf(value);
           boolean allowed =
@@ -113,7 +113,7 @@ final class BaselineChecks {
     List<String> names =
         pod.containerNames(container -> {
           List<String> disallowed =
-              objectOrEmpty(securityContext(container), "capabilities").strings("add").stream()
+              securityContext(container).objectOrEmpty("capabilities").strings("add").stream()
                   .filter(each -> !allowed.contains(each))
                   .toList();
           added.addAll(disallowed);
@@ -194,18 +194,18 @@ final class BaselineChecks {
   }
 
   private static List<String> handlerHosts(JsonObject container) {
-    JsonObject lifecycle = objectOrEmpty(container, "lifecycle");
+    JsonObject lifecycle = container.objectOrEmpty("lifecycle");
     List<JsonObject> handlers =
         List.of(
-            objectOrEmpty(container, "livenessProbe"),
-            objectOrEmpty(container, "readinessProbe"),
-            objectOrEmpty(container, "startupProbe"),
-            objectOrEmpty(lifecycle, "postStart"),
-            objectOrEmpty(lifecycle, "preStop"));
+            container.objectOrEmpty("livenessProbe"),
+            container.objectOrEmpty("readinessProbe"),
+            container.objectOrEmpty("startupProbe"),
+            lifecycle.objectOrEmpty("postStart"),
+            lifecycle.objectOrEmpty("preStop"));
     List<String> hosts = new ArrayList<>();
     for (JsonObject handler : handlers) {
-      hosts.add(objectOrEmpty(handler, "httpGet").string("host", ""));
-      hosts.add(objectOrEmpty(handler, "tcpSocket").string("host", ""));
+      hosts.add(handler.objectOrEmpty("httpGet").string("host", ""));
+      hosts.add(handler.objectOrEmpty("tcpSocket").string("host", ""));
     }
     hosts.removeIf(String::isEmpty);
     return hosts;
@@ -248,7 +248,7 @@ final class BaselineChecks {
     }
     String setters =
         pod.setters(context -> {
-          JsonObject options = objectOrEmpty(context, "seLinuxOptions");
+          JsonObject options = context.objectOrEmpty("seLinuxOptions");
           return !allowed.contains(options.string("type", ""))
               || !options.string("user", "").isEmpty()
               || !options.string("role", "").isEmpty();
@@ -273,7 +273,7 @@ final class BaselineChecks {
   }
 
   private static List<String> option(JsonObject context, String field) {
-    String value = objectOrEmpty(context, "seLinuxOptions").string(field, "");
+    String value = context.objectOrEmpty("seLinuxOptions").string(field, "");
     return value.isEmpty() ? List.of() : List.of(value);
   }
 
@@ -309,7 +309,7 @@ final class BaselineChecks {
 
   private static @Nullable Violation windowsHostProcess(PodSecurityView pod) {
     String setters =
-        pod.setters(context -> objectOrEmpty(context, "windowsOptions").bool("hostProcess"));
+        pod.setters(context -> context.objectOrEmpty("windowsOptions").bool("hostProcess"));
     return setters.isEmpty()
         ? null
         : new Violation(

@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.admission.podsecurity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +24,7 @@ record NamespaceSecurityPolicies(
   }
 
   static NamespaceSecurityPolicies of(JsonObject namespace) {
-    JsonObject labels =
-        JsonFields.objectOrEmpty(JsonFields.objectOrEmpty(namespace, "metadata"), "labels");
+    JsonObject labels = namespace.objectOrEmpty("metadata").objectOrEmpty("labels");
     LabelParser parser = new LabelParser(labels, new ArrayList<>());
     LevelVersion enforce = parser.policy("enforce", PodSecurityLevel.RESTRICTED);
     LevelVersion audit = parser.policy("audit", PodSecurityLevel.PRIVILEGED);

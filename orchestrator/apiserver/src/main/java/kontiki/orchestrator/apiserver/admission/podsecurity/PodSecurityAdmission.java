@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionObjectLookup;
 import kontiki.orchestrator.apiserver.admission.AdmissionPlugin;
@@ -86,8 +85,7 @@ public final class PodSecurityAdmission implements AdmissionPlugin {
 
   private static PodSecurityView view(JsonObject podOrTemplate) {
     return new PodSecurityView(
-        JsonFields.objectOrEmpty(podOrTemplate, "metadata"),
-        JsonFields.objectOrEmpty(podOrTemplate, "spec"));
+        podOrTemplate.objectOrEmpty("metadata"), podOrTemplate.objectOrEmpty("spec"));
   }
 
   /** Returns container names and images, the only security-relevant fields an update can change. */

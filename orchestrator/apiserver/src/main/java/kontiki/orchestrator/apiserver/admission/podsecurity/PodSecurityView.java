@@ -1,7 +1,5 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
-import static kontiki.orchestrator.api.internal.JsonFields.objectOrEmpty;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -18,7 +16,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 record PodSecurityView(JsonObject metadata, JsonObject spec) {
 
   static JsonObject securityContext(JsonObject podOrContainer) {
-    return objectOrEmpty(podOrContainer, "securityContext");
+    return podOrContainer.objectOrEmpty("securityContext");
   }
 
   /** Returns all containers, in the order in which messages list them. */
@@ -30,7 +28,7 @@ record PodSecurityView(JsonObject metadata, JsonObject spec) {
   }
 
   boolean isWindows() {
-    return objectOrEmpty(spec, "os").string("name", "").equals("windows");
+    return spec.objectOrEmpty("os").string("name", "").equals("windows");
   }
 
   /** Returns whether the pod runs in its own user namespace. */

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
-import static kontiki.orchestrator.api.internal.JsonFields.objectOrEmpty;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.named;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.securityContext;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.uses;
@@ -100,7 +99,8 @@ final class RestrictedChecks {
     List<String> details = new ArrayList<>();
     List<String> notDropping =
         pod.containerNames(container ->
-            !objectOrEmpty(securityContext(container), "capabilities")
+            !securityContext(container)
+                .objectOrEmpty("capabilities")
                 .strings("drop")
                 .contains("ALL"));
     if (!notDropping.isEmpty()) {

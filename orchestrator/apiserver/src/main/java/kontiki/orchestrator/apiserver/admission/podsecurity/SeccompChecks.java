@@ -1,6 +1,5 @@
 package kontiki.orchestrator.apiserver.admission.podsecurity;
 
-import static kontiki.orchestrator.api.internal.JsonFields.objectOrEmpty;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.named;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.plural;
 import static kontiki.orchestrator.apiserver.admission.podsecurity.PodSecurityView.quoted;
@@ -64,7 +63,7 @@ final class SeccompChecks {
   }
 
   private static @Nullable Violation annotations(PodSecurityView pod) {
-    JsonObject annotations = objectOrEmpty(pod.metadata(), "annotations");
+    JsonObject annotations = pod.metadata().objectOrEmpty("annotations");
     Set<String> keys = new TreeSet<>();
     keys.add(POD_ANNOTATION);
     pod.containerNames(container -> true)

@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.admission.policy;
 import java.util.List;
 import java.util.function.Function;
 import kontiki.orchestrator.api.cel.CompilationException;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +45,7 @@ record BoundPolicy<P>(
     this(
         name,
         spec,
-        MatchResources.of(JsonFields.objectOrEmpty(spec, "matchConstraints")),
+        MatchResources.of(spec.objectOrEmpty("matchConstraints")),
         List.copyOf(bindings),
         compiled);
   }

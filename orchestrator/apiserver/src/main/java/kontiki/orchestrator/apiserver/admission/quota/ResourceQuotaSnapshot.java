@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.admission.quota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.quota.QuotaScopes;
 import kontiki.orchestrator.api.quota.QuotaUsage;
@@ -48,7 +47,7 @@ record ResourceQuotaSnapshot(
 
   Outcome charge(QuotaCharge charge) {
     Amounts limited = hard.only(name -> QuotaUsage.tracks(charge.resource(), name));
-    JsonObject spec = JsonFields.objectOrEmpty(tree, "spec");
+    JsonObject spec = tree.objectOrEmpty("spec");
     boolean applies =
         !limited.isEmpty() && QuotaScopes.include(spec, charge.resource(), charge.object());
     if (!applies) {

@@ -5,7 +5,6 @@ import java.util.List;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.cel.CompilationException;
 import kontiki.orchestrator.api.cel.MatchConditions;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
@@ -60,7 +59,7 @@ record AdmissionWebhook(
         Duration.ofSeconds(tree.integer("timeoutSeconds", TIMEOUT_SECONDS)),
         conditions(tree.objects("matchConditions")),
         reviewVersion(tree.strings("admissionReviewVersions")),
-        WebhookEndpoint.of(JsonFields.objectOrEmpty(tree, "clientConfig")));
+        WebhookEndpoint.of(tree.objectOrEmpty("clientConfig")));
   }
 
   /**

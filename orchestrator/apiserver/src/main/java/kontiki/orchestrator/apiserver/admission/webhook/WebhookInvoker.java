@@ -2,7 +2,6 @@ package kontiki.orchestrator.apiserver.admission.webhook;
 
 import java.io.IOException;
 import java.util.UUID;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
@@ -141,6 +140,6 @@ final class WebhookInvoker {
         code >= 400 && code <= 599 ? (int) code : 400,
         reason,
         text,
-        JsonFields.objectOrEmpty(status, "details"));
+        status.objectOrEmpty("details"));
   }
 }

@@ -17,7 +17,7 @@ record ObjectView(JsonObject json) {
   }
 
   String text(String... path) {
-    return Objects.requireNonNullElse(json.stringAt(path), "");
+    return json.stringOrEmpty(path);
   }
 
   long number(String... path) {

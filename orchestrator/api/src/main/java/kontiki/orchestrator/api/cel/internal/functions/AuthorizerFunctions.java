@@ -10,7 +10,6 @@ import kontiki.orchestrator.api.cel.EvaluationException;
 import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
 import kontiki.orchestrator.api.cel.internal.runtime.CelTypeValue;
 import kontiki.orchestrator.api.cel.internal.types.CelValueType;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Names;
@@ -42,7 +41,7 @@ public final class AuthorizerFunctions {
     /** Returns a check on the resource of an admission request, with the verb still unset. */
     public static PendingCheck ofRequest(Authorizer authorizer, JsonObject request) {
       JsonObject resource = new JsonObject();
-      JsonObject requestResource = JsonFields.objectOrEmpty(request, "resource");
+      JsonObject requestResource = request.objectOrEmpty("resource");
       resource.put("group", requestResource.string("group", ""));
       resource.put("resource", requestResource.string("resource", ""));
       resource.put("subresource", request.string("subResource", ""));

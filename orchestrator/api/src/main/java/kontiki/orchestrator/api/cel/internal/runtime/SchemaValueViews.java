@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +44,13 @@ public final class SchemaValueViews {
       return NONE;
     }
     Map<String, SchemaValueViews> properties = new HashMap<>();
-    JsonObject declared = JsonFields.objectOrEmpty(schema, "properties");
+    JsonObject declared = schema.objectOrEmpty("properties");
     declared.keys().forEach(name -> properties.put(name, of(declared.object(name))));
     properties.values().removeIf(SchemaValueViews::isEmpty);
     SchemaValueViews elements =
         of(schema.object(schema.has("items") ? "items" : "additionalProperties"));
     boolean hasNullableProperty =
-        declared.keys().stream()
-            .anyMatch(name -> JsonFields.objectOrEmpty(declared, name).bool("nullable"));
+        declared.keys().stream().anyMatch(name -> declared.objectOrEmpty(name).bool("nullable"));
     return switch (schema.string("x-kubernetes-list-type", "")) {
       case "set" -> new SchemaValueViews(List.of(), Map.of(), null, false);
       case "map" ->

@@ -3,7 +3,6 @@ package kontiki.orchestrator.api.cel.internal.schema;
 import com.google.common.math.LongMath;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import kontiki.orchestrator.api.internal.JsonFields;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,7 @@ public final class SchemaSizeEstimator {
    * Declares the kind, apiVersion and names as unbounded strings, unless the schema has them all.
    */
   private static JsonObject withResourceFields(JsonObject schema) {
-    JsonObject declared = JsonFields.objectOrEmpty(schema, "properties");
+    JsonObject declared = schema.objectOrEmpty("properties");
     if (declared.has("kind")
         && declared.has("apiVersion")
         && declared.at("metadata", "properties", "name") != null
