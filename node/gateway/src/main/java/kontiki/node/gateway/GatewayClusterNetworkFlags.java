@@ -8,7 +8,8 @@ import java.net.SocketException;
 import java.util.List;
 import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.route.AddressGuard;
-import kontiki.node.gateway.route.CidrBlock;
+import kontiki.node.gateway.route.CidrLists;
+import kontiki.orchestrator.api.value.Cidr;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
@@ -32,12 +33,12 @@ final class GatewayClusterNetworkFlags {
       description =
           "The pod and Service CIDRs. An auth-url or an ExternalName can reach them only by a"
               + " Service's name (default: ${DEFAULT-VALUE}).")
-  private List<CidrBlock> cidrs = List.of();
+  private List<Cidr> cidrs = List.of();
 
-  static final class CidrConverter implements ITypeConverter<CidrBlock> {
+  static final class CidrConverter implements ITypeConverter<Cidr> {
     @Override
-    public CidrBlock convert(String text) {
-      return CidrBlock.parse(text);
+    public Cidr convert(String text) {
+      return CidrLists.parseEntry(text);
     }
   }
 
@@ -47,7 +48,7 @@ final class GatewayClusterNetworkFlags {
         domain,
         new AddressGuard(
             GatewayClusterNetworkFlags::isNodeAddress,
-            address -> CidrBlock.anyContains(cidrs, address),
+            address -> CidrLists.anyContains(cidrs, address),
             target ->
                 listeners.stream()
                     .anyMatch(listener ->

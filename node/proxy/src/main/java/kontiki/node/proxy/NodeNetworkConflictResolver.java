@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import kontiki.node.proxy.input.Cidr;
 import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.node.proxy.input.ProxyConflictAgeOrder;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
@@ -24,6 +23,7 @@ import kontiki.node.proxy.input.ServiceProxyInputResult;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.network.WireGuardKeys;
 import kontiki.node.proxy.rules.ClusterCidrs;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -57,7 +57,8 @@ public final class NodeNetworkConflictResolver {
   public NodeNetworkConflictResolver(String localNode, List<ClusterCidrs> ranges) {
     this.localNode = localNode;
     this.reserved = ClusterCidrs.reserved(ranges);
-    this.clusterCidrs = ranges.stream().map(one -> Cidr.of(one.cluster())).toList();
+    this.clusterCidrs =
+        ranges.stream().map(one -> IpAddressParser.requireCidr(one.cluster())).toList();
   }
 
   static Claims claims(Node node) {
@@ -180,8 +181,8 @@ public final class NodeNetworkConflictResolver {
     Map<IpFamily, Cidr> accepted = new LinkedHashMap<>();
     for (String text : claims(node).podCidrs()) {
       String subject = "podCIDR " + ProxySkippedObjectWarning.quote(text);
-      Cidr cidr = Cidr.parse(text).orElse(null);
-      if (cidr == null || cidr.family().bits() - cidr.prefixLength() < MIN_HOST_BITS) {
+      Cidr cidr = IpAddressParser.parseCidr(text).orElse(null);
+      if (cidr == null || cidr.hostBits() < MIN_HOST_BITS) {
         problems.add(skipped(node, subject, "it is not a CIDR with room for pods"));
       } else if (!accepted.containsKey(cidr.family())) {
         NavigableMap<BigInteger, Cidr> others =

@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import kontiki.node.proxy.input.Cidr;
 import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.node.proxy.input.ProxyConflictAgeOrder;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
@@ -22,6 +21,7 @@ import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.client.Store;
 
 /**

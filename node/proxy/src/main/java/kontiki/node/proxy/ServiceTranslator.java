@@ -9,13 +9,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import kontiki.node.proxy.input.Cidr;
 import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.rules.LoadBalancerInfo;
 import kontiki.node.proxy.rules.Protocol;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServicePortInfo;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Store;
@@ -220,7 +220,7 @@ final class ServiceTranslator {
       throw new IllegalArgumentException(
           "its ports times its source ranges exceed the limit of " + MAX_SOURCE_RANGES);
     }
-    return texts.stream().map(Cidr::of).toList();
+    return texts.stream().map(IpAddressParser::requireCidr).toList();
   }
 
   /** Drops CIDRs that are contained in another, because nft rejects overlaps in a set. */

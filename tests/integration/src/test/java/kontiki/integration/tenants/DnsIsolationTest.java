@@ -13,15 +13,17 @@ import kontiki.node.proxy.dns.ClusterDnsZone;
 import kontiki.node.proxy.dns.DnsName;
 import kontiki.node.proxy.dns.DnsRecordData;
 import kontiki.node.proxy.dns.DnsResponse;
-import kontiki.node.proxy.dns.IpPrefix;
 import kontiki.node.proxy.dns.ServiceDnsTranslator;
+import kontiki.node.proxy.input.IpAddressParser;
 
 class DnsIsolationTest extends NamespaceIsolationProperty {
   private static final ClusterDnsZone.Config PLACE =
       new ClusterDnsZone.Config(
           DnsName.of("cluster.local"),
           InetAddress.ofLiteral("10.96.0.10"),
-          List.of(IpPrefix.of("10.96.0.0/16"), IpPrefix.of("10.244.0.0/16")));
+          List.of(
+              IpAddressParser.requireCidr("10.96.0.0/16"),
+              IpAddressParser.requireCidr("10.244.0.0/16")));
 
   @Override
   String examples(String namespace) {

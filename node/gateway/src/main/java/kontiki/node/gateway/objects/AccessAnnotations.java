@@ -12,12 +12,13 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.node.gateway.password.HtpasswdHash;
-import kontiki.node.gateway.route.CidrBlock;
+import kontiki.node.gateway.route.CidrLists;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.HttpSyntax;
 import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.UrlTemplate;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.Names;
 
 /** Reads the source range and authentication annotations of an Ingress that serves these hosts. */
@@ -42,9 +43,9 @@ record AccessAnnotations(
   RouteAccessRestrictions read(
       BasicAuthUserReader files, BackendResolver backends, boolean isUrlFromClass) {
     annotations.strict("satisfy", text -> oneOf(text, "all"));
-    Optional<List<CidrBlock>> allowlist =
+    Optional<List<Cidr>> allowlist =
         annotations.strict("allowlist-source-range", AccessAnnotations::allowed);
-    Optional<List<CidrBlock>> whitelist =
+    Optional<List<Cidr>> whitelist =
         annotations.strict("whitelist-source-range", AccessAnnotations::allowed);
     if (allowlist.isPresent() && whitelist.isPresent() && !allowlist.equals(whitelist)) {
       problems.block("allowlist-source-range and whitelist-source-range differ. Keep one of them");
@@ -56,12 +57,12 @@ record AccessAnnotations(
         external(backends, isUrlFromClass));
   }
 
-  private static List<CidrBlock> ranges(String text) {
-    return list(text, MAX_RANGES, CidrBlock::parse);
+  private static List<Cidr> ranges(String text) {
+    return list(text, MAX_RANGES, CidrLists::parseEntry);
   }
 
-  private static List<CidrBlock> allowed(String text) {
-    List<CidrBlock> ranges = ranges(text);
+  private static List<Cidr> allowed(String text) {
+    List<Cidr> ranges = ranges(text);
     require(!ranges.isEmpty(), "it names no address; write 0.0.0.0/0,::/0 to allow all");
     return ranges;
   }

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import kontiki.orchestrator.api.value.Cidr;
 
 /**
  * Restricts the addresses that a tenant can make the gateway connect to. The gateway runs in the
@@ -21,7 +22,7 @@ public record AddressGuard(
     Predicate<InetSocketAddress> isGatewayListener) {
 
   /** "This network", IPv4 within IPv6, and the metadata services that are not link-local. */
-  private static final List<CidrBlock> RESERVED =
+  private static final List<Cidr> RESERVED =
       Stream.of(
               "0.0.0.0/8",
               "::/96",
@@ -30,7 +31,7 @@ public record AddressGuard(
               "168.63.129.16",
               "fd00:ec2::254",
               "fd20:ce::254")
-          .map(CidrBlock::parse)
+          .map(CidrLists::parseEntry)
           .toList();
 
   /** Checks an EndpointSlice's address. Node addresses are allowed, for hostNetwork pods. */
@@ -38,7 +39,7 @@ public record AddressGuard(
     return !address.isLoopbackAddress()
         && !address.isLinkLocalAddress()
         && !address.isMulticastAddress()
-        && !CidrBlock.anyContains(RESERVED, address);
+        && !CidrLists.anyContains(RESERVED, address);
   }
 
   /** Returns whether an ExternalName that does not name a Service may resolve to an address. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.node.gateway.password.HtpasswdHash;
+import kontiki.orchestrator.api.value.Cidr;
 
 /**
  * The access restrictions of a route. A request must pass every check.
@@ -12,8 +13,8 @@ import kontiki.node.gateway.password.HtpasswdHash;
  * @param allowed empty to allow all addresses
  */
 public record RouteAccessRestrictions(
-    List<CidrBlock> allowed,
-    List<CidrBlock> denied,
+    List<Cidr> allowed,
+    List<Cidr> denied,
     Optional<BasicAuth> basic,
     Optional<ExternalAuth> external) {
 
@@ -55,8 +56,8 @@ public record RouteAccessRestrictions(
   }
 
   boolean allows(InetAddress client) {
-    return (allowed.isEmpty() || CidrBlock.anyContains(allowed, client))
-        && (denied.isEmpty() || !CidrBlock.anyContains(denied, client));
+    return (allowed.isEmpty() || CidrLists.anyContains(allowed, client))
+        && (denied.isEmpty() || !CidrLists.anyContains(denied, client));
   }
 
   boolean needsAuthentication() {

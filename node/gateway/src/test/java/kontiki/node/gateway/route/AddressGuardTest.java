@@ -12,7 +12,7 @@ class AddressGuardTest {
   private final AddressGuard guard =
       new AddressGuard(
           InetAddress.ofLiteral("192.0.2.1")::equals,
-          address -> CidrBlock.anyContains(List.of(CidrBlock.parse("10.244.0.0/16")), address),
+          address -> CidrLists.anyContains(List.of(CidrLists.parseEntry("10.244.0.0/16")), address),
           target -> target.getPort() == 443);
 
   @ParameterizedTest

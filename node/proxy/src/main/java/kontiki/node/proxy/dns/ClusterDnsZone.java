@@ -18,6 +18,7 @@ import kontiki.node.proxy.dns.DnsRecordData.Srv;
 import kontiki.node.proxy.dns.DnsRecordData.Text;
 import kontiki.node.proxy.dns.DnsResponse.Code;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Host;
+import kontiki.orchestrator.api.value.Cidr;
 
 /**
  * A snapshot of the cluster's DNS zone, following "Kubernetes DNS-Based Service Discovery" 1.1.0.
@@ -55,7 +56,7 @@ public final class ClusterDnsZone {
    * @param server the address of the DNS server
    * @param ranges the cluster's CIDRs, whose reverse lookups are never forwarded
    */
-  public record Config(DnsName domain, InetAddress server, List<IpPrefix> ranges) {
+  public record Config(DnsName domain, InetAddress server, List<Cidr> ranges) {
     public Config {
       domain = domain.toLowerCase();
       ranges = List.copyOf(ranges);

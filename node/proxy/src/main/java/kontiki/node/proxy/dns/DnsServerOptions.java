@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import kontiki.node.proxy.input.IpAddressParser;
 import picocli.CommandLine.Option;
 
 /** The picocli mixin for the node's DNS server. */
@@ -66,7 +67,7 @@ public final class DnsServerOptions {
         new ClusterDnsZone.Config(
             DnsName.of(domain),
             InetAddress.ofLiteral(address),
-            ranges.stream().map(IpPrefix::of).toList());
+            ranges.stream().map(IpAddressParser::requireCidr).toList());
     return Optional.of(
         new ClusterDnsServer(zoneConfig, servers(upstream, zoneConfig.server()), ip));
   }

@@ -2,12 +2,15 @@ package kontiki.node.proxy.input;
 
 import java.net.InetAddress;
 import java.util.Optional;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 
-/** Parses IP addresses. Commands get the canonical form, never the user's text. Pure. */
+/** Parses IP addresses and CIDRs. Commands get the canonical form, never the user's text. Pure. */
 public final class IpAddressParser {
   private static final String BROADCAST = "255.255.255.255";
+  private static final Cidr IPV4_MAPPED = Cidr.parse("::ffff:0:0/96").orElseThrow();
 
   private IpAddressParser() {}
 
@@ -34,6 +37,33 @@ public final class IpAddressParser {
       throw new IllegalArgumentException(
           ProxySkippedObjectWarning.quote(text) + " is not an IP address");
     }
+  }
+
+  /**
+   * Parses a CIDR as Kubernetes does: surrounding white space and host bits are dropped, and an
+   * IPv4-mapped CIDR becomes IPv4. Returns empty if it is invalid.
+   */
+  public static Optional<Cidr> parseCidr(@Nullable String text) {
+    return Cidr.parse(text == null ? "" : text.strip())
+        .map(cidr ->
+            IPV4_MAPPED.contains(cidr)
+                ? new Cidr(
+                    IpFamily.IPV4,
+                    cidr.first().subtract(IPV4_MAPPED.first()),
+                    cidr.prefixLength() - IPV4_MAPPED.prefixLength())
+                : cidr);
+  }
+
+  /** Like {@link #parseCidr}, but throws IllegalArgumentException if the CIDR is invalid. */
+  public static Cidr requireCidr(@Nullable String text) {
+    return parseCidr(text)
+        .orElseThrow(() ->
+            new IllegalArgumentException(ProxySkippedObjectWarning.quote(text) + " is not a CIDR"));
+  }
+
+  /** Returns the single-address CIDR for an address accepted by {@link #parse}. */
+  public static Cidr addressCidr(String address) {
+    return Cidr.of(InetAddress.ofLiteral(address));
   }
 
   private static Optional<InetAddress> literal(@Nullable String text) {

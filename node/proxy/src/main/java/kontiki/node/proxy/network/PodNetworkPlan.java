@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.node.proxy.input.Cidr;
 import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -40,7 +39,8 @@ public record PodNetworkPlan(
       String name, List<String> podCidrs, List<String> addresses, String key) {
     /** Validates the addresses and CIDRs, since they are written into commands. */
     public NodeNetwork {
-      podCidrs = podCidrs.stream().map(cidr -> Cidr.of(cidr).toString()).toList();
+      podCidrs =
+          podCidrs.stream().map(cidr -> IpAddressParser.requireCidr(cidr).toString()).toList();
       addresses.forEach(IpAddressParser::require);
     }
 

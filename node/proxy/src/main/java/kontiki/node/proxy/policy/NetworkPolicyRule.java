@@ -12,9 +12,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.node.proxy.input.Cidr;
+import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.node.proxy.policy.NftIntervalSet.Interval;
 import kontiki.node.proxy.rules.Protocol;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /** One parsed entry of a policy's {@code ingress} or {@code egress}. Immutable. */
@@ -56,10 +57,10 @@ record NetworkPolicyRule(PolicyDirection direction, Peers peers, Ports ports) {
     for (NetworkPolicyPeer peer : peers) {
       IPBlock block = peer.getIpBlock();
       if (block != null) {
-        Cidr cidr = Cidr.of(block.getCidr());
+        Cidr cidr = IpAddressParser.requireCidr(block.getCidr());
         List<Interval> except =
             block.getExcept().stream()
-                .map(Cidr::of)
+                .map(IpAddressParser::requireCidr)
                 .filter(cidr::overlaps)
                 .map(Interval::of)
                 .toList();

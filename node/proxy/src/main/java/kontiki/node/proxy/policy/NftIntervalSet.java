@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
-import kontiki.node.proxy.input.Cidr;
+import kontiki.orchestrator.api.value.Cidr;
 
 /**
  * A set of addresses or ports as sorted, non-adjacent intervals, which is the only form that every

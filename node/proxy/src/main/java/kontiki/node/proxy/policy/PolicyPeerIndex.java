@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import kontiki.node.proxy.input.Cidr;
+import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.policy.NetworkPolicyRule.PortName;
 import kontiki.node.proxy.policy.NftIntervalSet.Interval;
@@ -67,14 +67,14 @@ public final class PolicyPeerIndex {
   }
 
   private static Interval interval(String address) {
-    return Interval.of(Cidr.ofAddress(address));
+    return Interval.of(IpAddressParser.addressCidr(address));
   }
 
   /** The node owns a pod CIDR's first two addresses: one for its tunnel and one for its bridge. */
   private static GatewayHost host(String address, List<String> podCidrs) {
     List<Interval> sources = new ArrayList<>(List.of(interval(address)));
     for (String range : podCidrs) {
-      BigInteger first = Cidr.of(range).first();
+      BigInteger first = IpAddressParser.requireCidr(range).first();
       sources.add(new Interval(first, first.add(BigInteger.ONE)));
     }
     return new GatewayHost(interval(address), sources);

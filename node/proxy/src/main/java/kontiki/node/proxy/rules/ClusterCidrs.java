@@ -2,8 +2,8 @@ package kontiki.node.proxy.rules;
 
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.node.proxy.input.Cidr;
 import kontiki.node.proxy.input.IpAddressParser;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -39,9 +39,11 @@ public record ClusterCidrs(String cluster, String services, String dnsAddress) {
   public static List<Cidr> reserved(List<ClusterCidrs> all) {
     List<Cidr> reserved = new ArrayList<>();
     for (ClusterCidrs ranges : all) {
-      reserved.add(Cidr.of(ranges.cluster));
-      reserved.add(Cidr.of(ranges.services));
-      IpAddressParser.parse(ranges.dnsAddress).map(Cidr::ofAddress).ifPresent(reserved::add);
+      reserved.add(IpAddressParser.requireCidr(ranges.cluster));
+      reserved.add(IpAddressParser.requireCidr(ranges.services));
+      IpAddressParser.parse(ranges.dnsAddress)
+          .map(IpAddressParser::addressCidr)
+          .ifPresent(reserved::add);
     }
     return reserved;
   }

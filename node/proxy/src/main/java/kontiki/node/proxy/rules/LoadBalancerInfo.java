@@ -1,7 +1,6 @@
 package kontiki.node.proxy.rules;
 
 import java.util.List;
-import kontiki.node.proxy.input.Cidr;
 import kontiki.node.proxy.input.IpAddressParser;
 
 /**
@@ -16,7 +15,8 @@ public record LoadBalancerInfo(List<String> addresses, List<String> sourceRanges
   public LoadBalancerInfo {
     addresses = List.copyOf(addresses);
     addresses.forEach(IpAddressParser::require);
-    sourceRanges = sourceRanges.stream().map(range -> Cidr.of(range).toString()).toList();
+    sourceRanges =
+        sourceRanges.stream().map(range -> IpAddressParser.requireCidr(range).toString()).toList();
   }
 
   boolean hasSourceRanges() {

@@ -3,11 +3,12 @@ package kontiki.node.proxy.rules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import kontiki.node.proxy.input.Cidr;
+import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.node.proxy.rules.NftRuleSet.Chain;
 import kontiki.node.proxy.rules.ServicePlan.DenyAction;
 import kontiki.node.proxy.rules.ServicePlan.EntryChain;
 import kontiki.node.proxy.rules.ServicePlan.Frontend;
+import kontiki.orchestrator.api.value.Cidr;
 
 /** Computes the map elements, chains and sets that one Service adds to the nftables table. Pure. */
 final class ServiceNftEntries {
@@ -36,7 +37,7 @@ final class ServiceNftEntries {
 
   ServiceNftEntries(ClusterCidrs cidrs) {
     this.cidrs = cidrs;
-    this.serviceCidr = Cidr.of(cidrs.services());
+    this.serviceCidr = IpAddressParser.requireCidr(cidrs.services());
   }
 
   Entries of(ServicePlan plan) {

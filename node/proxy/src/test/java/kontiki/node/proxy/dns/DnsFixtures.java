@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Host;
 import kontiki.node.proxy.dns.ServiceDnsInfo.Port;
+import kontiki.node.proxy.input.IpAddressParser;
 
 /** Sample Services and zones for the DNS tests. */
 final class DnsFixtures {
@@ -13,7 +14,9 @@ final class DnsFixtures {
       new ClusterDnsZone.Config(
           DnsName.of("Cluster.Local"),
           address("10.96.0.10"),
-          List.of(IpPrefix.of("10.96.0.0/16"), IpPrefix.of("10.244.0.0/16")));
+          List.of(
+              IpAddressParser.requireCidr("10.96.0.0/16"),
+              IpAddressParser.requireCidr("10.244.0.0/16")));
 
   private static final List<Port> WEB = List.of(new Port("http", "tcp", 8080));
 

@@ -19,8 +19,8 @@ import kontiki.base.process.CommandRunner;
 import kontiki.node.proxy.dns.ClusterDnsServer;
 import kontiki.node.proxy.dns.ClusterDnsZone;
 import kontiki.node.proxy.dns.DnsName;
-import kontiki.node.proxy.dns.IpPrefix;
 import kontiki.node.proxy.dns.ServiceDnsInfo;
+import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.node.proxy.rules.ClusterCidrs;
 import kontiki.node.proxy.rules.LoadBalancerInfo;
 import kontiki.node.proxy.rules.NftFamily;
@@ -59,7 +59,7 @@ class DnsPacketTest {
         new ClusterDnsZone.Config(
             DnsName.of("cluster.local"),
             InetAddress.ofLiteral(ADDRESS),
-            List.of(IpPrefix.of("10.96.0.0/16")));
+            List.of(IpAddressParser.requireCidr("10.96.0.0/16")));
     ClusterDnsServer server = new ClusterDnsServer(place, List::of, lab.nodeCommand("ip"));
     ServiceDnsInfo kubernetes =
         new ServiceDnsInfo(

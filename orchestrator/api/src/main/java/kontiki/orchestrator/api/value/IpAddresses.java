@@ -179,23 +179,12 @@ public final class IpAddresses {
 
   /** Returns whether the first CIDR is a strict subset of the second. Both must be valid. */
   public static boolean isStrictlyWithin(String cidr, String other) {
-    return bits(cidr) > bits(other) && isWithin(cidr, other);
+    return isWithin(cidr, other) && !isWithin(other, cidr);
   }
 
   /** Returns whether the first CIDR is contained in or equal to the second. Both must be valid. */
   public static boolean isWithin(String cidr, String other) {
-    int otherBits = bits(other);
-    BigInteger address = number(cidr.substring(0, cidr.indexOf('/')));
-    BigInteger base = number(other.substring(0, other.indexOf('/')));
-    boolean sameFamily = cidr.contains(":") == other.contains(":");
-    int rest = (cidr.contains(":") ? 128 : 32) - otherBits;
-    return sameFamily
-        && bits(cidr) >= otherBits
-        && address.shiftRight(rest).equals(base.shiftRight(rest));
-  }
-
-  private static int bits(String cidr) {
-    return Integer.parseInt(cidr.substring(cidr.indexOf('/') + 1));
+    return Cidr.parseValid(other).contains(Cidr.parseValid(cidr));
   }
 
   /** Converts an address, which must be valid, to a number. */

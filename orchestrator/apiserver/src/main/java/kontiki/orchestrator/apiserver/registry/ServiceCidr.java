@@ -4,11 +4,12 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
-/** A CIDR for Service cluster IPs: its first address, as a number, and its prefix length. */
-public record ServiceCidr(IpFamily family, BigInteger base, int bits) {
+/** A CIDR for Service cluster IPs. */
+public record ServiceCidr(Cidr cidr) {
   /** At most 2 to this power addresses of a CIDR are used for allocation. */
   private static final int MAX_HOST_BITS = 62;
 
@@ -42,9 +43,9 @@ public record ServiceCidr(IpFamily family, BigInteger base, int bits) {
             .orElseThrow(() ->
                 new IllegalArgumentException(
                     "\"" + cidr + "\" is not a CIDR such as 10.96.0.0/16 or fd00:10:96::/112"));
-    int shortest = range.family == IpFamily.IPV4 ? 12 : 64;
-    int longest = range.family.bits() - 2;
-    if (range.bits < shortest || range.bits > longest) {
+    int shortest = range.family() == IpFamily.IPV4 ? 12 : 64;
+    int longest = range.family().bits() - 2;
+    if (range.cidr.prefixLength() < shortest || range.cidr.prefixLength() > longest) {
       throw new IllegalArgumentException(
           "\"%s\": the prefix must be from %d to %d bits long".formatted(cidr, shortest, longest));
     }
@@ -53,36 +54,30 @@ public record ServiceCidr(IpFamily family, BigInteger base, int bits) {
 
   /** Parses a CIDR of any size. Returns empty if the text is not a CIDR. */
   static Optional<ServiceCidr> of(String cidr) {
-    if (!IpAddresses.isCidr(cidr)) {
-      return Optional.empty();
-    }
-    int slash = cidr.indexOf('/');
-    IpFamily family = IpFamily.of(cidr);
-    int bits = Integer.parseInt(cidr, slash + 1, cidr.length(), 10);
-    int hostBits = family.bits() - bits;
-    BigInteger address = IpAddresses.number(cidr.substring(0, slash));
-    return Optional.of(
-        new ServiceCidr(family, address.shiftRight(hostBits).shiftLeft(hostBits), bits));
+    return Cidr.parse(cidr).map(ServiceCidr::new);
+  }
+
+  public IpFamily family() {
+    return cidr.family();
   }
 
   /** Returns the number of addresses used for allocation, including the CIDR's first and last. */
   long size() {
-    return 1L << Math.min(family.bits() - bits, MAX_HOST_BITS);
+    return 1L << Math.min(cidr.hostBits(), MAX_HOST_BITS);
   }
 
   /** Returns the address at a zero-based offset. */
   String address(long number) {
-    return IpAddresses.text(base.add(BigInteger.valueOf(number)), family);
+    return cidr.addressAt(BigInteger.valueOf(number));
   }
 
   /** Returns whether a Service may use the address: any in the CIDR but the first and last. */
   boolean isAllocatable(String address) {
-    if (!IpAddresses.isAddress(address) || IpFamily.of(address) != family) {
+    if (!IpAddresses.isAddress(address) || IpFamily.of(address) != family()) {
       return false;
     }
-    BigInteger number = IpAddresses.number(address).subtract(base);
-    BigInteger last = BigInteger.ONE.shiftLeft(family.bits() - bits).subtract(BigInteger.ONE);
-    return number.signum() > 0 && number.compareTo(last) < 0;
+    BigInteger number = IpAddresses.number(address);
+    return number.compareTo(cidr.first()) > 0 && number.compareTo(cidr.last()) < 0;
   }
 
   /** Returns the first allocatable address, which belongs to the {@code kubernetes} Service. */
@@ -97,6 +92,6 @@ public record ServiceCidr(IpFamily family, BigInteger base, int bits) {
 
   @Override
   public String toString() {
-    return address(0) + "/" + bits;
+    return cidr.toString();
   }
 }

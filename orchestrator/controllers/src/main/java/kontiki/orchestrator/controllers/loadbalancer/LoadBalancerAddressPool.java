@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -48,13 +49,9 @@ public record LoadBalancerAddressPool(List<Range> ranges, boolean isDefault) {
 
   private static Range range(String text) {
     IpFamily family = IpFamily.of(text);
-    if (IpAddresses.isCidr(text)) {
-      int slash = text.indexOf('/');
-      int hostBits = family.bits() - Integer.parseInt(text.substring(slash + 1));
-      BigInteger begin =
-          IpAddresses.number(text.substring(0, slash)).shiftRight(hostBits).shiftLeft(hostBits);
-      BigInteger size = BigInteger.ONE.shiftLeft(hostBits);
-      return new Range(family, begin, begin.add(size).subtract(BigInteger.ONE));
+    Optional<Cidr> cidr = Cidr.parse(text);
+    if (cidr.isPresent()) {
+      return new Range(family, cidr.get().first(), cidr.get().last());
     }
     int dash = text.indexOf('-');
     String first = dash < 0 ? text : text.substring(0, dash);

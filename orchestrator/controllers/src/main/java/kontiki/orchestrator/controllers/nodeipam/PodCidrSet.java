@@ -6,17 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
-import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
  * Divides a cluster CIDR into equally sized pod CIDRs, one per node. Pure.
  *
- * @param first the first address of the cluster CIDR, as a number
- * @param prefix the prefix length of the cluster CIDR
  * @param nodePrefix the prefix length of each node's CIDR
  */
-public record PodCidrSet(IpFamily family, BigInteger first, int prefix, int nodePrefix) {
+public record PodCidrSet(Cidr cluster, int nodePrefix) {
   private static final int MAX_MASK_DIFFERENCE = 16;
 
   /**
@@ -44,33 +42,31 @@ public record PodCidrSet(IpFamily family, BigInteger first, int prefix, int node
    * @throws IllegalArgumentException if it is invalid, or holds no or too many node CIDRs
    */
   public static PodCidrSet of(String cidr, int nodePrefix) {
-    if (!IpAddresses.isCidr(cidr)) {
-      throw new IllegalArgumentException("invalid CIDR: " + cidr);
-    }
-    int slash = cidr.indexOf('/');
-    int prefix = Integer.parseInt(cidr.substring(slash + 1));
-    IpFamily family = IpFamily.of(cidr);
+    Cidr cluster =
+        Cidr.parse(cidr).orElseThrow(() -> new IllegalArgumentException("invalid CIDR: " + cidr));
+    int prefix = cluster.prefixLength();
     if (nodePrefix < prefix
-        || nodePrefix > family.bits()
+        || nodePrefix > cluster.family().bits()
         || nodePrefix - prefix > MAX_MASK_DIFFERENCE) {
       throw new IllegalArgumentException(
           "the cluster CIDR " + cidr + " cannot be divided into node CIDRs of size /" + nodePrefix);
     }
-    int hostBits = family.bits() - prefix;
-    BigInteger address = IpAddresses.number(cidr.substring(0, slash));
-    return new PodCidrSet(
-        family, address.shiftRight(hostBits).shiftLeft(hostBits), prefix, nodePrefix);
+    return new PodCidrSet(cluster, nodePrefix);
+  }
+
+  public IpFamily family() {
+    return cluster.family();
   }
 
   /** Returns the number of node CIDRs. */
   public int size() {
-    return 1 << (nodePrefix - prefix);
+    return 1 << (nodePrefix - cluster.prefixLength());
   }
 
   /** Returns the node CIDR with this zero-based index. */
   public String cidrAt(int number) {
-    BigInteger step = BigInteger.valueOf(number).shiftLeft(family.bits() - nodePrefix);
-    return IpAddresses.text(first.add(step), family) + "/" + nodePrefix;
+    BigInteger step = BigInteger.valueOf(number).shiftLeft(family().bits() - nodePrefix);
+    return cluster.addressAt(step) + "/" + nodePrefix;
   }
 
   /** Returns the first free node CIDR; empty if all are taken. */

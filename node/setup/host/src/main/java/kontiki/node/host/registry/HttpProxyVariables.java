@@ -1,7 +1,6 @@
 package kontiki.node.host.registry;
 
 import java.io.IOException;
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
@@ -15,6 +14,7 @@ import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.registry.RegistrySettings.Kind;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -111,9 +111,6 @@ public final class HttpProxyVariables {
   }
 
   private static String cidr(String address, int prefix) {
-    IpFamily family = IpFamily.of(address);
-    int hostBits = family.bits() - prefix;
-    BigInteger network = IpAddresses.number(address).shiftRight(hostBits).shiftLeft(hostBits);
-    return IpAddresses.text(network, family) + "/" + prefix;
+    return new Cidr(IpFamily.of(address), IpAddresses.number(address), prefix).toString();
   }
 }

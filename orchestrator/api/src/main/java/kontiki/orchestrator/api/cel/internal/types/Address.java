@@ -1,11 +1,11 @@
 package kontiki.orchestrator.api.cel.internal.types;
 
+import java.math.BigInteger;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.Arrays;
 import kontiki.orchestrator.api.cel.EvaluationException;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpAddresses;
 
 /** The value of CEL's IP and CIDR types. The prefix length is -1 for a plain IP address. */
@@ -47,27 +47,16 @@ public record Address(InetAddress address, int prefixLength) {
 
   /** Returns whether this CIDR contains an address or all of another CIDR. */
   public boolean contains(Address other) {
-    return family() == other.family()
-        && (!other.isCidr() || other.prefixLength >= prefixLength)
-        && Arrays.equals(masked(other.address, prefixLength), masked(address, prefixLength));
+    return toCidr().contains(other.toCidr());
   }
 
   /** Returns this CIDR with its host bits cleared. */
   public Address masked() {
-    try {
-      return new Address(InetAddress.getByAddress(masked(address, prefixLength)), prefixLength);
-    } catch (UnknownHostException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return new Address(InetAddress.ofLiteral(toCidr().addressAt(BigInteger.ZERO)), prefixLength);
   }
 
-  private static byte[] masked(InetAddress address, int prefixLength) {
-    byte[] bytes = address.getAddress();
-    for (int i = 0; i < bytes.length; i++) {
-      int left = Math.clamp(prefixLength - 8L * i, 0, 8);
-      bytes[i] &= (byte) (0xff00 >> left);
-    }
-    return bytes;
+  private Cidr toCidr() {
+    return isCidr() ? Cidr.of(address).withPrefixLength(prefixLength) : Cidr.of(address);
   }
 
   /** Returns the canonical string form (RFC 5952). */
