@@ -3,8 +3,8 @@ package kontiki.orchestrator.cli;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.JsonPathExpression;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
-import kontiki.orchestrator.cli.output.JsonPathExpression;
 import kontiki.orchestrator.cli.output.JsonPathTemplate;
 
 /** Parses the {@code wait --for} conditions that apply to an existing object. */

@@ -3,19 +3,21 @@ package kontiki.orchestrator.api.custom;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Objects;
 import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.JsonPathExpression;
 import kontiki.orchestrator.api.value.RegularExpressions;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A JSONPath as used by printer columns, the scale subresource and selectable fields (client-go,
  * util/jsonpath): {@code .spec.replicas}, {@code .status.conditions[?(@.type=="Ready")].status}.
- * Supports fields, list indexes and slices, {@code [*]} and filters with a single equality or
- * inequality test. Immutable and thread-safe.
+ * Supports the subset of {@link JsonPathExpression} whose results cannot outgrow the object:
+ * fields, list indexes and slices, {@code [*]} and filters with a single equality or inequality
+ * test. A step that does not apply to a value selects nothing. Immutable and thread-safe.
  */
 public final class JsonPath {
   private static final Pattern STEP =
@@ -25,10 +27,10 @@ public final class JsonPath {
               + "|\\[\\?\\(@((?:\\.[^.\\[\\]=!() ]+)+) *(==|!=)"
               + " *(\"[^\"]*\"|'[^']*'|[^\"') ]+) *\\)\\]");
 
-  /** One path step, which emits the values that it selects from its input. */
+  /** One path step, which returns the values that it selects from its input. */
   @FunctionalInterface
   private interface Step {
-    void walk(Object from, Consumer<Object> sink);
+    List<?> select(Object from);
   }
 
   private final String text;
@@ -90,75 +92,36 @@ public final class JsonPath {
   }
 
   private static Step fieldStep(String name) {
-    return (from, sink) ->
-        emitIfPresent(from instanceof JsonObject object ? object.get(name) : null, sink);
+    return from ->
+        from instanceof JsonObject object ? Collections.singletonList(object.get(name)) : List.of();
   }
 
   private static Step parseStep(Matcher found, List<String> fields) {
     String name = found.group(1) != null ? found.group(1).replace("\\", "") : found.group(2);
+    if ("*".equals(name) || "*".equals(found.group(3))) {
+      return expressionStep(".*");
+    }
     if (name != null) {
-      if (name.equals("*")) {
-        return JsonPath::emitChildren;
-      }
       fields.add(name);
       return fieldStep(name);
     }
-    String index = found.group(3);
-    if (index != null && index.contains(":")) {
-      return sliceStep(index.split(":", -1));
+    if (found.group(3) != null) {
+      return expressionStep(found.group());
     }
-    if (index != null) {
-      return index.equals("*") ? JsonPath::emitChildren : indexStep(Integer.parseInt(index));
-    }
-    JsonPath compared = parse(found.group(4));
-    boolean equal = found.group(5).equals("==");
-    String value = found.group(6).replaceAll("^[\"']|[\"']$", "");
-    return (from, sink) ->
-        emitChildren(
-            from,
-            item -> {
-              if (value.equals(compared.text(item)) == equal) {
-                sink.accept(item);
-              }
-            });
+    // Quotes are optional here, and the value has no escapes.
+    String value = found.group(6).replaceAll("^[\"']|[\"']$", "").replaceAll("[\\\\\"]", "\\\\$0");
+    return expressionStep("[?(@" + found.group(4) + found.group(5) + '"' + value + "\")]");
   }
 
-  private static Step indexStep(int index) {
-    return (from, sink) -> {
-      if (from instanceof JsonArray items) {
-        int at = index < 0 ? items.size() + index : index;
-        emitIfPresent(at >= 0 && at < items.size() ? items.get(at) : null, sink);
+  private static Step expressionStep(String text) {
+    JsonPathExpression expression = JsonPathExpression.parse(text);
+    return from -> {
+      try {
+        return expression.find(from);
+      } catch (IllegalArgumentException notApplicable) {
+        return List.of();
       }
     };
-  }
-
-  private static Step sliceStep(String[] bounds) {
-    int start = bounds[0].isEmpty() ? 0 : Integer.parseInt(bounds[0]);
-    int end = bounds[1].isEmpty() ? Integer.MAX_VALUE : Integer.parseInt(bounds[1]);
-    return (from, sink) -> {
-      if (from instanceof JsonArray items) {
-        int limit = Math.min(end < 0 ? items.size() + end : end, items.size());
-        for (int i = Math.max(start < 0 ? items.size() + start : start, 0); i < limit; i++) {
-          emitIfPresent(items.get(i), sink);
-        }
-      }
-    };
-  }
-
-  private static void emitIfPresent(@Nullable Object value, Consumer<Object> sink) {
-    if (value != null) {
-      sink.accept(value);
-    }
-  }
-
-  private static void emitChildren(Object from, Consumer<Object> sink) {
-    switch (from) {
-      case JsonArray items -> items.forEach(item -> emitIfPresent(item, sink));
-      case JsonObject object -> object.forEach((key, value) -> emitIfPresent(value, sink));
-      default -> {
-        // Scalars have no children.
-      }
-    }
   }
 
   /** Returns the field names along the path, or null if the path has steps other than fields. */
@@ -171,7 +134,8 @@ public final class JsonPath {
     List<Object> found = List.of(from);
     for (Step step : steps) {
       List<Object> next = new ArrayList<>();
-      found.forEach(value -> step.walk(value, next::add));
+      found.forEach(value -> next.addAll(step.select(value)));
+      next.removeIf(Objects::isNull);
       found = next;
     }
     return found;

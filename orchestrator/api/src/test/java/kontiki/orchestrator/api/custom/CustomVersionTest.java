@@ -155,6 +155,27 @@ class CustomVersionTest {
         .containsExactly("a", "True", 2L, "5m");
   }
 
+  /** Where kubectl reports an error, the path selects nothing. */
+  @Test
+  void evaluatesJsonPathLikeKubectl() {
+    JsonObject object =
+        json("{'l':[{'t':'a','n':1},{'n':2},{'t':'b','n':3}],'m':{'k':{'t':'a','n':4}}}");
+    assertThat(JsonPath.parse(".l[?(@.t!='a')].n").find(object)).containsExactly(3L);
+    assertThat(JsonPath.parse(".l[?(@.n==2)].n").find(object)).containsExactly(2L);
+    assertThat(JsonPath.parse(".l[-2:].n").find(object)).containsExactly(2L, 3L);
+    assertThat(JsonPath.parse(".l[1:9].n").find(object)).isEmpty();
+    assertThat(JsonPath.parse(".m[?(@.t=='a')].n").find(object)).isEmpty();
+  }
+
+  @Test
+  void jsonPathAcceptsUnquotedValuesAndWildcardsOnObjects() {
+    JsonObject item = JsonObject.of("t", "a\\\"b", "u", "x", "n", 1);
+    JsonObject object = JsonObject.of("l", List.of(item), "m", JsonObject.of("k", item));
+    assertThat(JsonPath.parse(".l[?(@.u == x)].n").find(object)).containsExactly(1L);
+    assertThat(JsonPath.parse(".l[?(@.t=='a\\\"b')].n").find(object)).containsExactly(1L);
+    assertThat(JsonPath.parse(".m[*].n").find(object)).containsExactly(1L);
+  }
+
   @Test
   void parsesJsonPathLikeKubectl() {
     JsonObject object = json("{'a':{'b.c':[{'n':1},{'n':2}]}}");

@@ -6,6 +6,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.JsonPathExpression;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
 

@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.JsonPathExpression;
 import org.jspecify.annotations.Nullable;
 
 /** A {@code -o jsonpath} template: text, expressions in braces, and range blocks. Immutable. */

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.JsonPathExpression;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.pki.ca.TerminalWriter;

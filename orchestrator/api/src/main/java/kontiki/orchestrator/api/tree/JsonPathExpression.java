@@ -1,19 +1,16 @@
-package kontiki.orchestrator.cli.output;
+package kontiki.orchestrator.api.tree;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonArray;
-import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One expression of kubectl's JSONPath: fields, wildcards, recursive descent, indexes, slices,
- * unions and filters. A missing field gives no result; an index out of bounds is an error. The API
- * server's paths for CRDs are a subset that never fails, so they have their own class. Immutable.
+ * unions and filters. A missing field gives no result; an index out of bounds is an error.
+ * Immutable.
  */
 public final class JsonPathExpression {
   private static final int MAX_NESTING = 32;
@@ -122,7 +119,7 @@ public final class JsonPathExpression {
   }
 
   /** Splits at the commas outside quotes and brackets. */
-  static List<String> split(String text) {
+  public static List<String> split(String text) {
     List<String> parts = new ArrayList<>();
     int start = 0;
     for (int end = indexOf(',', text, 0); end >= 0; end = indexOf(',', text, start)) {
