@@ -6,9 +6,23 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Trusts every server and no client, for clients that are meant to skip verification. */
+/** Trusts every server, when verification is explicitly disabled. Immutable and thread-safe. */
 public final class InsecureTrustManager extends X509ExtendedTrustManager {
-  private static final String NO_CLIENTS = "client certificate verification is not supported";
+  private final boolean trustsClients;
+
+  /** Creates a trust manager that rejects every client certificate. */
+  public InsecureTrustManager() {
+    this(false);
+  }
+
+  private InsecureTrustManager(boolean trustsClients) {
+    this.trustsClients = trustsClients;
+  }
+
+  /** Returns a trust manager that also trusts every client. */
+  public static InsecureTrustManager includingClients() {
+    return new InsecureTrustManager(true);
+  }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
@@ -22,18 +36,20 @@ public final class InsecureTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    throw new CertificateException(NO_CLIENTS);
+    checkClientTrusted(chain, type);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    throw new CertificateException(NO_CLIENTS);
+    checkClientTrusted(chain, type);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    throw new CertificateException(NO_CLIENTS);
+    if (!trustsClients) {
+      throw new CertificateException("client certificate verification is not supported");
+    }
   }
 
   @Override

@@ -23,6 +23,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.base.tls.InsecureTrustManager;
 import kontiki.pki.ca.Holding;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
@@ -32,7 +33,6 @@ import kontiki.pki.transport.internal.tls.IdentityTrustManager;
 import kontiki.pki.transport.internal.tls.PeerCertificateCheck;
 import kontiki.pki.transport.internal.tls.ServerNameTrustManager;
 import kontiki.pki.transport.internal.tls.TlsMaterial;
-import kontiki.pki.transport.internal.tls.TrustAllManager;
 import kontiki.pki.transport.internal.tls.TrustBundles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -235,7 +235,7 @@ public final class TlsIdentity {
           new KeyManager[] {new IdentityKeyManager(() -> material)},
           new TrustManager[] {
             server.waived()
-                ? new TrustAllManager()
+                ? new InsecureTrustManager()
                 : name == null ? trust : new ServerNameTrustManager(trust, name)
           },
           null);
@@ -374,7 +374,8 @@ public final class TlsIdentity {
     }
     trusted = bundles;
     return source instanceof Source.FromFiles files && files.trust == null
-        ? new TlsMaterial(generation, chain, key, List.of(), new TrustAllManager())
+        ? new TlsMaterial(
+            generation, chain, key, List.of(), InsecureTrustManager.includingClients())
         : TlsMaterial.of(generation, chain, key, List.copyOf(anchors), admission);
   }
 

@@ -5,6 +5,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.HdrHistogram.AbstractHistogram;
+import org.HdrHistogram.IntCountsHistogram;
 
 /**
  * Counts calls by kind and time, initially in one-second buckets. Beyond {@value #MAX_BUCKETS}
@@ -20,11 +22,29 @@ final class ChaosCallTimeline {
 
   /** The calls of one kind that returned within one interval. */
   static final class Bucket {
-    final ChaosLatencyHistogram acknowledged = new ChaosLatencyHistogram();
+    /** With one significant digit, a percentile is at most 7% too high. */
+    private final AbstractHistogram latencies = new IntCountsHistogram(1);
+
+    long maxNanos;
     long notAcknowledged;
 
+    void addAcknowledged(long nanos) {
+      latencies.recordValue(Math.max(0, nanos));
+      maxNanos = Math.max(maxNanos, nanos);
+    }
+
+    long acknowledged() {
+      return latencies.getTotalCount();
+    }
+
+    /** Returns a percentile of the latencies of acknowledged calls, in nanoseconds. */
+    long percentile(double percent) {
+      return Math.min(maxNanos, latencies.getValueAtPercentile(percent));
+    }
+
     private void add(Bucket later) {
-      acknowledged.add(later.acknowledged);
+      latencies.add(later.latencies);
+      maxNanos = Math.max(maxNanos, later.maxNanos);
       notAcknowledged += later.notAcknowledged;
     }
   }
@@ -40,9 +60,9 @@ final class ChaosCallTimeline {
       return calls.getOrDefault(status, 0L);
     }
 
-    ChaosLatencyHistogram acknowledged() {
-      var all = new ChaosLatencyHistogram();
-      buckets.forEach(bucket -> all.add(bucket.acknowledged));
+    Bucket total() {
+      var all = new Bucket();
+      buckets.forEach(all::add);
       return all;
     }
 
@@ -80,7 +100,7 @@ final class ChaosCallTimeline {
     kind.calls.merge(call.status(), 1L, Long::sum);
     var bucket = kind.at((int) index(call));
     if (call.status() == RecordedCall.Status.ACKNOWLEDGED) {
-      bucket.acknowledged.add(call.latencyNanos());
+      bucket.addAcknowledged(call.latencyNanos());
     } else {
       bucket.notAcknowledged++;
     }

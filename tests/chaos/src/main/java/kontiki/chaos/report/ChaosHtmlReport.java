@@ -182,7 +182,7 @@ public final class ChaosHtmlReport {
     html.row("th", "", "acknowledged", "failed", "unknown", "p50", "p99", "max");
     for (var entry : run.timeline.kinds().entrySet()) {
       var kind = entry.getValue();
-      var latencies = kind.acknowledged();
+      var latencies = kind.total();
       html.row(
           "td",
           entry.getKey(),
@@ -191,13 +191,13 @@ public final class ChaosHtmlReport {
           ChaosReportUnitFormatter.count(kind.calls(Status.UNKNOWN)),
           latency(latencies, latencies.percentile(50)),
           latency(latencies, latencies.percentile(99)),
-          latency(latencies, latencies.maxNanos()));
+          latency(latencies, latencies.maxNanos));
     }
     html.close().close().close();
   }
 
-  private static String latency(ChaosLatencyHistogram latencies, long nanos) {
-    return latencies.total() == 0 ? "none" : ChaosReportUnitFormatter.duration(nanos);
+  private static String latency(ChaosCallTimeline.Bucket latencies, long nanos) {
+    return latencies.acknowledged() == 0 ? "none" : ChaosReportUnitFormatter.duration(nanos);
   }
 
   private void writeFaultTable() throws IOException {

@@ -173,7 +173,7 @@ final class TimelineChart {
           notAcknowledged.add(new Bucket());
         }
         notAcknowledged.get(i).notAcknowledged += kind.buckets.get(i).notAcknowledged;
-        max = Math.max(max, kind.buckets.get(i).acknowledged.total() / bucketLength(i));
+        max = Math.max(max, kind.buckets.get(i).acknowledged() / bucketLength(i));
         max = Math.max(max, notAcknowledged.get(i).notAcknowledged / bucketLength(i));
       }
     }
@@ -192,7 +192,7 @@ final class TimelineChart {
           kind.buckets,
           "k" + color++,
           (bucket, index) ->
-              end - RATE_HEIGHT * bucket.acknowledged.total() / bucketLength(index) / scale);
+              end - RATE_HEIGHT * bucket.acknowledged() / bucketLength(index) / scale);
     }
     drawLine(
         notAcknowledged,
@@ -223,11 +223,8 @@ final class TimelineChart {
           end - LATENCY_HEIGHT * scale.fraction(Math.pow(10, power)),
           hasLabel ? LogScale.label(power) : "");
     }
-    List<ToDoubleFunction<ChaosLatencyHistogram>> measures =
-        List.of(
-            ChaosLatencyHistogram::maxNanos,
-            each -> each.percentile(99),
-            each -> each.percentile(50));
+    List<ToDoubleFunction<ChaosCallTimeline.Bucket>> measures =
+        List.of(each -> each.maxNanos, each -> each.percentile(99), each -> each.percentile(50));
     String[] names = {"max", "p99", "p50"};
     for (int i = 0; i < names.length; i++) {
       var measure = measures.get(i);
@@ -235,11 +232,9 @@ final class TimelineChart {
           kind.buckets,
           "k" + color + " " + names[i],
           (bucket, _) ->
-              bucket.acknowledged.total() == 0
+              bucket.acknowledged() == 0
                   ? Double.NaN
-                  : end
-                      - LATENCY_HEIGHT
-                          * scale.fraction(measure.applyAsDouble(bucket.acknowledged)));
+                  : end - LATENCY_HEIGHT * scale.fraction(measure.applyAsDouble(bucket)));
     }
   }
 
@@ -291,9 +286,9 @@ final class TimelineChart {
       double max = 1_000_000;
       for (var kind : timeline.kinds().values()) {
         for (var bucket : kind.buckets) {
-          if (bucket.acknowledged.total() > 0) {
-            min = Math.min(min, bucket.acknowledged.percentile(50));
-            max = Math.max(max, bucket.acknowledged.maxNanos());
+          if (bucket.acknowledged() > 0) {
+            min = Math.min(min, bucket.percentile(50));
+            max = Math.max(max, bucket.maxNanos);
           }
         }
       }

@@ -27,8 +27,8 @@ class RunStatisticsTest {
     var random = RandomGeneratorFactory.of("L64X128MixRandom").create(5);
     long[] times =
         random.doubles(10_000, 11, 23).mapToLong(each -> (long) Math.exp(each)).toArray();
-    var latencies = new ChaosLatencyHistogram();
-    Arrays.stream(times).forEach(latencies::add);
+    var latencies = new ChaosCallTimeline.Bucket();
+    Arrays.stream(times).forEach(latencies::addAcknowledged);
     Arrays.sort(times);
     for (double percent : new double[] {0.01, 1, 50, 99, 99.9}) {
       long exact = times[(int) Math.ceil(times.length * percent / 100) - 1];
@@ -55,8 +55,7 @@ class RunStatisticsTest {
     long drawn = 0;
     for (var kind : timeline.kinds().values()) {
       assertThat(kind.buckets.size()).isLessThanOrEqualTo(ChaosCallTimeline.MAX_BUCKETS);
-      drawn +=
-          kind.buckets.stream().mapToLong(b -> b.acknowledged.total() + b.notAcknowledged).sum();
+      drawn += kind.buckets.stream().mapToLong(b -> b.acknowledged() + b.notAcknowledged).sum();
     }
     assertThat(drawn).isEqualTo(2 * 86_400);
   }

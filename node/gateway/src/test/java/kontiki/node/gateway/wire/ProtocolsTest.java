@@ -42,11 +42,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.base.tls.InsecureTrustManager;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.Duplex;
@@ -123,41 +122,15 @@ class ProtocolsTest {
   }
 
   private X509Certificate presentedCertificate(String host) throws Exception {
-    SSLContext believing = SSLContext.getInstance("TLS");
-    believing.init(null, new TrustManager[] {new TrustAllManager()}, null);
+    SSLContext insecure = SSLContext.getInstance("TLS");
+    insecure.init(null, new TrustManager[] {new InsecureTrustManager()}, null);
     try (SSLSocket socket =
-        (SSLSocket) believing.getSocketFactory().createSocket("127.0.0.1", gateway.securePort())) {
+        (SSLSocket) insecure.getSocketFactory().createSocket("127.0.0.1", gateway.securePort())) {
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setServerNames(List.of(new SNIHostName(host)));
       socket.setSSLParameters(parameters);
       socket.startHandshake();
       return (X509Certificate) socket.getSession().getPeerCertificates()[0];
-    }
-  }
-
-  /** Accepts any certificate, so that the test can inspect it. */
-  private static final class TrustAllManager extends X509ExtendedTrustManager {
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return new X509Certificate[0];
     }
   }
 
