@@ -5,15 +5,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests mirroring from one real etcd to another. */
 class MakeMirrorTest {
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
 
   @TempDir Path directory;
 
@@ -22,11 +21,13 @@ class MakeMirrorTest {
   }
 
   private static void await(EtcdProcess etcd, String prefix, String expected) throws Exception {
-    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    while (!keys(etcd, prefix).equals(expected)) {
-      assertThat(System.nanoTime() - end).as(() -> "mirrored: " + expected).isNegative();
-      NEVER.await(20, TimeUnit.MILLISECONDS);
-    }
+    Awaitility.await("mirrored keys")
+        .dontCatchUncaughtExceptions()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(20))
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> keys(etcd, prefix), expected::equals);
   }
 
   @Test

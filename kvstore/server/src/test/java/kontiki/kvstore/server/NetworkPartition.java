@@ -2,8 +2,6 @@ package kontiki.kvstore.server;
 
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.server.raft.RaftSettings;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +24,7 @@ public final class NetworkPartition implements AutoCloseable {
           RaftSettings.DEFAULT.flushEntries(),
           RaftSettings.DEFAULT.retainedEntries());
 
+  private static final Object CHANGED = new Object();
   private static volatile @Nullable String isolated;
 
   NetworkPartition() {
@@ -42,24 +41,29 @@ public final class NetworkPartition implements AutoCloseable {
 
   private static void hang(String local, String remote) {
     String victim = isolated;
-    CountDownLatch never = new CountDownLatch(1);
-    try {
-      while (victim != null
-          && victim.equals(isolated)
-          && local.equals(victim) != remote.equals(victim)) {
-        never.await(5, TimeUnit.MILLISECONDS);
+    if (victim == null || local.equals(victim) == remote.equals(victim)) {
+      return;
+    }
+    synchronized (CHANGED) {
+      try {
+        while (victim.equals(isolated)) {
+          CHANGED.wait();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 
-  void isolate(String peerId) {
-    isolated = peerId;
+  void isolate(@Nullable String peerId) {
+    synchronized (CHANGED) {
+      isolated = peerId;
+      CHANGED.notifyAll();
+    }
   }
 
   void heal() {
-    isolated = null;
+    isolate(null);
   }
 
   @Override

@@ -13,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -33,6 +31,7 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.Admission;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
+import org.awaitility.Awaitility;
 
 /** An in-process cluster on free loopback ports, with its own certificates. */
 public final class TestCluster implements AutoCloseable {
@@ -43,8 +42,6 @@ public final class TestCluster implements AutoCloseable {
   private static final int SPARE_MEMBERS = 4;
 
   private static final int MIN_BCRYPT_COST = 4;
-
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
 
   private final Path root;
   private final int size;
@@ -337,13 +334,13 @@ public final class TestCluster implements AutoCloseable {
   }
 
   static void await(String what, BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("timed out waiting for " + what);
-      }
-      NEVER.await(5, TimeUnit.MILLISECONDS);
-    }
+    Awaitility.await(what)
+        .dontCatchUncaughtExceptions()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(5))
+        .atMost(TIMEOUT)
+        .until(condition::getAsBoolean);
   }
 
   @Override

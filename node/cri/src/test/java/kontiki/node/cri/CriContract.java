@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.cri.pb.ContainerFilter;
@@ -27,6 +24,7 @@ import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.cri.pb.PodSandboxFilter;
 import kontiki.node.cri.pb.PodSandboxMetadata;
 import kontiki.node.cri.pb.PodSandboxState;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -283,16 +281,12 @@ public abstract class CriContract {
 
   /** Waits until the condition holds, and fails on timeout. */
   protected static void await(BooleanSupplier condition) {
-    Instant deadline = Instant.now().plus(TIMEOUT);
-    CountDownLatch never = new CountDownLatch(1);
-    while (!condition.getAsBoolean()) {
-      assertThat(Instant.now()).as("waited for %s", TIMEOUT).isBefore(deadline);
-      try {
-        assertThat(never.await(20, TimeUnit.MILLISECONDS)).isFalse();
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new AssertionError(interrupted);
-      }
-    }
+    Awaitility.await()
+        .dontCatchUncaughtExceptions()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(20))
+        .atMost(TIMEOUT)
+        .until(condition::getAsBoolean);
   }
 }

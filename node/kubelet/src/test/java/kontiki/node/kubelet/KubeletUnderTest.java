@@ -1,7 +1,5 @@
 package kontiki.node.kubelet;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -17,13 +15,10 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kontiki.node.cri.CriRuntime;
@@ -40,6 +35,8 @@ import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A kubelet with an in-memory API server, its own certificates, and a client for the kubelet API.
@@ -272,17 +269,16 @@ public final class KubeletUnderTest implements AutoCloseable {
 
   /** Waits until the condition holds, and fails with the message on timeout. */
   public static void await(Supplier<String> message, Condition condition) {
-    Instant deadline = Instant.now().plus(TIMEOUT);
-    CountDownLatch never = new CountDownLatch(1);
     try {
-      while (!condition.holds()) {
-        assertThat(Instant.now()).as(message.get()).isBefore(deadline);
-        assertThat(never.await(20, TimeUnit.MILLISECONDS)).isFalse();
-      }
-    } catch (RuntimeException failure) {
-      throw failure;
-    } catch (Exception failure) {
-      throw new AssertionError(message.get(), failure);
+      Awaitility.await()
+          .dontCatchUncaughtExceptions()
+          .pollInSameThread()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(20))
+          .atMost(TIMEOUT)
+          .until(condition::holds);
+    } catch (ConditionTimeoutException timeout) {
+      throw new AssertionError(message.get(), timeout);
     }
   }
 }

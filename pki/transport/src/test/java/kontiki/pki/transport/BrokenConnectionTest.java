@@ -12,10 +12,11 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -214,9 +215,13 @@ class BrokenConnectionTest {
   }
 
   private void await(int connections) throws InterruptedException {
-    while (server.connections() != connections) {
-      new CountDownLatch(1).await(1, TimeUnit.MILLISECONDS);
-    }
+    Awaitility.await(connections + " connections")
+        .dontCatchUncaughtExceptions()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(1))
+        .forever()
+        .until(() -> server.connections() == connections);
   }
 
   private void assertQuiet() throws InterruptedException {

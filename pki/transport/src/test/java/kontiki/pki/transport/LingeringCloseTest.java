@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import javax.net.ssl.SSLSocket;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,11 +44,18 @@ class LingeringCloseTest {
           .write(
               "GET / HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n".getBytes(US_ASCII));
       assertThat(client.getInputStream().read()).isEqualTo('H');
-      CountDownLatch never = new CountDownLatch(1);
-      for (long waited = 0; waited < 3 * LingeringClose.LINGER_MILLIS; waited += 100) {
-        client.getOutputStream().write('?');
-        assertThat(never.await(100, TimeUnit.MILLISECONDS)).isFalse();
-      }
+      // Keep sending for longer than the server lingers after the last byte.
+      Awaitility.await()
+          .dontCatchUncaughtExceptions()
+          .pollInSameThread()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(100))
+          .atMost(Duration.ofMinutes(1))
+          .during(Duration.ofMillis(3 * LingeringClose.LINGER_MILLIS))
+          .until(() -> {
+            client.getOutputStream().write('?');
+            return true;
+          });
       assertThat(client.getInputStream().readAllBytes()).hasSizeGreaterThan(BODY_BYTES);
     }
   }

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -137,11 +138,13 @@ class RelayTest {
 
   /** Waits until all buffers on the path are full. */
   private static void awaitStall(AtomicLong written) throws InterruptedException {
-    CountDownLatch never = new CountDownLatch(1);
-    long before;
-    do {
-      before = written.get();
-      assertThat(never.await(300, TimeUnit.MILLISECONDS)).isFalse();
-    } while (before == 0 || written.get() != before);
+    AtomicLong before = new AtomicLong();
+    Awaitility.await("a stall")
+        .dontCatchUncaughtExceptions()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(300))
+        .forever()
+        .until(written::get, now -> before.getAndSet(now) == now && now > 0);
   }
 }

@@ -44,7 +44,15 @@ class StyleTest {
   private static final Set<String> REVIEWED_SUPPRESSIONS = Set.of();
 
   private static final Pattern SLEEP =
-      Pattern.compile("Thread\\.sleep|TimeUnit\\.[A-Z]+\\.sleep|LockSupport\\.park");
+      Pattern.compile(
+          "Thread\\.sleep|TimeUnit\\.[A-Z]+\\.sleep|LockSupport\\.park"
+              + "|new CountDownLatch\\(1\\)\\s*\\.await\\([^)]");
+  private static final Pattern LATCH = Pattern.compile("(\\w+) =\\s+new CountDownLatch\\(1\\)");
+
+  /** Tests whose fakes wait for a fixed time, because that is the behavior that they imitate. */
+  private static final Set<String> SIMULATED_TIMERS =
+      Set.of("ElectionTimerStopperTest.java", "ApiClientTest.java");
+
   private static final Pattern MOCKS = Pattern.compile("org\\.mockito|easymock|powermock|jmockit");
 
   @Test
@@ -56,12 +64,37 @@ class StyleTest {
           continue;
         }
         String text = Files.readString(file);
-        if (SLEEP.matcher(text).find() || MOCKS.matcher(text).find()) {
+        boolean isTimer = SIMULATED_TIMERS.contains(file.getFileName().toString());
+        if (SLEEP.matcher(text).find()
+            || (!isTimer && sleepsOnLatch(text))
+            || MOCKS.matcher(text).find()) {
           wrong.add(ModuleGraph.ROOT.relativize(file).toString());
         }
       }
     }
-    assertThat(wrong).as("tests that sleep (wait for a condition) or mock").isEmpty();
+    assertThat(wrong)
+        .as("tests that sleep (wait for a condition with Awaitility) or mock")
+        .isEmpty();
+  }
+
+  /** Finds a timed wait on a latch that nothing counts down. */
+  private static boolean sleepsOnLatch(String source) {
+    return LATCH
+        .matcher(source)
+        .results()
+        .map(latch -> latch.group(1))
+        .anyMatch(name ->
+            Pattern.compile("\\b" + name + "\\.await\\([^)]").matcher(source).find()
+                && !Pattern.compile("\\b" + name + "((\\.|::)countDown|[,)])")
+                    .matcher(source)
+                    .find());
+  }
+
+  @Test
+  void detectsSleepingOnALatch() {
+    String waiting = "var never = new CountDownLatch(1); never.await(5, MILLISECONDS);";
+    assertThat(sleepsOnLatch(waiting)).isTrue();
+    assertThat(sleepsOnLatch(waiting + "never.countDown();")).isFalse();
   }
 
   @Test

@@ -8,19 +8,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import kontiki.node.host.Main;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** Runs a Kontiki command in a separate process and captures its log. */
 final class ComponentProcess implements AutoCloseable {
   /** Long because a busy host is slow. Waits return as soon as their condition holds. */
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
   private static final Pattern PORT = Pattern.compile("127\\.0\\.0\\.1:(\\d+)");
 
   private final String name;
@@ -98,19 +98,22 @@ final class ComponentProcess implements AutoCloseable {
   }
 
   private <T> T await(Function<List<String>, Optional<T>> search) throws InterruptedException {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (true) {
-      boolean last = !process.isAlive() || System.nanoTime() - end > 0;
-      Optional<T> found = search.apply(lines());
-      if (found.isPresent()) {
-        return found.get();
-      }
-      if (last) {
-        throw new AssertionError(
-            name + " did not log the expected text; its log:\n" + String.join("\n", lines()));
-      }
-      NEVER.await(10, TimeUnit.MILLISECONDS);
+    Supplier<AssertionError> missing =
+        () ->
+            new AssertionError(
+                name + " did not log the expected text; its log:\n" + String.join("\n", lines()));
+    try {
+      Awaitility.await()
+          .dontCatchUncaughtExceptions()
+          .pollInSameThread()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(10))
+          .atMost(TIMEOUT)
+          .until(() -> !process.isAlive() || search.apply(lines()).isPresent());
+    } catch (ConditionTimeoutException _) {
+      throw missing.get();
     }
+    return search.apply(lines()).orElseThrow(missing);
   }
 
   /** Waits for the first log line that contains all these words. */

@@ -13,8 +13,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import kontiki.orchestrator.api.tree.Json;
@@ -29,6 +27,7 @@ import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.dashboard.cluster.ServedResources;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The dashboard's routes cluster, list, overview and control-plane, against an API server. */
 class DashboardListsTest {
   private static final String TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
 
   @TempDir static Path directory;
   private static TestApiServer server;
@@ -123,18 +121,21 @@ class DashboardListsTest {
 
   /** The value of a request that fails is its reason. */
   static void await(Callable<@Nullable Object> actual, Object expected) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-    Object value;
-    do {
-      try {
-        value = actual.call();
-      } catch (ApiException e) {
-        value = e.reason();
-      }
-    } while (!expected.equals(value)
-        && System.nanoTime() < deadline
-        && !NEVER.await(20, TimeUnit.MILLISECONDS));
-    assertThat(value).isEqualTo(expected);
+    Awaitility.await()
+        .dontCatchUncaughtExceptions()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(20))
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(() -> {
+          Object value;
+          try {
+            value = actual.call();
+          } catch (ApiException e) {
+            value = e.reason();
+          }
+          assertThat(value).isEqualTo(expected);
+        });
   }
 
   private static List<String> values(JsonObject response, String list, String field) {

@@ -14,8 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import kontiki.chaos.fault.PeerProxyNetwork;
@@ -29,11 +28,12 @@ import kontiki.orchestrator.federation.api.ClusterClient;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** A control plane on loopback with its own CA. Its datastore is always Kontiki's. */
 final class FederationCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
 
   final String name;
   final Path directory;
@@ -75,19 +75,25 @@ final class FederationCluster implements AutoCloseable {
 
   /** Waits for a condition, also while an API server is down. */
   static void await(String what, BooleanSupplier condition) throws InterruptedException {
-    ApiException lastError = null;
-    for (long start = System.nanoTime();
-        System.nanoTime() - start < TIMEOUT.toNanos();
-        NEVER.await(200, TimeUnit.MILLISECONDS)) {
-      try {
-        if (condition.getAsBoolean()) {
-          return;
-        }
-      } catch (ApiException e) {
-        lastError = e;
-      }
+    AtomicReference<ApiException> lastError = new AtomicReference<>();
+    try {
+      Awaitility.await()
+          .dontCatchUncaughtExceptions()
+          .pollInSameThread()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(200))
+          .atMost(TIMEOUT)
+          .until(() -> {
+            try {
+              return condition.getAsBoolean();
+            } catch (ApiException e) {
+              lastError.set(e);
+              return false;
+            }
+          });
+    } catch (ConditionTimeoutException _) {
+      throw new AssertionError("timed out waiting for " + what, lastError.get());
     }
-    throw new AssertionError("timed out waiting for " + what, lastError);
   }
 
   void start() throws IOException, InterruptedException {

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.cli.CliProcess;
 import kontiki.kvstore.cli.EtcdProcess;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +25,6 @@ class ConcurrencyCommandTest {
   /** On a busy host, a lock holder may fail to renew its lease within the default ten seconds. */
   private static final String LONG_TTL = "--ttl=60";
 
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
   private static final int TIMEOUT_SECONDS = 60;
 
   @TempDir static Path directory;
@@ -53,11 +52,13 @@ class ConcurrencyCommandTest {
   }
 
   private static void awaitKeys(String prefix, int count) throws Exception {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (keys(prefix).size() != count) {
-      assertThat(System.nanoTime() - deadline).as("%d keys of %s", count, prefix).isNegative();
-      NEVER.await(20, TimeUnit.MILLISECONDS);
-    }
+    Awaitility.await(count + " keys of " + prefix)
+        .dontCatchUncaughtExceptions()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(20))
+        .atMost(Duration.ofSeconds(TIMEOUT_SECONDS))
+        .until(() -> keys(prefix).size() == count);
   }
 
   @Test

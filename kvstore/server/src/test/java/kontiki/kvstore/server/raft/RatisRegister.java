@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,6 +43,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.awaitility.Awaitility;
 
 /**
  * A register on plain Ratis, configured like the store except that reads use Ratis's LINEARIZABLE
@@ -52,7 +53,6 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 public final class RatisRegister implements ReplicatedRegister {
   private static final long READ_MILLIS = 100;
   private static final long WRITE_SECONDS = 60;
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
 
   private final RaftGroup group;
   private final TreeMap<String, RaftServer> servers = new TreeMap<>();
@@ -165,14 +165,19 @@ public final class RatisRegister implements ReplicatedRegister {
   }
 
   private String leaderOtherThan(String member) throws InterruptedException {
-    while (true) {
-      for (String name : servers.keySet()) {
-        if (!name.equals(member) && leads(name)) {
-          return name;
-        }
-      }
-      NEVER.await(1, TimeUnit.MILLISECONDS);
-    }
+    return Awaitility.await("a leader")
+        .dontCatchUncaughtExceptions()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(1))
+        .forever()
+        .until(
+            () ->
+                servers.keySet().stream()
+                    .filter(name -> !name.equals(member) && leads(name))
+                    .findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
   }
 
   private boolean leads(String name) {

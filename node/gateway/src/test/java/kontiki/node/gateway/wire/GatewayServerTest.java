@@ -26,12 +26,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import kontiki.node.gateway.route.RouteBackend;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.ResponseBody;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -335,12 +335,14 @@ class GatewayServerTest {
 
   /** Waits until a counter has stopped growing. */
   private static void awaitStall(AtomicInteger number) throws InterruptedException {
-    CountDownLatch never = new CountDownLatch(1);
-    int before = -1;
-    while (before != number.get()) {
-      before = number.get();
-      assertThat(never.await(500, TimeUnit.MILLISECONDS)).isFalse();
-    }
+    AtomicInteger before = new AtomicInteger(-1);
+    Awaitility.await("a stall")
+        .dontCatchUncaughtExceptions()
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(500))
+        .forever()
+        .until(number::get, now -> before.getAndSet(now) == now);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package kontiki.node.proxy.packets;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.fabric8.kubernetes.api.model.Node;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -28,13 +26,14 @@ import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.node.proxy.rules.ServiceProxyModeBackend;
 import kontiki.orchestrator.client.ApiClient;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Runs the proxy on the test network's node as the proxy command does, but without DNS, and records
  * the commands that it runs.
  */
 final class NodeProxyFixture implements AutoCloseable {
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
   private static final String RECORDING_SCRIPT = "echo \"$*\" >>\"$0\"; exec \"$@\"";
 
   final NodeNetworkSyncer proxy;
@@ -134,12 +133,16 @@ final class NodeProxyFixture implements AutoCloseable {
   }
 
   void await(Callable<Boolean> condition) throws Exception {
-    long start = System.nanoTime();
-    while (!condition.call()) {
-      assertThat(Duration.ofNanos(System.nanoTime() - start))
-          .as("waiting; the proxy reports %s", proxy.syncError())
-          .isLessThan(Duration.ofMinutes(1));
-      NEVER.await(20, TimeUnit.MILLISECONDS);
+    try {
+      Awaitility.await()
+          .dontCatchUncaughtExceptions()
+          .pollInSameThread()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(20))
+          .atMost(Duration.ofMinutes(1))
+          .until(condition);
+    } catch (ConditionTimeoutException timeout) {
+      throw new AssertionError("the proxy reports " + proxy.syncError(), timeout);
     }
   }
 
