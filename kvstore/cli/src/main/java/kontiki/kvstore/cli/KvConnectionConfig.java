@@ -164,7 +164,7 @@ public record KvConnectionConfig(
     Path cert = certificates.cert();
     Path key = certificates.key();
     if (certificates.skipVerify()) {
-      return TlsIdentity.believing(cert, key);
+      return TlsIdentity.withoutVerification(cert, key);
     }
     if (cacert == null) {
       return TlsIdentity.ofPem(readPem(cert), readPem(key), null);

@@ -44,7 +44,7 @@ final class BackupProcess implements AutoCloseable {
                 "backup",
                 "--dir=" + directory.resolve("backup"),
                 "--endpoints=" + endpoint,
-                "--cacert=" + pki.authority(CertificateSet.STORE_CLIENT),
+                "--cacert=" + pki.caCertificate(CertificateSet.STORE_CLIENT),
                 "--cert=" + pki.certificate(CertificateSet.STORE_CLIENT, "kv"),
                 "--key=" + pki.key(CertificateSet.STORE_CLIENT, "kv")));
     command.addAll(List.of(more));

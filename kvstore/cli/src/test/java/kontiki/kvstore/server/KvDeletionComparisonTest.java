@@ -69,7 +69,7 @@ class KvDeletionComparisonTest {
         new Client(
             List.of(
                 "--endpoints=" + cluster.endpoint(1),
-                "--cacert=" + cluster.pki().authority(CertificateSet.STORE_CLIENT),
+                "--cacert=" + cluster.pki().caCertificate(CertificateSet.STORE_CLIENT),
                 "--cert=" + cluster.pki().certificate(CertificateSet.STORE_CLIENT, "kv"),
                 "--key=" + cluster.pki().key(CertificateSet.STORE_CLIENT, "kv")));
   }

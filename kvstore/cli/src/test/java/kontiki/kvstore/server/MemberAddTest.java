@@ -41,7 +41,7 @@ class MemberAddTest {
               "m4",
               "--peer-urls=" + cluster.peerUrl(4),
               "--endpoints=" + endpoints,
-              "--cacert=" + pki.authority(CertificateSet.STORE_CLIENT),
+              "--cacert=" + pki.caCertificate(CertificateSet.STORE_CLIENT),
               "--cert=" + pki.certificate(CertificateSet.STORE_CLIENT, "kv"),
               "--key=" + pki.key(CertificateSet.STORE_CLIENT, "kv"));
       ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -92,7 +92,7 @@ class StreamAndTokenFlagsTest {
                 "--command-timeout=1m",
                 "--dial-timeout=1m",
                 "--endpoints=" + cluster.endpoint(1),
-                "--cacert=" + pki.authority(CertificateSet.STORE_CLIENT),
+                "--cacert=" + pki.caCertificate(CertificateSet.STORE_CLIENT),
                 "--cert=" + pki.certificate(CertificateSet.STORE_CLIENT, "kv"),
                 "--key=" + pki.key(CertificateSet.STORE_CLIENT, "kv"))
             .split(" ");

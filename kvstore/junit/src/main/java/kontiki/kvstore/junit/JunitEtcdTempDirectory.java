@@ -50,7 +50,7 @@ record JunitEtcdTempDirectory(Path root) implements AutoCloseable {
   }
 
   Path caCertificate() {
-    return pki().authority(CERTIFICATE_SET);
+    return pki().caCertificate(CERTIFICATE_SET);
   }
 
   Path certificate() {

@@ -21,7 +21,7 @@ import org.rocksdb.RocksDB;
  * <p>In a static field, all tests of the class share one store; in an instance field, each test
  * gets its own. The store listens on a free loopback port and keeps its files in a temporary
  * directory. Both are released afterwards, even if a test fails. Clients authenticate as root with
- * a client certificate ({@link #certificate}, {@link #key}, {@link #authority}).
+ * a client certificate ({@link #certificate}, {@link #key}, {@link #caCertificate}).
  *
  * <p>Thread-safe.
  */
@@ -54,8 +54,16 @@ public final class KontikiStore
   }
 
   /** Returns the PEM file of the CA certificate that clients must trust. */
-  public Path authority() {
+  public Path caCertificate() {
     return directory().caCertificate();
+  }
+
+  /**
+   * @deprecated use {@link #caCertificate}
+   */
+  @Deprecated
+  public Path authority() {
+    return caCertificate();
   }
 
   /** Returns the PEM file of the client certificate. */
@@ -68,9 +76,17 @@ public final class KontikiStore
     return directory().key();
   }
 
-  /** Returns the contents of {@link #authority}. */
+  /** Returns the contents of {@link #caCertificate}. */
+  public String caPem() {
+    return read(caCertificate());
+  }
+
+  /**
+   * @deprecated use {@link #caPem}
+   */
+  @Deprecated
   public String authorityPem() {
-    return read(authority());
+    return caPem();
   }
 
   /** Returns the contents of {@link #certificate}. */

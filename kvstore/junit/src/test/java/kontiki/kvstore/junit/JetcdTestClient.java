@@ -21,7 +21,7 @@ final class JetcdTestClient implements AutoCloseable {
         Client.builder()
             .endpoints(store.endpoint())
             .sslContext(tls ->
-                tls.trustManager(store.authority().toFile())
+                tls.trustManager(store.caCertificate().toFile())
                     .keyManager(store.certificate().toFile(), store.key().toFile()))
             .build();
   }

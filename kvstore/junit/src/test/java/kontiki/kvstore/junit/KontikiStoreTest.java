@@ -36,7 +36,7 @@ class KontikiStoreTest {
 
   private static void recordStore(KontikiStore store) {
     ENDPOINTS.add(store.endpoint());
-    FILES.add(store.authority());
+    FILES.add(store.caCertificate());
     assertThat(store.certificatePem()).startsWith("-----BEGIN CERTIFICATE-----");
     assertThat(store.keyPem()).startsWith("-----BEGIN PRIVATE KEY-----");
   }

@@ -92,8 +92,16 @@ public final class Access {
   }
 
   /** Requires an authenticated caller, which need not be an existing user. */
-  public void somebody() {
+  public void authenticated() {
     auth.requireAuthenticated(caller);
+  }
+
+  /**
+   * @deprecated use {@link #authenticated}
+   */
+  @Deprecated
+  public void somebody() {
+    authenticated();
   }
 
   /** Requires the root role. */

@@ -177,16 +177,24 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Returns the members, sorted by ID. Until {@link #isFounded}, these are only the members that
-   * have published their attributes.
+   * Returns the members, sorted by ID. Until {@link #isBootstrapped}, these are only the members
+   * that have published their attributes.
    */
   public List<Member> members() {
     return ClusterTable.members(engine);
   }
 
   /** Returns whether the initial members are recorded, so that the member table is complete. */
-  public boolean isFounded() {
+  public boolean isBootstrapped() {
     return ClusterTable.isBootstrapped(engine);
+  }
+
+  /**
+   * @deprecated use {@link #isBootstrapped}
+   */
+  @Deprecated
+  public boolean isFounded() {
+    return isBootstrapped();
   }
 
   /** Returns whether the member has been permanently removed from the cluster. */

@@ -212,7 +212,7 @@ class AuthTest {
       assertThatCode(() -> ann.hasRole("reader")).doesNotThrowAnyException();
       assertThatThrownBy(() -> ann.hasRole("root"))
           .hasMessage(EtcdError.PERMISSION_DENIED.message());
-      assertThatThrownBy(() -> view.access(Identity.NOBODY).somebody())
+      assertThatThrownBy(() -> view.access(Identity.NOBODY).authenticated())
           .hasMessage(EtcdError.USER_EMPTY.message());
     }
   }

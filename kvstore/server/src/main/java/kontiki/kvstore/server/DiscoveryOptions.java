@@ -195,7 +195,7 @@ final class DiscoveryOptions {
           "--discovery-cert and --discovery-key must be given together");
     }
     if (skipVerify) {
-      return TlsIdentity.believing(certFile, keyFile);
+      return TlsIdentity.withoutVerification(certFile, keyFile);
     }
     Path[] trust = Stream.ofNullable(caFile).toArray(Path[]::new);
     return certFile == null || keyFile == null

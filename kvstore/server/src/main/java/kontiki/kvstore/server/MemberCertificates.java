@@ -116,7 +116,7 @@ final class MemberCertificates {
     Path trust = files.trust();
     TlsIdentity identity =
         trust == null
-            ? TlsIdentity.believing(files.chain(), files.key())
+            ? TlsIdentity.withoutVerification(files.chain(), files.key())
             : TlsIdentity.load(files.admission(), files.chain(), files.key(), trust);
     X509Certificate leaf = identity.certificateChain().getFirst();
     String description = "the " + kind + " certificate " + files.chain();

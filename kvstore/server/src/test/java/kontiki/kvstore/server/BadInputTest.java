@@ -55,7 +55,7 @@ class BadInputTest {
           .hasMessageContaining("is not valid until");
       EtcdConfig.Certificates mixed =
           new EtcdConfig.Certificates(
-              good.chain(), good.key(), cluster.pki().authority(CertificateSet.STORE_PEER));
+              good.chain(), good.key(), cluster.pki().caCertificate(CertificateSet.STORE_PEER));
       try (FlagCluster log = new FlagCluster(directory)) {
         // Clients may have a CA of their own.
         MemberCertificates.load("client", mixed, InstantSource.system());

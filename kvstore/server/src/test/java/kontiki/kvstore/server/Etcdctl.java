@@ -50,7 +50,7 @@ record Etcdctl(String endpoints, PkiDirectory pki, String certificate) {
     command.addAll(
         List.of(
             "--endpoints", endpoints,
-            "--cacert", pki.authority(CertificateSet.STORE_CLIENT).toString(),
+            "--cacert", pki.caCertificate(CertificateSet.STORE_CLIENT).toString(),
             "--cert", pki.certificate(CertificateSet.STORE_CLIENT, certificate).toString(),
             "--key", pki.key(CertificateSet.STORE_CLIENT, certificate).toString()));
     command.addAll(List.of(arguments));

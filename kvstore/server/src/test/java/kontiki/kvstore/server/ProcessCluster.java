@@ -153,14 +153,14 @@ final class ProcessCluster implements AutoCloseable {
         "--key-file",
         pki.key(CertificateSet.STORE_CLIENT, name).toString(),
         "--trusted-ca-file",
-        pki.authority(CertificateSet.STORE_CLIENT).toString(),
+        pki.caCertificate(CertificateSet.STORE_CLIENT).toString(),
         "--client-cert-auth",
         "--peer-cert-file",
         pki.certificate(CertificateSet.STORE_PEER, name).toString(),
         "--peer-key-file",
         pki.key(CertificateSet.STORE_PEER, name).toString(),
         "--peer-trusted-ca-file",
-        pki.authority(CertificateSet.STORE_PEER).toString(),
+        pki.caCertificate(CertificateSet.STORE_PEER).toString(),
         "--peer-client-cert-auth");
   }
 
@@ -317,7 +317,7 @@ final class ProcessCluster implements AutoCloseable {
             TlsIdentity.load(
                 pki.certificate(CertificateSet.STORE_CLIENT, "kv"),
                 pki.key(CertificateSet.STORE_CLIENT, "kv"),
-                pki.authority(CertificateSet.STORE_CLIENT))),
+                pki.caCertificate(CertificateSet.STORE_CLIENT))),
         deadline,
         RetryPolicy.DEFAULT);
   }

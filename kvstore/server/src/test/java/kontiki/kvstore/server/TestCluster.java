@@ -292,7 +292,7 @@ public final class TestCluster implements AutoCloseable {
     return new EtcdConfig.Certificates(
         pki.certificate(set, name),
         pki.key(set, name),
-        pki.authority(set),
+        pki.caCertificate(set),
         set == CertificateSet.STORE_PEER ? peers : Admission.EVERYBODY);
   }
 
@@ -330,7 +330,7 @@ public final class TestCluster implements AutoCloseable {
     return TlsIdentity.load(
         pki.certificate(CertificateSet.STORE_CLIENT, certificate),
         pki.key(CertificateSet.STORE_CLIENT, certificate),
-        pki.authority(CertificateSet.STORE_CLIENT));
+        pki.caCertificate(CertificateSet.STORE_CLIENT));
   }
 
   static void await(String what, BooleanSupplier condition) throws InterruptedException {

@@ -60,7 +60,7 @@ class TransportFlagsTest {
                 List.of()),
             EnumSet.of(CertificateSet.STORE_CLIENT, CertificateSet.STORE_PEER),
             InstantSource.system());
-    Files.copy(pki.authority(CertificateSet.STORE_PEER), directory.resolve("system-ca.crt"));
+    Files.copy(pki.caCertificate(CertificateSet.STORE_PEER), directory.resolve("system-ca.crt"));
   }
 
   @AfterEach
@@ -330,7 +330,8 @@ class TransportFlagsTest {
   private String request(String protocol, @Nullable String suite, CertificateSet set)
       throws IOException {
     String name = set == CertificateSet.STORE_CLIENT ? "kv" : "m1";
-    TlsIdentity identity = TlsIdentity.believing(pki.certificate(set, name), pki.key(set, name));
+    TlsIdentity identity =
+        TlsIdentity.withoutVerification(pki.certificate(set, name), pki.key(set, name));
     try (SSLSocket socket =
         (SSLSocket)
             identity.sslContext().getSocketFactory().createSocket("127.0.0.1", cluster.port(1))) {

@@ -182,11 +182,12 @@ class KubeletMetricsTest {
     PkiDirectory pki = KubeletUnderTest.certificates(directory, "127.0.0.1");
     CertificateSet set = CertificateSet.API_SERVER_NODE;
     TlsIdentity identity =
-        TlsIdentity.load(pki.certificate(set, "n1"), pki.key(set, "n1"), pki.authority(set));
+        TlsIdentity.load(pki.certificate(set, "n1"), pki.key(set, "n1"), pki.caCertificate(set));
     Instant expiry = identity.certificateChain().getFirst().getNotAfter().toInstant();
     AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
     var metrics =
-        new KubeletCertificateMetrics(TlsIdentity.trusting(pki.authority(set)), identity, now::get);
+        new KubeletCertificateMetrics(
+            TlsIdentity.trusting(pki.caCertificate(set)), identity, now::get);
 
     metrics.check();
     now.set(expiry.minusSeconds(90));

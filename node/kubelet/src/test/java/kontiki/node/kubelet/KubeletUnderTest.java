@@ -113,8 +113,9 @@ public final class KubeletUnderTest implements AutoCloseable {
             runtime,
             client,
             identity(pki, NODE + "-client"),
-            TlsIdentity.load(pki.certificate(set, NODE), pki.key(set, NODE), pki.authority(set)),
-            TlsIdentity.trusting(pki.authority(set)),
+            TlsIdentity.load(
+                pki.certificate(set, NODE), pki.key(set, NODE), pki.caCertificate(set)),
+            TlsIdentity.trusting(pki.caCertificate(set)),
             new LinuxMounter(),
             new CgroupManager(Path.of("/sys/fs/cgroup")),
             clock);
@@ -126,7 +127,7 @@ public final class KubeletUnderTest implements AutoCloseable {
 
   private static TlsIdentity identity(PkiDirectory pki, String name) {
     CertificateSet set = CertificateSet.API_SERVER_NODE;
-    return TlsIdentity.load(pki.certificate(set, name), pki.key(set, name), pki.authority(set));
+    return TlsIdentity.load(pki.certificate(set, name), pki.key(set, name), pki.caCertificate(set));
   }
 
   /** Returns the API server's kubelet client identity. */

@@ -47,7 +47,7 @@ final class ServiceEndpoints {
     this.topology = topology;
     for (EndpointSlice slice : slices) {
       try {
-        if (family.word().equals(slice.getAddressType())) {
+        if (family.apiName().equals(slice.getAddressType())) {
           backends.addAll(parse(slice, family, problems));
         }
       } catch (RuntimeException invalid) {
@@ -101,7 +101,7 @@ final class ServiceEndpoints {
             problem(
                 slice,
                 "endpoint %s gets no traffic: it must be an %s address that is not loopback, link-local or multicast"
-                    .formatted(ProxySkippedObjectWarning.quote(text), family.word())));
+                    .formatted(ProxySkippedObjectWarning.quote(text), family.apiName())));
       } else {
         boolean isLocal = topology.node().equals(endpoint.getNodeName());
         parsed.add(

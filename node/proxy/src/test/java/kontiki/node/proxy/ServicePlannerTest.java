@@ -210,7 +210,7 @@ class ServicePlannerTest {
     boolean isIpv4 = IpFamily.of(address) == IpFamily.IPV4;
     String good = isIpv4 ? "10.244.1.2" : "fd00::2";
     Service service = add("a", 80, isIpv4 ? "" : "'clusterIPs': ['fd00:96::1'],", "");
-    addSlice(service, IpFamily.of(address).word(), List.of(address, good));
+    addSlice(service, IpFamily.of(address).apiName(), List.of(address, good));
     assertThat(port("a").endpoints()).extracting(ServiceEndpoint::address).containsExactly(good);
     assertThat(problems()).containsExactly("a EndpointsSkipped");
   }

@@ -103,7 +103,7 @@ class AggregatedOpenApiTest {
                 TlsIdentity.load(
                     own.certificate(CertificateSet.API_SERVER, "apiserver"),
                     own.key(CertificateSet.API_SERVER, "apiserver"),
-                    server.pki().authority(CertificateSet.API_SERVER)))
+                    server.pki().caCertificate(CertificateSet.API_SERVER)))
             .http(AggregatedOpenApiTest::serve)
             .start();
     client

@@ -23,7 +23,7 @@ import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.ResponseBody;
-import kontiki.pki.transport.ServerProof;
+import kontiki.pki.transport.ServerVerification;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
 import kontiki.pki.transport.UpgradedConnection;
@@ -54,7 +54,7 @@ class AggregationTest {
     PkiDirectory pki = PkiDirectory.create(directory.resolve("pki"), plan, InstantSource.system());
     server = TestApiServer.start(directory, pki, new MemoryStorage());
     client = new TestClient(server);
-    Path authority = pki.authority(CertificateSet.API_SERVER);
+    Path authority = pki.caCertificate(CertificateSet.API_SERVER);
     backend = TestBackendServer.with(pki).http(AggregationTest::serve).start();
     client
         .post(
@@ -172,13 +172,13 @@ class AggregationTest {
         TlsIdentity.load(
             pki.certificate(CertificateSet.API_SERVER, "admin"),
             pki.key(CertificateSet.API_SERVER, "admin"),
-            pki.authority(CertificateSet.API_SERVER));
+            pki.caCertificate(CertificateSet.API_SERVER));
     URI address = URI.create(server.url() + FLUNDERS + "/a/echo");
     try (HttpsClient https =
-            HttpsClient.createTowards(
+            HttpsClient.createForServer(
                 admin,
-                new ServerProof(
-                    "kubernetes", Files.readString(pki.authority(CertificateSet.API_SERVER))));
+                new ServerVerification(
+                    "kubernetes", Files.readString(pki.caCertificate(CertificateSet.API_SERVER))));
         UpgradedConnection connection =
             https.upgrade(new UpgradedConnection.Request("GET", address, headers))) {
       assertThat(connection.status()).isEqualTo(101);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
-import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CertificateExpiries;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +39,7 @@ class AlertMetricsTest {
       assertThat(admin.text("/metrics")).doesNotContain("kontiki_certificate");
 
       server.server().exportCertificates(pki.root());
-      List<CertificateEnds.End> expected = CertificateEnds.of(pki).all();
+      List<CertificateExpiries.Expiry> expected = CertificateExpiries.of(pki).all();
       assertThat(admin.text("/metrics").lines())
           .filteredOn(line -> line.contains("machine=\"localhost\""))
           .isNotEmpty()
@@ -47,7 +47,7 @@ class AlertMetricsTest {
       assertThat(admin.get("/control-plane/certificates").ok().objects("items"))
           .map(one -> one.string("set") + "/" + one.string("name") + " " + one.string("expires"))
           .containsExactlyInAnyOrderElementsOf(
-              expected.stream().map(end -> end + " " + end.until()).toList());
+              expected.stream().map(end -> end + " " + end.notAfter()).toList());
       admin.as("alice").get("/control-plane/certificates").rejected(403);
       admin.as("alice").get("/control-plane/members").rejected(403);
     }

@@ -66,7 +66,7 @@ class AuthConfigFilesTest {
   @BeforeAll
   static void start() throws Exception {
     PkiDirectory pki = EtcdProcess.createPki(directory);
-    Path authority = pki.authority(CertificateSet.API_SERVER);
+    Path authority = pki.caCertificate(CertificateSet.API_SERVER);
     signing = new RSAKeyGenerator(2048).keyID("one").generate();
     backend =
         TestBackendServer.with(pki)

@@ -58,7 +58,7 @@ class AuthConfigReloadTest {
     AuthnAuditLimitSettings access = TestApiServer.access(600, who.settings(), null);
     server = TestApiServer.start(directory, pki, new MemoryStorage(), what.authorizers(), access);
     admin = new TestClient(server);
-    bearer = HttpsClient.create(TlsIdentity.trusting(pki.authority(CertificateSet.API_SERVER)));
+    bearer = HttpsClient.create(TlsIdentity.trusting(pki.caCertificate(CertificateSet.API_SERVER)));
   }
 
   @AfterAll
@@ -85,7 +85,7 @@ class AuthConfigReloadTest {
   }
 
   private static String trusting(String url) throws IOException {
-    String authority = Files.readString(server.pki().authority(CertificateSet.API_SERVER));
+    String authority = Files.readString(server.pki().caCertificate(CertificateSet.API_SERVER));
     return """
     jwt:
     - issuer:

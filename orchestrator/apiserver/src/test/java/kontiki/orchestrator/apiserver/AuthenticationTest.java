@@ -71,11 +71,11 @@ class AuthenticationTest {
             AnonymousAccess.DISABLED,
             new TokenFileAuthenticator("s3cret,ann,42,\"dev,ops\"\n"),
             true,
-            new AuthenticationSettings.Proxy(pki.authority(CertificateSet.NODE), trust),
+            new AuthenticationSettings.Proxy(pki.caCertificate(CertificateSet.NODE), trust),
             ReloadableConfig.fixed(
                 List.of(
                     new AuthenticationSettings.Issuer(
-                        oidc, Files.readString(pki.authority(CertificateSet.API_SERVER))))),
+                        oidc, Files.readString(pki.caCertificate(CertificateSet.API_SERVER))))),
             null);
     server =
         TestApiServer.start(
@@ -101,7 +101,7 @@ class AuthenticationTest {
   /** Returns the user that a token authenticates as, or the status code if it is rejected. */
   private static String whoIs(String token) throws Exception {
     return whoIs(
-        TlsIdentity.trusting(server.pki().authority(CertificateSet.API_SERVER)),
+        TlsIdentity.trusting(server.pki().caCertificate(CertificateSet.API_SERVER)),
         "authorization",
         "Bearer " + token);
   }
@@ -201,7 +201,7 @@ class AuthenticationTest {
   @Test
   void trustsRequestHeadersOnlyFromProxy() throws Exception {
     PkiDirectory pki = server.pki();
-    Path authority = pki.authority(CertificateSet.API_SERVER);
+    Path authority = pki.caCertificate(CertificateSet.API_SERVER);
     TlsIdentity proxy =
         TlsIdentity.load(
             pki.certificate(CertificateSet.NODE, "health"),
@@ -231,7 +231,7 @@ class AuthenticationTest {
             AnonymousAccess.ENABLED,
             null,
             false,
-            new AuthenticationSettings.Proxy(pki.authority(CertificateSet.API_SERVER), anybody),
+            new AuthenticationSettings.Proxy(pki.caCertificate(CertificateSet.API_SERVER), anybody),
             ReloadableConfig.fixed(List.of()),
             null);
     AuthnAuditLimitSettings access = TestApiServer.access(600, settings, null);
@@ -248,7 +248,7 @@ class AuthenticationTest {
             .get("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication")
             .ok()
             .ensureObject("data");
-    Path authority = server.pki().authority(CertificateSet.NODE);
+    Path authority = server.pki().caCertificate(CertificateSet.NODE);
     assertThat(data.string("requestheader-client-ca-file")).isEqualTo(Files.readString(authority));
     assertThat(data.string("requestheader-username-headers")).isEqualTo("[\"X-Remote-User\"]");
   }

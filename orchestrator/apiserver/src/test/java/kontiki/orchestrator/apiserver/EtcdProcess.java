@@ -57,7 +57,7 @@ public final class EtcdProcess implements AutoCloseable {
                 "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=m1=" + peer,
                 "--client-cert-auth",
-                "--trusted-ca-file=" + pki.authority(CertificateSet.STORE_CLIENT),
+                "--trusted-ca-file=" + pki.caCertificate(CertificateSet.STORE_CLIENT),
                 "--cert-file=" + pki.certificate(CertificateSet.STORE_CLIENT, "m1"),
                 "--key-file=" + pki.key(CertificateSet.STORE_CLIENT, "m1"))
             .redirectErrorStream(true)
@@ -87,7 +87,7 @@ public final class EtcdProcess implements AutoCloseable {
         TlsIdentity.load(
             pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"),
             pki.key(CertificateSet.STORE_CLIENT, "apiserver"),
-            pki.authority(CertificateSet.STORE_CLIENT));
+            pki.caCertificate(CertificateSet.STORE_CLIENT));
     return new EtcdStorage(GrpcChannels.open(endpoints, identity), endpoints, identity);
   }
 

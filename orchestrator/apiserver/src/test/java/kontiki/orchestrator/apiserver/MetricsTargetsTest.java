@@ -238,13 +238,13 @@ class MetricsTargetsTest {
         List.of(
             "--metrics-client-certificate=" + pki.certificate(CertificateSet.NODE, "health"),
             "--metrics-client-key=" + pki.key(CertificateSet.NODE, "health"),
-            "--metrics-certificate-authority=" + pki.authority(CertificateSet.NODE),
+            "--metrics-certificate-authority=" + pki.caCertificate(CertificateSet.NODE),
             "--kubelet-client-certificate=" + pki.certificate(kubelets, "apiserver"),
             "--kubelet-client-key=" + pki.key(kubelets, "apiserver"),
-            "--kubelet-certificate-authority=" + pki.authority(kubelets),
+            "--kubelet-certificate-authority=" + pki.caCertificate(kubelets),
             "--proxy-client-cert-file=" + pki.certificate(CertificateSet.API_SERVER, "front-proxy"),
             "--proxy-client-key-file=" + pki.key(CertificateSet.API_SERVER, "front-proxy"),
-            "--requestheader-client-ca-file=" + pki.authority(CertificateSet.API_SERVER),
+            "--requestheader-client-ca-file=" + pki.caCertificate(CertificateSet.API_SERVER),
             "--requestheader-allowed-names=front-proxy-client"));
     return flags.toArray(String[]::new);
   }
@@ -259,7 +259,7 @@ class MetricsTargetsTest {
                 TlsIdentity.load(
                     pki.certificate(set, certificate),
                     pki.key(set, certificate),
-                    pki.authority(set)))
+                    pki.caCertificate(set)))
             .http(exchange -> respond(name, exchange))
             .start();
     return open(component).addresses().getFirst().getPort();
@@ -272,7 +272,7 @@ class MetricsTargetsTest {
         ResponseBody body = exchange.stream(200, Headers.empty());
         // More than the flow control windows hold, so the relay has begun its own response.
         body.write(new byte[32 << 20]);
-        exchange.breakOff();
+        exchange.abort();
       }
       case "/metrics/slis" -> {
         Semaphore closed = new Semaphore(0);

@@ -84,7 +84,7 @@ class PriorityAndFairnessTest {
         TlsIdentity.load(
             pki.certificate(CertificateSet.API_SERVER, name),
             pki.key(CertificateSet.API_SERVER, name),
-            pki.authority(CertificateSet.API_SERVER)));
+            pki.caCertificate(CertificateSet.API_SERVER)));
   }
 
   private static HttpRequest request(String path, String user) {

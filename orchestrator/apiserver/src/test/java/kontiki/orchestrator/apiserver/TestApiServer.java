@@ -70,7 +70,7 @@ public final class TestApiServer implements AutoCloseable {
       throws IOException {
     Proxy proxy =
         new Proxy(
-            pki.authority(CertificateSet.API_SERVER),
+            pki.caCertificate(CertificateSet.API_SERVER),
             new RequestHeaderAuthenticator.Config(
                 List.of("front-proxy-client"),
                 List.of("X-Remote-User"),
@@ -190,7 +190,7 @@ public final class TestApiServer implements AutoCloseable {
                 "--advertise-address=" + ADVERTISED,
                 "--tls-cert-file=" + pki.certificate(CertificateSet.API_SERVER, "apiserver"),
                 "--tls-private-key-file=" + pki.key(CertificateSet.API_SERVER, "apiserver"),
-                "--client-ca-file=" + pki.authority(CertificateSet.API_SERVER),
+                "--client-ca-file=" + pki.caCertificate(CertificateSet.API_SERVER),
                 "--service-account-key-file=" + pki.serviceAccountKey(),
                 "--service-account-signing-key-file=" + pki.serviceAccountKey()));
     if (String.join(" ", flags).contains("--advertise-address=")) {
@@ -233,8 +233,8 @@ public final class TestApiServer implements AutoCloseable {
             pki.certificate(CertificateSet.API_SERVER, "apiserver"),
             pki.key(CertificateSet.API_SERVER, "apiserver"),
             TlsParameters.DEFAULT),
-        List.of(pki.authority(CertificateSet.API_SERVER)),
-        List.of(pki.authority(CertificateSet.API_SERVER_NODE)),
+        List.of(pki.caCertificate(CertificateSet.API_SERVER)),
+        List.of(pki.caCertificate(CertificateSet.API_SERVER_NODE)),
         new ApiServerConfiguration.ServiceAccounts(
             new TokenPolicy(ISSUERS, ISSUERS, true),
             null,
@@ -243,12 +243,12 @@ public final class TestApiServer implements AutoCloseable {
         ServiceCidr.parseAll(services),
         new PortRange(30_000, 32_767),
         new ApiServerConfiguration.Kubelets(
-            pki.authority(CertificateSet.API_SERVER_NODE),
+            pki.caCertificate(CertificateSet.API_SERVER_NODE),
             pki.certificate(CertificateSet.API_SERVER_NODE, "apiserver"),
             pki.key(CertificateSet.API_SERVER_NODE, "apiserver"),
             null),
         new ApiServerConfiguration.FrontProxy(
-            pki.authority(CertificateSet.API_SERVER),
+            pki.caCertificate(CertificateSet.API_SERVER),
             pki.certificate(CertificateSet.API_SERVER, "front-proxy"),
             pki.key(CertificateSet.API_SERVER, "front-proxy")),
         authorization,
@@ -263,7 +263,7 @@ public final class TestApiServer implements AutoCloseable {
     return new ApiServerConfiguration.Store(
         endpoints,
         new ApiServerConfiguration.StoreTls(
-            pki.authority(CertificateSet.STORE_CLIENT),
+            pki.caCertificate(CertificateSet.STORE_CLIENT),
             pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"),
             pki.key(CertificateSet.STORE_CLIENT, "apiserver")),
         Duration.ofMinutes(5));
@@ -324,7 +324,7 @@ public final class TestApiServer implements AutoCloseable {
         """
             .formatted(
                 url(),
-                pki.authority(CertificateSet.API_SERVER),
+                pki.caCertificate(CertificateSet.API_SERVER),
                 pki.certificate(set, name),
                 pki.key(set, name)));
     return file;

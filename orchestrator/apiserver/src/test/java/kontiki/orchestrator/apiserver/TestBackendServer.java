@@ -18,6 +18,6 @@ public final class TestBackendServer {
             TlsIdentity.load(
                 pki.certificate(CertificateSet.API_SERVER, "apiserver"),
                 pki.key(CertificateSet.API_SERVER, "apiserver"),
-                pki.authority(CertificateSet.API_SERVER)));
+                pki.caCertificate(CertificateSet.API_SERVER)));
   }
 }

@@ -46,7 +46,9 @@ public final class TestClient implements AutoCloseable {
 
   private static TlsIdentity identity(PkiDirectory pki, CertificateSet set, String name) {
     return TlsIdentity.load(
-        pki.certificate(set, name), pki.key(set, name), pki.authority(CertificateSet.API_SERVER));
+        pki.certificate(set, name),
+        pki.key(set, name),
+        pki.caCertificate(CertificateSet.API_SERVER));
   }
 
   /** Returns a client that authenticates as a node's kubelet. */

@@ -34,7 +34,7 @@ public final class TestWebhookServer implements AutoCloseable {
   }
 
   TestWebhookServer(PkiDirectory pki, int port) throws IOException {
-    Path authority = pki.authority(CertificateSet.API_SERVER);
+    Path authority = pki.caCertificate(CertificateSet.API_SERVER);
     this.caBundle = Base64.getEncoder().encodeToString(Files.readAllBytes(authority));
     this.server =
         TlsServer.builder()

@@ -187,7 +187,7 @@ public final class ApiClient implements AutoCloseable {
       if (response.status() < 300) {
         return bytes;
       }
-      throw refusal(response.status(), bytes);
+      throw exceptionFor(response.status(), bytes);
     }
   }
 
@@ -231,7 +231,7 @@ public final class ApiClient implements AutoCloseable {
         }
         byte[] bytes = readAll(response);
         if (last || !shouldRetry(response)) {
-          throw refusal(response.status(), bytes);
+          throw exceptionFor(response.status(), bytes);
         }
         sleep(retryAfter(response));
       } catch (ApiException e) {
@@ -254,7 +254,7 @@ public final class ApiClient implements AutoCloseable {
       return response;
     }
     try (response) {
-      throw refusal(response.status(), readAll(response));
+      throw exceptionFor(response.status(), readAll(response));
     }
   }
 
@@ -295,7 +295,7 @@ public final class ApiClient implements AutoCloseable {
   }
 
   /** Returns the exception for an error response, using its Status object if it has one. */
-  public static ApiException refusal(int code, byte[] body) {
+  public static ApiException exceptionFor(int code, byte[] body) {
     if (body.length > 0 && body[0] == '{') {
       try {
         Status status = Json.decoder(false).read(body, Status.class);
@@ -312,6 +312,14 @@ public final class ApiClient implements AutoCloseable {
     }
     String text = new String(body, 0, Math.min(body.length, 512), StandardCharsets.UTF_8).strip();
     return new ApiException(code, reason(code), text.isEmpty() ? "HTTP " + code : text);
+  }
+
+  /**
+   * @deprecated use {@link #exceptionFor}
+   */
+  @Deprecated
+  public static ApiException refusal(int code, byte[] body) {
+    return exceptionFor(code, body);
   }
 
   private static String reason(int code) {

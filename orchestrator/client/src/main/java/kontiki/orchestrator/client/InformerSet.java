@@ -37,7 +37,7 @@ public final class InformerSet implements AutoCloseable {
     // from them.
     Informer<T> informer =
         new Informer<>(
-                type == Pod.class || type == Node.class ? objects.inOutline() : objects,
+                type == Pod.class || type == Node.class ? objects.trimmed() : objects,
                 selectors,
                 clock,
                 random)

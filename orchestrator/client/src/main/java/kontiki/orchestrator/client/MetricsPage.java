@@ -14,10 +14,19 @@ public final class MetricsPage {
   private MetricsPage() {}
 
   /** Responds with all metrics in the registry. */
-  public static void answer(HttpExchange exchange, PrometheusRegistry registry) throws IOException {
+  public static void respond(HttpExchange exchange, PrometheusRegistry registry)
+      throws IOException {
     PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
     ByteArrayOutputStream page = new ByteArrayOutputStream();
     writer.write(page, registry.scrape());
     exchange.respond(200, Headers.of("content-type", writer.getContentType()), page.toByteArray());
+  }
+
+  /**
+   * @deprecated use {@link #respond}
+   */
+  @Deprecated
+  public static void answer(HttpExchange exchange, PrometheusRegistry registry) throws IOException {
+    respond(exchange, registry);
   }
 }

@@ -67,8 +67,16 @@ public final class Resource<T extends HasMetadata> {
    * pods must not be written back with a full update. Equal parts of the objects are shared, so
    * they must not be modified.
    */
-  public Resource<T> inOutline() {
+  public Resource<T> trimmed() {
     return new Resource<>(client, ref, type, namespace, true, timeout);
+  }
+
+  /**
+   * @deprecated use {@link #trimmed}
+   */
+  @Deprecated
+  public Resource<T> inOutline() {
+    return trimmed();
   }
 
   /** Returns a client for time-critical callers, which tries each request once with a timeout. */

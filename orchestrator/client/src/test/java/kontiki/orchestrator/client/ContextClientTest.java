@@ -57,7 +57,7 @@ class ContextClientTest {
     pki = PkiDirectory.create(shared.resolve("pki"), plan, InstantSource.system());
     serving =
         TlsIdentity.load(
-            pki.certificate(SET, "apiserver"), pki.key(SET, "apiserver"), pki.authority(SET));
+            pki.certificate(SET, "apiserver"), pki.key(SET, "apiserver"), pki.caCertificate(SET));
     server =
         TlsServer.builder()
             .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -91,7 +91,7 @@ class ContextClientTest {
         clusters: [{name: c, cluster: {server: "https://%s:%d", certificate-authority: %s, %s}}]
         users: [{name: u, user: {%s}}]
         """
-            .formatted(host, port, pki.authority(SET), cluster, user),
+            .formatted(host, port, pki.caCertificate(SET), cluster, user),
         directory);
   }
 
@@ -111,7 +111,7 @@ class ContextClientTest {
     try (ApiClient client = ApiClient.connect(config, context, "test")) {
       String seen = get(client, "/");
       try (UpgradedConnection upgraded = context.upgrade("GET", "/", Headers.builder())) {
-        assertThat(upgraded.refusal()).asString(UTF_8).isEqualTo(seen);
+        assertThat(upgraded.readBody()).asString(UTF_8).isEqualTo(seen);
       }
       return seen;
     }
@@ -293,7 +293,7 @@ class ContextClientTest {
     SSLContext original = SSLContext.getDefault();
     try (LoopbackProxy proxy = proxy("https", "")) {
       assertThatThrownBy(() -> echo(through(proxy, "https://"))).hasMessageContaining("PKIX");
-      SSLContext.setDefault(TlsIdentity.trusting(pki.authority(SET)).sslContext());
+      SSLContext.setDefault(TlsIdentity.trusting(pki.caCertificate(SET)).sslContext());
       assertThat(echo(through(proxy, "https://"))).isEqualTo("Bearer t");
     } finally {
       SSLContext.setDefault(original);

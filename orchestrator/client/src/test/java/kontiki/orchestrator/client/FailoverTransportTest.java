@@ -57,7 +57,7 @@ class FailoverTransportTest {
                   TlsIdentity.load(
                       pki.certificate(SET, "apiserver"),
                       pki.key(SET, "apiserver"),
-                      pki.authority(SET)))
+                      pki.caCertificate(SET)))
               .http(exchange -> {
                 if (exchange.path().equals("/watch")) {
                   try (var body = exchange.stream(200, Headers.empty())) {
@@ -94,7 +94,7 @@ class FailoverTransportTest {
             "test",
             "admin",
             urls.getFirst(),
-            Files.readString(pki.authority(SET)),
+            Files.readString(pki.caCertificate(SET)),
             Files.readString(pki.certificate(SET, "admin")),
             Files.readString(pki.key(SET, "admin")))
         .withServers(urls);

@@ -40,7 +40,7 @@ class PodCacheTrimmerTest {
   void keepsPodFieldsThatControllersUse() {
     pods.create(Json.read(POD.formatted("a").getBytes(StandardCharsets.UTF_8), Pod.class));
     pods.create(Json.read(POD.formatted("b").getBytes(StandardCharsets.UTF_8), Pod.class));
-    var kept = pods.inOutline().list(ListOptions.ALL).items();
+    var kept = pods.trimmed().list(ListOptions.ALL).items();
     Pod one = kept.getFirst();
     assertThat(container(one).getArgs()).isEmpty();
     assertThat(container(one).getResources().getRequests()).containsKey("cpu");
@@ -69,7 +69,7 @@ class PodCacheTrimmerTest {
     second.getMetadata().setLabels(Map.of("app", "b"));
     pods.create(first);
     pods.create(second);
-    var kept = pods.inOutline().list(ListOptions.ALL).items();
+    var kept = pods.trimmed().list(ListOptions.ALL).items();
     assertThat(container(kept.getFirst()).getImage()).isEqualTo("an-image");
     assertThat(container(kept.getLast()).getImage()).isEqualTo("another-image");
     assertThat(container(kept.getLast()).getResources())
@@ -84,7 +84,7 @@ class PodCacheTrimmerTest {
     Pod pod = Json.read(POD.formatted("a").getBytes(StandardCharsets.UTF_8), Pod.class);
     pod.getSpec().setTolerations(List.of(built));
     pods.create(pod);
-    Pod kept = pods.inOutline().list(ListOptions.ALL).items().getFirst();
+    Pod kept = pods.trimmed().list(ListOptions.ALL).items().getFirst();
     assertThat(kept.getSpec().getTolerations()).containsExactly(built);
     assertThat(new PodBuilder(kept).build()).isEqualTo(kept);
   }

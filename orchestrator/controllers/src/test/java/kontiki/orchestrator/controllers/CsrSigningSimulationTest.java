@@ -53,11 +53,11 @@ class CsrSigningSimulationTest {
             Clock.systemUTC());
     CertificateSet clients = CertificateSet.API_SERVER;
     CertificateSet nodes = CertificateSet.API_SERVER_NODE;
-    RequestSigner ofNodes = new RequestSigner(pki.authority(nodes), pki.authorityKey(nodes));
+    RequestSigner ofNodes = new RequestSigner(pki.caCertificate(nodes), pki.caKey(nodes));
     Map<CsrSigner, RequestSigner> cas =
         Map.of(
             CsrSigner.CLIENT,
-            new RequestSigner(pki.authority(clients), pki.authorityKey(clients)),
+            new RequestSigner(pki.caCertificate(clients), pki.caKey(clients)),
             CsrSigner.KUBELET_CLIENT,
             ofNodes,
             CsrSigner.KUBELET_SERVING,

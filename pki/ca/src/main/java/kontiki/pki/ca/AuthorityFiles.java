@@ -62,9 +62,9 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   private static Map<String, Path> files(PkiDirectory directory, CertificateSet set) {
     Path setDirectory = directory.root().resolve(set.directory());
     return Map.of(
-        BUNDLE, directory.authority(set),
-        KEY, directory.authorityKey(set),
-        CRL, Revocations.beside(directory.authority(set)),
+        BUNDLE, directory.caCertificate(set),
+        KEY, directory.caKey(set),
+        CRL, Revocations.crlFile(directory.caCertificate(set)),
         NEXT, setDirectory.resolve("next").resolve(BUNDLE),
         NEXT_KEY, setDirectory.resolve("next").resolve(KEY));
   }
@@ -133,7 +133,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
   }
 
   private static Path syncedDigestFile(PkiDirectory directory, CertificateSet set) {
-    return directory.authority(set).resolveSibling(".agreed");
+    return directory.caCertificate(set).resolveSibling(".agreed");
   }
 
   /**
@@ -158,7 +158,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
                           crl -> trusted.stream().anyMatch(one -> Revocations.isSignedBy(crl, one)))
                       .toList());
           lost.removeAll(serials(crlStore.crls(set)));
-          if (!lost.isEmpty() && Files.exists(directory.authorityKey(set))) {
+          if (!lost.isEmpty() && Files.exists(directory.caKey(set))) {
             crlStore.revoke(set, lost, now);
           }
           return set;
@@ -187,7 +187,7 @@ public record AuthorityFiles(CertificateSet set, Map<String, String> texts) {
         Pem.certificates(
             Objects.requireNonNullElse(texts.get(BUNDLE), ""), set.directory() + "/" + BUNDLE);
     Map<String, Path> files = files(directory, set);
-    Path caFile = directory.authority(set);
+    Path caFile = directory.caCertificate(set);
     PkiDirectoryLock.withLock(
         directory,
         () -> {

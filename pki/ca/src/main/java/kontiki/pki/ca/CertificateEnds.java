@@ -1,37 +1,22 @@
 package kontiki.pki.ca;
 
 import java.io.IOException;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import kontiki.pki.ca.internal.files.CertificateNames;
-import kontiki.pki.ca.internal.files.IssuedCertificateStore;
-import kontiki.pki.ca.internal.inspect.ListedCertificate;
-import kontiki.pki.ca.internal.inspect.ListedCertificate.Kind;
+import kontiki.pki.ca.CertificateExpiries.Expiry;
 
 /**
- * The expiry times of a host's CAs and certificates. They are published to other hosts as one line,
- * {@code apiserver/admin=1829451600,...}, in seconds since the epoch. Immutable.
- *
- * @param all the entries, in listing order
+ * @deprecated use {@link CertificateExpiries}
  */
+@Deprecated
 public record CertificateEnds(List<End> all) {
-  /** The Node annotation in which a host publishes its expiry times. */
-  public static final String ANNOTATION = "kontiki.io/certificates";
+  public static final String ANNOTATION = CertificateExpiries.ANNOTATION;
 
-  /**
-   * The expiry time of one certificate.
-   *
-   * @param name as shown by {@code kontiki pki list} on that host, limited to characters that are
-   *     safe in file names
-   */
+  /** See {@link Expiry}. */
   public record End(CertificateSet set, String name, Instant until) {
     @Override
     public String toString() {
-      return set.directory() + "/" + name;
+      return new Expiry(set, name, until).toString();
     }
   }
 
@@ -39,47 +24,23 @@ public record CertificateEnds(List<End> all) {
     all = List.copyOf(all);
   }
 
-  /** Collects the expiry times of this host's own certificates, not those issued to others. */
   public static CertificateEnds of(PkiDirectory directory) throws IOException {
-    List<End> ends = new ArrayList<>();
-    for (ListedCertificate one : ListedCertificate.of(directory, Instant.EPOCH)) {
-      if (one.kind() != Kind.ISSUED && one.certificate().isPresent()) {
-        Instant until = one.certificate().get().getNotAfter().toInstant();
-        ends.add(new End(one.set(), IssuedCertificateStore.fileName(one.name()), until));
-      }
-    }
-    return new CertificateEnds(ends);
+    return parse(CertificateExpiries.of(directory).text());
   }
 
-  /** Parses the output of {@link #text}, skipping unknown entries from other releases. */
   public static CertificateEnds parse(String text) {
-    List<End> ends = new ArrayList<>();
-    for (String one : text.split(",")) {
-      parseOne(one).ifPresent(ends::add);
-    }
-    return new CertificateEnds(ends);
+    return new CertificateEnds(
+        CertificateExpiries.parse(text).all().stream()
+            .map(expiry -> new End(expiry.set(), expiry.name(), expiry.notAfter()))
+            .toList());
   }
 
-  private static Optional<End> parseOne(String text) {
-    int slash = text.indexOf('/');
-    int equals = text.lastIndexOf('=');
-    if (slash < 0 || equals < slash) {
-      return Optional.empty();
-    }
-    try {
-      Instant until = Instant.ofEpochSecond(Long.parseLong(text.substring(equals + 1)));
-      String name = IssuedCertificateStore.fileName(text.substring(slash + 1, equals));
-      return CertificateNames.parseSet(text.substring(0, slash))
-          .map(set -> new End(set, name, until));
-    } catch (NumberFormatException | DateTimeException malformed) {
-      return Optional.empty();
-    }
-  }
-
-  /** Formats the entries as one line. */
   public String text() {
-    return all.stream()
-        .map(one -> one + "=" + one.until().getEpochSecond())
-        .collect(Collectors.joining(","));
+    return toExpiries().text();
+  }
+
+  CertificateExpiries toExpiries() {
+    return new CertificateExpiries(
+        all.stream().map(end -> new Expiry(end.set, end.name, end.until)).toList());
   }
 }

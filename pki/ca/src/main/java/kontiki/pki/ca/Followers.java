@@ -4,34 +4,30 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The other users of a directory's CAs, which must pick up each phase of a CA rotation. */
-public interface Followers {
-  /** The time within which processes that read the files directly reload them. */
-  Duration SETTLING = Duration.ofSeconds(3);
+/**
+ * @deprecated use {@link CaConsumers}
+ */
+@Deprecated
+public interface Followers extends CaConsumers {
+  Duration SETTLING = RELOAD_DELAY;
+  Followers OF_FILES = FILE_READERS::await;
 
-  /** For a directory whose only users read its files directly. */
-  Followers OF_FILES = (directory, set, progress) -> Thread.sleep(SETTLING);
-
-  /**
-   * Blocks until all users have picked up the directory's current content.
-   *
-   * @param set the set whose CA has changed
-   * @param progress receives messages about which hosts are pending
-   * @throws IOException if a host does not pick up the change; the message names it and says what
-   *     to do. The call can be retried.
-   */
+  @Override
   void await(PkiDirectory directory, CertificateSet set, Consumer<String> progress)
       throws IOException, InterruptedException;
 
-  /**
-   * Returns the certificate expiry times of the cluster's other hosts, by host name. These are the
-   * last reported values, so unreachable hosts are included.
-   *
-   * @throws IOException if they cannot be fetched now; the message says why
-   */
   default SortedMap<String, CertificateEnds> ends(PkiDirectory directory) throws IOException {
     return Collections.emptySortedMap();
+  }
+
+  @Override
+  default SortedMap<String, CertificateExpiries> expiries(PkiDirectory directory)
+      throws IOException {
+    SortedMap<String, CertificateExpiries> expiries = new TreeMap<>();
+    ends(directory).forEach((host, ends) -> expiries.put(host, ends.toExpiries()));
+    return expiries;
   }
 }

@@ -4,51 +4,30 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.List;
-import kontiki.pki.ca.internal.x509.SubjectIdentity;
 
 /**
- * A certificate chain and its private key. Immutable.
- *
- * @param chain the leaf certificate first
+ * @deprecated use {@link CertificateKeyPair}
  */
+@Deprecated
 public record Holding(List<X509Certificate> chain, PrivateKey key) {
-  /** How long to wait for a renewal in progress, which writes the key and then the certificate. */
-  private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(2);
-
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-
-  /** Reads both files once. During a renewal, the key may not match the certificate. */
   public static Holding present(Path certificate, Path key) throws IOException {
-    return new Holding(Pem.certificates(certificate), Pem.privateKey(key));
+    CertificateKeyPair pair = CertificateKeyPair.read(certificate, key);
+    return new Holding(pair.chain(), pair.key());
   }
 
-  /**
-   * Reads both files, waiting for a renewal in progress to finish. Use this at startup, when there
-   * is no earlier pair to fall back on. A mismatch that remains after the wait is permanent.
-   */
   public static Holding settled(Path certificate, Path key) throws IOException {
-    long deadline = System.nanoTime() + RENEWAL_TIMEOUT.toNanos();
-    Holding pair = present(certificate, key);
-    try {
-      while (!pair.isWhole() && System.nanoTime() < deadline) {
-        Thread.sleep(POLL_INTERVAL);
-        pair = present(certificate, key);
-      }
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
-    return pair;
+    CertificateKeyPair pair = CertificateKeyPair.readMatching(certificate, key);
+    return new Holding(pair.chain(), pair.key());
   }
 
-  /** Returns whether the key matches the certificate. */
   public boolean isWhole() {
-    return Pem.matches(chain.getFirst(), key);
+    return new CertificateKeyPair(chain, key).keyMatches();
   }
 
+  /** Omits the private key. */
   @Override
   public String toString() {
-    return "Holding[" + SubjectIdentity.of(chain.getFirst()) + "]";
+    return new CertificateKeyPair(chain, key).toString();
   }
 }

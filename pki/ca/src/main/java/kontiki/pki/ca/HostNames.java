@@ -17,7 +17,7 @@ public final class HostNames {
    * Returns whether the certificate is valid for the host. A wildcard matches the whole first
    * label; the common name is ignored.
    */
-  public static boolean isGoodFor(X509Certificate certificate, String host) {
+  public static boolean matches(X509Certificate certificate, String host) {
     Collection<List<?>> names;
     try {
       names = certificate.getSubjectAlternativeNames();
@@ -40,5 +40,13 @@ public final class HostNames {
             default -> false;
           };
         });
+  }
+
+  /**
+   * @deprecated use {@link #matches}
+   */
+  @Deprecated
+  public static boolean isGoodFor(X509Certificate certificate, String host) {
+    return matches(certificate, host);
   }
 }

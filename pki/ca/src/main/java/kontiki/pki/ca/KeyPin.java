@@ -21,8 +21,16 @@ public final class KeyPin {
   }
 
   /** Returns whether the text has the format of a pin. */
-  public static boolean isOne(String text) {
+  public static boolean isValid(String text) {
     return text.matches(PREFIX + "[0-9a-fA-F]{64}");
+  }
+
+  /**
+   * @deprecated use {@link #isValid}
+   */
+  @Deprecated
+  public static boolean isOne(String text) {
+    return isValid(text);
   }
 
   static MessageDigest sha256() {

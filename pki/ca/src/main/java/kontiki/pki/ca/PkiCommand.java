@@ -46,26 +46,34 @@ import picocli.CommandLine.Spec;
       "  kontiki pki revoke apiserver/alice --dir pki"
     })
 public final class PkiCommand implements Runnable {
-  private final Followers followers;
+  private final CaConsumers consumers;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   /** Creates the command for directories whose only users read the files directly. */
   public PkiCommand() {
-    this(Followers.OF_FILES);
+    this(CaConsumers.FILE_READERS);
   }
 
   /**
    * Creates the command.
    *
-   * @param followers the users to wait for during a CA rotation
+   * @param consumers the users to wait for during a CA rotation
    */
-  public PkiCommand(Followers followers) {
-    this.followers = followers;
+  public PkiCommand(CaConsumers consumers) {
+    this.consumers = consumers;
   }
 
-  Followers followers() {
-    return followers;
+  /**
+   * @deprecated use {@link #PkiCommand(CaConsumers)}
+   */
+  @Deprecated
+  public PkiCommand(Followers followers) {
+    this.consumers = followers;
+  }
+
+  CaConsumers consumers() {
+    return consumers;
   }
 
   /** Prints the help when no subcommand is given. */

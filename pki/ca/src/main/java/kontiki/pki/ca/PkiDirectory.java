@@ -150,7 +150,7 @@ public final class PkiDirectory {
         () -> {
           PkiFiles.createDirectories(root.resolve(set.directory()));
           PkiFiles.writePublic(
-              authority(set), caStore.stream().map(Pem::encode).collect(Collectors.joining()));
+              caCertificate(set), caStore.stream().map(Pem::encode).collect(Collectors.joining()));
           return set;
         });
   }
@@ -183,12 +183,28 @@ public final class PkiDirectory {
   }
 
   /** Returns the path of the set's CA bundle. */
-  public Path authority(CertificateSet set) {
+  public Path caCertificate(CertificateSet set) {
     return root.resolve(set.directory()).resolve("ca.crt");
   }
 
-  public Path authorityKey(CertificateSet set) {
+  /**
+   * @deprecated use {@link #caCertificate}
+   */
+  @Deprecated
+  public Path authority(CertificateSet set) {
+    return caCertificate(set);
+  }
+
+  public Path caKey(CertificateSet set) {
     return root.resolve(set.directory()).resolve("ca.key");
+  }
+
+  /**
+   * @deprecated use {@link #caKey}
+   */
+  @Deprecated
+  public Path authorityKey(CertificateSet set) {
+    return caKey(set);
   }
 
   public Path certificate(CertificateSet set, String name) {

@@ -69,9 +69,9 @@ final class PkiListCommand implements Callable<Integer> {
     PkiDirectory directory = PkiDirectory.open(dirOption.path());
     List<ListedCertificate> all = ListedCertificate.of(directory, now);
     List<String> warnings = new ArrayList<>();
-    SortedMap<String, CertificateEnds> others = Collections.emptySortedMap();
+    SortedMap<String, CertificateExpiries> others = Collections.emptySortedMap();
     try {
-      others = parent.followers().ends(directory);
+      others = parent.consumers().expiries(directory);
     } catch (IOException unreachable) {
       warnings.add("cannot list the certificates of other hosts: " + unreachable.getMessage());
     }
@@ -90,7 +90,7 @@ final class PkiListCommand implements Callable<Integer> {
 
   private static List<String> warnings(
       List<ListedCertificate> all,
-      SortedMap<String, CertificateEnds> others,
+      SortedMap<String, CertificateExpiries> others,
       Duration period,
       Instant now) {
     List<String> warnings = new ArrayList<>();
@@ -100,8 +100,8 @@ final class PkiListCommand implements Callable<Integer> {
               reason -> warnings.add(one.set().directory() + "/" + one.name() + " " + reason));
     }
     others.forEach((host, expiries) -> {
-      for (CertificateEnds.End one : expiries.all()) {
-        ListedCertificate.warning(one.until(), period, now)
+      for (CertificateExpiries.Expiry one : expiries.all()) {
+        ListedCertificate.warning(one.notAfter(), period, now)
             .ifPresent(reason -> warnings.add(one + " of " + host + " " + reason));
       }
     });

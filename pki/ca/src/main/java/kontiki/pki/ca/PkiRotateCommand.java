@@ -115,7 +115,7 @@ final class PkiRotateCommand implements Callable<Integer> {
   private void awaitFollowers(PkiDirectory directory) throws IOException, InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     parent
-        .followers()
+        .consumers()
         .await(
             directory,
             set,

@@ -144,7 +144,7 @@ public final class Renewal {
   }
 
   private Date caExpiry(CertificateSet set) throws IOException {
-    return PkiFiles.certificate(directory.authority(set)).getNotAfter();
+    return PkiFiles.certificate(directory.caCertificate(set)).getNotAfter();
   }
 
   private X509Certificate certificate(Leaf leaf) throws IOException {

@@ -29,10 +29,18 @@ public final class Revocations {
   private Revocations() {}
 
   /** Returns the path of a bundle's CRL file, which may not exist. */
-  public static Path beside(Path bundle) {
+  public static Path crlFile(Path bundle) {
     String name = bundle.getFileName().toString();
     int dot = name.lastIndexOf('.');
     return bundle.resolveSibling((dot < 1 ? name : name.substring(0, dot)) + EXTENSION);
+  }
+
+  /**
+   * @deprecated use {@link #crlFile}
+   */
+  @Deprecated
+  public static Path beside(Path bundle) {
+    return crlFile(bundle);
   }
 
   /**
@@ -43,7 +51,7 @@ public final class Revocations {
    *     certificates are then unknown
    */
   public static List<X509CRL> of(Path bundle, List<X509Certificate> cas) throws IOException {
-    Path file = beside(bundle);
+    Path file = crlFile(bundle);
     byte[] content;
     try {
       content = Files.readAllBytes(file);

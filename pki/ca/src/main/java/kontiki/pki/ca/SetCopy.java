@@ -87,7 +87,7 @@ public record SetCopy(CertificateSet set, Map<String, String> texts) {
           }
           for (Map.Entry<String, String> one : texts.entrySet()) {
             if (LEAF.matcher(one.getKey()).matches()) {
-              write(directory.authority(set).resolveSibling(one.getKey()), one.getValue());
+              write(directory.caCertificate(set).resolveSibling(one.getKey()), one.getValue());
             }
           }
           return set;

@@ -28,12 +28,20 @@ public final class SignedText {
   private SignedText() {}
 
   /** Returns the prefix of all signatures made with this certificate. */
-  public static String beginning(Path certificate) throws IOException {
+  public static String signaturePrefix(Path certificate) throws IOException {
     return Pem.certificates(Files.readString(certificate), certificate.toString()).stream()
             .map(SignedText::der)
             .map(Base64.getEncoder()::encodeToString)
             .collect(Collectors.joining(","))
         + SEPARATOR;
+  }
+
+  /**
+   * @deprecated use {@link #signaturePrefix}
+   */
+  @Deprecated
+  public static String beginning(Path certificate) throws IOException {
+    return signaturePrefix(certificate);
   }
 
   /**
@@ -54,7 +62,7 @@ public final class SignedText {
       Signature signature = Signature.getInstance(algorithm(privateKey));
       signature.initSign(privateKey);
       signature.update(text.getBytes(StandardCharsets.UTF_8));
-      return beginning(certificate) + Base64.getEncoder().encodeToString(signature.sign());
+      return signaturePrefix(certificate) + Base64.getEncoder().encodeToString(signature.sign());
     } catch (GeneralSecurityException e) {
       throw new PkiException(key + ": cannot sign: " + e.getMessage(), e);
     }
@@ -66,7 +74,7 @@ public final class SignedText {
    * @param caFile a PEM file with the trusted CAs; the CRL file next to it also applies
    * @throws PkiException if verification fails; the message says why
    */
-  public static String signer(String text, String signature, Path caFile, Instant now)
+  public static String verify(String text, String signature, Path caFile, Instant now)
       throws IOException {
     List<X509Certificate> cas = Pem.certificates(Files.readString(caFile), caFile.toString());
     int separatorIndex = signature.indexOf(SEPARATOR);
@@ -96,6 +104,15 @@ public final class SignedText {
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new PkiException("it is malformed: " + e.getMessage(), e);
     }
+  }
+
+  /**
+   * @deprecated use {@link #verify}
+   */
+  @Deprecated
+  public static String signer(String text, String signature, Path caFile, Instant now)
+      throws IOException {
+    return verify(text, signature, caFile, now);
   }
 
   private static String algorithm(Key key) {

@@ -62,8 +62,9 @@ class AuthorityFilesTest {
     AuthorityFiles shown = AuthorityFiles.read(source.directory(), SET).shown();
     PkiDirectory node = PkiDirectory.empty(tempDir.resolve("node"));
     shown.writeTo(node);
-    assertThat(node.authority(SET)).hasSameTextualContentAs(source.directory().authority(SET));
-    assertThat(node.authorityKey(SET)).doesNotExist();
+    assertThat(node.caCertificate(SET))
+        .hasSameTextualContentAs(source.directory().caCertificate(SET));
+    assertThat(node.caKey(SET)).doesNotExist();
     assertThat(AuthorityFiles.read(node, SET).digest()).isEqualTo(shown.digest());
     assertThat(shown.toString()).doesNotContain("BEGIN");
   }
@@ -76,12 +77,12 @@ class AuthorityFilesTest {
     replicate();
     String lists =
         new PkiCliRunner(replica.root())
-            .run("inspect", Revocations.beside(replica.authority(SET)))
+            .run("inspect", Revocations.crlFile(replica.caCertificate(SET)))
             .out();
     assertThat(lists).contains("a certificate revocation list, entries: 2", "a1 on ", "b2 on ");
     assertThat(AuthorityFiles.agreed(replica, SET))
         .isEqualTo(AuthorityFiles.read(source.directory(), SET).digest())
         .isNotEqualTo(AuthorityFiles.read(replica, SET).digest());
-    assertThat(Files.exists(replica.authorityKey(SET))).isTrue();
+    assertThat(Files.exists(replica.caKey(SET))).isTrue();
   }
 }

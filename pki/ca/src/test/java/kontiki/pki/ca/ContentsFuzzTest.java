@@ -39,12 +39,12 @@ class ContentsFuzzTest {
             pki.certificate(CertificateSet.API_SERVER, "apiserver"),
             pki.key(CertificateSet.NODE, "n1"),
             pki.serviceAccountPublicKey(),
-            Revocations.beside(pki.authority(CertificateSet.NODE)))) {
+            Revocations.crlFile(pki.caCertificate(CertificateSet.NODE)))) {
       add(good, Files.readString(file));
     }
     add(good, KeyRequest.of("n1", "nodes", List.of("n1", "10.0.0.1")).pem());
-    Holding holding = KeyPairLoader.load("node/n1", pki);
-    byte[] store = Pkcs12Codec.write(holding, List.of(), "x".toCharArray());
+    CertificateKeyPair keyPair = KeyPairLoader.load("node/n1", pki);
+    byte[] store = Pkcs12Codec.write(keyPair, List.of(), "x".toCharArray());
     Random random = new Random(SEED);
     int described = 0;
     for (int i = 0; i < ROUNDS; i++) {

@@ -42,7 +42,7 @@ class KeyRequestTest {
     ClusterPlan plan = ClusterPlan.of(List.of(), List.of(), List.of());
     PkiDirectory pki =
         PkiDirectory.create(tempDir.resolve("authority"), plan, InstantSource.system());
-    return new RequestSigner(pki.authority(SET), pki.authorityKey(SET))
+    return new RequestSigner(pki.caCertificate(SET), pki.caKey(SET))
         .sign(
             CertificateRequest.parse(made.pem()),
             List.of("digital signature", "server auth"),
@@ -100,7 +100,7 @@ class KeyRequestTest {
     String pin = KeyPin.of(Pem.certificates(PINNED, "it").getFirst());
     assertThat(pin)
         .isEqualTo("sha256:9ad96c3b0ec94755ef2323f43c5096e45e23631312812659ed5d6bf16259b348");
-    assertThat(KeyPin.isOne(pin)).isTrue();
-    assertThat(KeyPin.isOne(pin.substring(1))).isFalse();
+    assertThat(KeyPin.isValid(pin)).isTrue();
+    assertThat(KeyPin.isValid(pin.substring(1))).isFalse();
   }
 }

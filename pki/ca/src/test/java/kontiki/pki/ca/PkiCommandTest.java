@@ -166,7 +166,7 @@ class PkiCommandTest {
                   "-purpose",
                   server ? "sslserver" : "sslclient",
                   "-CAfile",
-                  pki.authority(set).toString(),
+                  pki.caCertificate(set).toString(),
                   leaf.toString());
           boolean allowed = server ? use.server : use.client;
           assertThat(verdict.code == 0).as(leaf + " " + verdict.out).isEqualTo(allowed);
@@ -209,7 +209,7 @@ class PkiCommandTest {
     assertThat(request.organizations()).containsExactly("dev", "ops");
     assertThat(request.nameKinds()).containsExactly(NameKind.DNS, NameKind.IP);
     CertificateSet set = CertificateSet.API_SERVER;
-    RequestSigner signer = new RequestSigner(pki.authority(set), pki.authorityKey(set));
+    RequestSigner signer = new RequestSigner(pki.caCertificate(set), pki.caKey(set));
     List<String> usages = List.of("digital signature", "client auth");
     Path signed = tempDir.resolve("eve.crt");
     Files.writeString(signed, signer.sign(request, usages, Duration.ofHours(1), Instant.now()));
@@ -220,7 +220,7 @@ class PkiCommandTest {
                 "-purpose",
                 "sslclient",
                 "-CAfile",
-                pki.authority(set) + "",
+                pki.caCertificate(set) + "",
                 signed + ""))
         .isEqualTo(new Outcome(0, signed + ": OK\n"));
     assertThat(openssl("x509", "-noout", "-text", "-in", signed + "").out)

@@ -194,8 +194,8 @@ class PkiDirectoryTest {
   void reissuesLeavesAfterCaIsReplaced() throws IOException {
     Files.delete(pki.certificate(CertificateSet.NODE, "kn1"));
     Files.delete(pki.certificate(CertificateSet.NODE, PkiDirectory.HEALTH));
-    Files.delete(pki.authority(CertificateSet.NODE));
-    Files.delete(pki.authorityKey(CertificateSet.NODE));
+    Files.delete(pki.caCertificate(CertificateSet.NODE));
+    Files.delete(pki.caKey(CertificateSet.NODE));
     Map<String, String> before = content();
     PkiDirectory.create(root, plan("10.200.0.1"), CLOCK);
     X509Certificate ca = leaf(CertificateSet.NODE, "ca");
@@ -219,7 +219,7 @@ class PkiDirectoryTest {
     PkiDirectory worker = PkiDirectory.empty(tempDir.resolve("worker"));
     for (CertificateSet set :
         List.of(CertificateSet.API_SERVER, CertificateSet.API_SERVER_NODE, CertificateSet.NODE)) {
-      worker.trust(set, Files.readString(pki.authority(set)));
+      worker.trust(set, Files.readString(pki.caCertificate(set)));
     }
     for (String name : List.of("kn1", "kn1-client")) {
       copy(CertificateSet.API_SERVER_NODE, name, worker);
@@ -239,18 +239,17 @@ class PkiDirectoryTest {
 
   @Test
   void rejectsCaWithMismatchedKey() throws IOException {
-    Path key = pki.authorityKey(CertificateSet.NODE);
-    Files.copy(
-        pki.authorityKey(CertificateSet.STORE_PEER), key, StandardCopyOption.REPLACE_EXISTING);
-    assertRejected(key + ": does not match " + pki.authority(CertificateSet.NODE));
+    Path key = pki.caKey(CertificateSet.NODE);
+    Files.copy(pki.caKey(CertificateSet.STORE_PEER), key, StandardCopyOption.REPLACE_EXISTING);
+    assertRejected(key + ": does not match " + pki.caCertificate(CertificateSet.NODE));
   }
 
   @Test
   void doesNotReplaceCaWithMissingFile() throws IOException {
-    Files.move(pki.authorityKey(CertificateSet.NODE), tempDir.resolve("kept.key"));
+    Files.move(pki.caKey(CertificateSet.NODE), tempDir.resolve("kept.key"));
     assertRejected("the CA key is missing");
-    Files.move(tempDir.resolve("kept.key"), pki.authorityKey(CertificateSet.NODE));
-    Files.delete(pki.authority(CertificateSet.NODE));
+    Files.move(tempDir.resolve("kept.key"), pki.caKey(CertificateSet.NODE));
+    Files.delete(pki.caCertificate(CertificateSet.NODE));
     assertRejected("ca.crt: is missing but kn1.crt exists");
   }
 

@@ -80,11 +80,11 @@ class PkiVerifyConnectTest {
   }
 
   /** Presents a certificate and requests a client certificate of the same set. */
-  private Server server(CertificateSet set, X509Certificate own, Holding holding)
+  private Server server(CertificateSet set, X509Certificate own, CertificateKeyPair keyPair)
       throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
-    store.setKeyEntry("own", holding.key(), NO_PASSWORD, new X509Certificate[] {own});
+    store.setKeyEntry("own", keyPair.key(), NO_PASSWORD, new X509Certificate[] {own});
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
     keys.init(store, NO_PASSWORD);
     KeyStore trusted = KeyStore.getInstance("PKCS12");
@@ -105,23 +105,23 @@ class PkiVerifyConnectTest {
 
   private Server server(CertificateSet set, String name)
       throws IOException, GeneralSecurityException {
-    Holding holding = KeyPairLoader.load(set.directory() + "/" + name, cli.directory());
-    return server(set, holding.chain().getFirst(), holding);
+    CertificateKeyPair keyPair = KeyPairLoader.load(set.directory() + "/" + name, cli.directory());
+    return server(set, keyPair.chain().getFirst(), keyPair);
   }
 
   /** Presents a different certificate for the API server's key, issued by the same CA. */
   private Server serverWithModifiedCertificate(List<String> names, Instant at)
       throws IOException, GeneralSecurityException {
     CertificateSet set = CertificateSet.API_SERVER;
-    Holding holding = KeyPairLoader.load("apiserver/apiserver", cli.directory());
+    CertificateKeyPair keyPair = KeyPairLoader.load("apiserver/apiserver", cli.directory());
     LeafCertificateSpec plan =
         new LeafCertificateSpec(
             set, "apiserver", "kube-apiserver", List.of(), LeafCertificateSpec.Use.SERVER, names);
     X509Certificate own =
         new CaStore(cli.directory())
             .load(set, Instant.now())
-            .issue(plan, holding.chain().getFirst().getPublicKey(), Duration.ofDays(1), at);
-    return server(set, own, holding);
+            .issue(plan, keyPair.chain().getFirst().getPublicKey(), Duration.ofDays(1), at);
+    return server(set, own, keyPair);
   }
 
   private Outcome verify(String host, int port) {

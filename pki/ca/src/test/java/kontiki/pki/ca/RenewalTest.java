@@ -124,7 +124,7 @@ class RenewalTest {
 
   @Test
   void changesNothingWithoutCaKey() throws IOException {
-    Path key = pki.authorityKey(CertificateSet.STORE_PEER);
+    Path key = pki.caKey(CertificateSet.STORE_PEER);
     Files.delete(key);
     Renewal.Leaf leaf = new Renewal.Leaf(CertificateSet.STORE_PEER, "m1");
     X509Certificate before = certificate(leaf);

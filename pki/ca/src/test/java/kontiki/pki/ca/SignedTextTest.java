@@ -34,24 +34,24 @@ class SignedTextTest {
   @Test
   void signatureIdentifiesSigner() throws IOException {
     PkiDirectory pki = pki("pki");
-    Path ca = pki.authority(CertificateSet.NODE);
+    Path ca = pki.caCertificate(CertificateSet.NODE);
     String signature = sign(pki, "text");
     assertThat(signature)
-        .startsWith(SignedText.beginning(pki.certificate(CertificateSet.NODE, "n1")));
-    assertThat(SignedText.signer("text", signature, ca, NOW)).isEqualTo("n1");
-    assertThatThrownBy(() -> SignedText.signer("other", signature, ca, NOW))
+        .startsWith(SignedText.signaturePrefix(pki.certificate(CertificateSet.NODE, "n1")));
+    assertThat(SignedText.verify("text", signature, ca, NOW)).isEqualTo("n1");
+    assertThatThrownBy(() -> SignedText.verify("other", signature, ca, NOW))
         .isInstanceOf(PkiException.class)
         .hasMessageContaining("does not match the signed text");
     assertThatThrownBy(
-            () -> SignedText.signer("text", signature, ca, NOW.plus(Duration.ofDays(800))))
+            () -> SignedText.verify("text", signature, ca, NOW.plus(Duration.ofDays(800))))
         .isInstanceOf(PkiException.class)
         .hasMessageContaining("is not trusted");
     String foreign = sign(pki("other"), "text");
-    assertThatThrownBy(() -> SignedText.signer("text", foreign, ca, NOW))
+    assertThatThrownBy(() -> SignedText.verify("text", foreign, ca, NOW))
         .isInstanceOf(PkiException.class)
         .hasMessageContaining("is not trusted");
     for (String nonsense : List.of("", "text", ".", "a.b", signature.replace('.', ','))) {
-      assertThatThrownBy(() -> SignedText.signer("text", nonsense, ca, NOW))
+      assertThatThrownBy(() -> SignedText.verify("text", nonsense, ca, NOW))
           .isInstanceOf(PkiException.class);
     }
   }
@@ -64,7 +64,8 @@ class SignedTextTest {
     PkiCliRunner cli = new PkiCliRunner(tempDir.resolve("pki"));
     cli.run("revoke", certificate.toString());
     assertThatThrownBy(() ->
-            SignedText.signer("text", signature, pki.authority(CertificateSet.NODE), Instant.now()))
+            SignedText.verify(
+                "text", signature, pki.caCertificate(CertificateSet.NODE), Instant.now()))
         .isInstanceOf(PkiException.class)
         .hasMessageContaining("revoked");
   }

@@ -52,8 +52,8 @@ class TextFileEncodingTest {
             List.of(),
             List.of("localhost"));
     PkiDirectory pki = PkiDirectory.create(tempDir.resolve("pki"), plan, InstantSource.system());
-    Holding own =
-        Holding.present(
+    CertificateKeyPair own =
+        CertificateKeyPair.read(
             pki.certificate(CertificateSet.API_SERVER, "admin"),
             pki.key(CertificateSet.API_SERVER, "admin"));
     byte[] file = Pkcs12Codec.write(own, List.of(), ("\uFEFF" + PHRASE).toCharArray());

@@ -244,8 +244,16 @@ public final class HttpExchange {
   }
 
   /** Aborts an unfinished response, so that the client does not treat it as complete. */
-  public void breakOff() {
+  public void abort() {
     transport.abort();
+  }
+
+  /**
+   * @deprecated use {@link #abort}
+   */
+  @Deprecated
+  public void breakOff() {
+    abort();
   }
 
   public boolean responseBegun() {

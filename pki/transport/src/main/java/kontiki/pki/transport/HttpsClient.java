@@ -34,17 +34,20 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
 
   private final TlsIdentity identity;
   private final boolean http2;
-  private final @Nullable ServerProof server;
+  private final @Nullable ServerVerification server;
   private final @Nullable Tunnel tunnel;
   private @Nullable HttpClient current;
   private @Nullable SSLContext context;
 
-  private HttpsClient(TlsIdentity identity, boolean http2, @Nullable ServerProof server) {
+  private HttpsClient(TlsIdentity identity, boolean http2, @Nullable ServerVerification server) {
     this(identity, http2, server, null);
   }
 
   private HttpsClient(
-      TlsIdentity identity, boolean http2, @Nullable ServerProof server, @Nullable Tunnel tunnel) {
+      TlsIdentity identity,
+      boolean http2,
+      @Nullable ServerVerification server,
+      @Nullable Tunnel tunnel) {
     this.tunnel = tunnel;
     this.identity = identity;
     this.http2 = http2;
@@ -61,9 +64,18 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
     return new HttpsClient(identity, false, null);
   }
 
-  /** Creates a client for one external server, verified by the proof, not the identity's CAs. */
-  public static HttpsClient createTowards(TlsIdentity identity, ServerProof server) {
+  /** Creates a client for one external server, verified as specified, not by the identity's CAs. */
+  public static HttpsClient createForServer(TlsIdentity identity, ServerVerification server) {
     return new HttpsClient(identity, true, server);
+  }
+
+  /**
+   * @deprecated use {@link #createForServer}
+   */
+  @Deprecated
+  public static HttpsClient createTowards(TlsIdentity identity, ServerProof server) {
+    return createForServer(
+        identity, new ServerVerification(server.name(), server.authorities(), server.waived()));
   }
 
   /**

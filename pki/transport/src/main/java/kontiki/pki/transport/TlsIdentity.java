@@ -24,7 +24,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import kontiki.base.tls.InsecureTrustManager;
-import kontiki.pki.ca.Holding;
+import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
@@ -141,8 +141,16 @@ public final class TlsIdentity {
    *
    * @param chain and {@code key}: both or neither
    */
-  public static TlsIdentity believing(@Nullable Path chain, @Nullable Path key) {
+  public static TlsIdentity withoutVerification(@Nullable Path chain, @Nullable Path key) {
     return new TlsIdentity(new Source.FromFiles(chain, key, null, Admission.EVERYBODY));
+  }
+
+  /**
+   * @deprecated use {@link #withoutVerification}
+   */
+  @Deprecated
+  public static TlsIdentity believing(@Nullable Path chain, @Nullable Path key) {
+    return withoutVerification(chain, key);
   }
 
   /** Loads an identity that has only trusted CAs and no certificate, as for a token client. */
@@ -221,10 +229,10 @@ public final class TlsIdentity {
   }
 
   /** Presents this identity, but verifies the server by the proof, not the identity's CAs. */
-  SSLContext sslContextFor(ServerProof server) {
+  SSLContext sslContextFor(ServerVerification server) {
     TlsMaterial material = material();
     String name = server.name();
-    String caPem = server.authorities();
+    String caPem = server.caPem();
     List<X509Certificate> anchors =
         caPem == null ? List.of() : Pem.certificates(caPem, "the server's CA bundle");
     X509ExtendedTrustManager trust =
@@ -234,7 +242,7 @@ public final class TlsIdentity {
       created.init(
           new KeyManager[] {new IdentityKeyManager(() -> material)},
           new TrustManager[] {
-            server.waived()
+            server.skipVerify()
                 ? new InsecureTrustManager()
                 : name == null ? trust : new ServerNameTrustManager(trust, name)
           },
@@ -326,7 +334,7 @@ public final class TlsIdentity {
         }
         for (Path bundle : files.bundles()) {
           seen.add(FileStamp.of(bundle));
-          Path revocations = Revocations.beside(bundle);
+          Path revocations = Revocations.crlFile(bundle);
           if (Files.exists(revocations)) {
             seen.add(FileStamp.of(revocations));
           }
@@ -348,10 +356,10 @@ public final class TlsIdentity {
     switch (source) {
       case Source.FromFiles files -> {
         if (files.chain != null && files.key != null) {
-          Holding certAndKey =
+          CertificateKeyPair certAndKey =
               generation == 1
-                  ? Holding.settled(files.chain, files.key)
-                  : Holding.present(files.chain, files.key);
+                  ? CertificateKeyPair.readMatching(files.chain, files.key)
+                  : CertificateKeyPair.read(files.chain, files.key);
           chain = certAndKey.chain();
           key = certAndKey.key();
         }

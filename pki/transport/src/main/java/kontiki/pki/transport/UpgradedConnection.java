@@ -126,8 +126,16 @@ public final class UpgradedConnection implements Closeable {
     return status;
   }
 
-  public boolean isAgreed() {
+  public boolean isUpgraded() {
     return status == SWITCHING_PROTOCOLS;
+  }
+
+  /**
+   * @deprecated use {@link #isUpgraded}
+   */
+  @Deprecated
+  public boolean isAgreed() {
+    return isUpgraded();
   }
 
   public Headers headers() {
@@ -143,7 +151,7 @@ public final class UpgradedConnection implements Closeable {
   }
 
   /** Reads the whole body of a response other than 101. */
-  public byte[] refusal() throws IOException {
+  public byte[] readBody() throws IOException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     EmbeddedChannel decoder = new EmbeddedChannel(new HttpResponseDecoder());
     try {
@@ -165,6 +173,14 @@ public final class UpgradedConnection implements Closeable {
     } finally {
       decoder.finishAndReleaseAll();
     }
+  }
+
+  /**
+   * @deprecated use {@link #readBody}
+   */
+  @Deprecated
+  public byte[] refusal() throws IOException {
+    return readBody();
   }
 
   /** Appends the decoded content to the body, and returns whether the body is complete. */

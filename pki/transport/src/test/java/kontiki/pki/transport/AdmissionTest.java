@@ -95,7 +95,7 @@ class AdmissionTest {
         admission,
         pki.directory().certificate(SET, "apiserver"),
         pki.directory().key(SET, "apiserver"),
-        pki.directory().authority(SET));
+        pki.directory().caCertificate(SET));
   }
 
   private static TlsServer server(TlsIdentity identity) throws IOException {

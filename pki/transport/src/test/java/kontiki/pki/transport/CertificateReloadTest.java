@@ -68,7 +68,7 @@ class CertificateReloadTest {
   private void install(TestPki pki) throws IOException {
     replace(pki.directory().key(CertificateSet.API_SERVER, "apiserver"), key);
     replace(pki.directory().certificate(CertificateSet.API_SERVER, "apiserver"), chain);
-    replace(pki.directory().authority(CertificateSet.API_SERVER), trust);
+    replace(pki.directory().caCertificate(CertificateSet.API_SERVER), trust);
   }
 
   private static void replace(Path source, Path target) throws IOException {
@@ -165,7 +165,7 @@ class CertificateReloadTest {
       assertThatThrownBy(() -> client.send(toSecond)).isInstanceOf(IOException.class);
       replace(newPki.directory().certificate(CertificateSet.API_SERVER, "admin"), clientChain);
       replace(newPki.directory().key(CertificateSet.API_SERVER, "admin"), clientKey);
-      replace(newPki.directory().authority(CertificateSet.API_SERVER), trust);
+      replace(newPki.directory().caCertificate(CertificateSet.API_SERVER), trust);
       assertThat(own.reload()).isTrue();
       assertThat(client.send(toSecond).statusCode()).isEqualTo(200);
       assertThatThrownBy(() -> client.send(toFirst)).isInstanceOf(IOException.class);
@@ -179,7 +179,9 @@ class CertificateReloadTest {
     CertificateSet set = CertificateSet.API_SERVER;
     TlsIdentity own =
         TlsIdentity.load(
-            pki.certificate(set, "controllers"), pki.key(set, "controllers"), pki.authority(set));
+            pki.certificate(set, "controllers"),
+            pki.key(set, "controllers"),
+            pki.caCertificate(set));
     Renewal renewal = new Renewal(pki, InstantSource.system());
     try (TlsServer server = server(oldPki.server());
         HttpsClient client = HttpsClient.create(own);
@@ -259,7 +261,7 @@ class CertificateReloadTest {
         TlsIdentity.ofPem(
             Files.readString(expired.directory().certificate(CertificateSet.API_SERVER, "admin")),
             Files.readString(expired.directory().key(CertificateSet.API_SERVER, "admin")),
-            Files.readString(renewed.directory().authority(CertificateSet.API_SERVER)));
+            Files.readString(renewed.directory().caCertificate(CertificateSet.API_SERVER)));
     try (TlsServer server = server(renewed.server())) {
       assertThat(canConnect(server, renewed.admin())).isTrue();
       assertThat(canConnect(server, oldAdmin)).isFalse();
@@ -279,9 +281,10 @@ class CertificateReloadTest {
         TlsIdentity.ofPem(
             Files.readString(aged.directory().certificate(set, "apiserver")),
             Files.readString(aged.directory().key(set, "apiserver")),
-            Files.readString(aged.directory().authority(set)));
+            Files.readString(aged.directory().caCertificate(set)));
     TestPki renewed = TestPki.create(root);
-    TlsIdentity oldAdmin = TlsIdentity.load(oldLeaf, oldKey, renewed.directory().authority(set));
+    TlsIdentity oldAdmin =
+        TlsIdentity.load(oldLeaf, oldKey, renewed.directory().caCertificate(set));
     String date = oldAdmin.certificateChain().getFirst().getNotAfter().toInstant().toString();
     try (TlsServer server = server(oldServer);
         HttpsClient client = HttpsClient.create(renewed.admin())) {

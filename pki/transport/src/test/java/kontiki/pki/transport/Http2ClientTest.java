@@ -71,7 +71,7 @@ class Http2ClientTest {
       }
       case "/broken" -> {
         exchange.stream(200, Headers.empty());
-        exchange.breakOff();
+        exchange.abort();
       }
       case "/user" ->
           exchange.respond(
@@ -204,7 +204,7 @@ class Http2ClientTest {
   void usesARenewedCertificateAndKeepsOpenStreams() throws Exception {
     Path chain = Files.copy(pki.directory().certificate(SET, "admin"), directory.resolve("c.crt"));
     Path key = Files.copy(pki.directory().key(SET, "admin"), directory.resolve("c.key"));
-    TlsIdentity identity = TlsIdentity.load(chain, key, pki.directory().authority(SET));
+    TlsIdentity identity = TlsIdentity.load(chain, key, pki.directory().caCertificate(SET));
     try (TlsServer server = serve();
         Http2Client client = connect(identity, server)) {
       InputStream watch = open(client, "/watch");

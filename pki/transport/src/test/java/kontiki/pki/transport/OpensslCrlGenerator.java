@@ -38,8 +38,8 @@ final class OpensslCrlGenerator {
   private void openssl(String... arguments) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("openssl", "ca"));
     command.addAll(List.of("-config", configuration.toString()));
-    command.addAll(List.of("-cert", pki.authority(set).toString()));
-    command.addAll(List.of("-keyfile", pki.authorityKey(set).toString()));
+    command.addAll(List.of("-cert", pki.caCertificate(set).toString()));
+    command.addAll(List.of("-keyfile", pki.caKey(set).toString()));
     command.addAll(List.of(arguments));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();

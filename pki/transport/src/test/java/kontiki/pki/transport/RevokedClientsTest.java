@@ -38,11 +38,13 @@ class RevokedClientsTest {
   @BeforeEach
   void start() throws IOException {
     pki = TestPki.create(tempDir.resolve("pki"));
-    crlFile = Revocations.beside(pki.directory().authority(SET));
+    crlFile = Revocations.crlFile(pki.directory().caCertificate(SET));
     run("issue", "apiserver", "eve", "--out", tempDir.toString());
     eve =
         TlsIdentity.load(
-            tempDir.resolve("eve.crt"), tempDir.resolve("eve.key"), pki.directory().authority(SET));
+            tempDir.resolve("eve.crt"),
+            tempDir.resolve("eve.key"),
+            pki.directory().caCertificate(SET));
     server =
         TlsServer.builder()
             .listen(new InetSocketAddress("127.0.0.1", 0))
@@ -105,7 +107,8 @@ class RevokedClientsTest {
                     "--dir",
                     untrusted.directory().root().toString()))
         .isZero();
-    String foreign = Files.readString(Revocations.beside(untrusted.directory().authority(SET)));
+    String foreign =
+        Files.readString(Revocations.crlFile(untrusted.directory().caCertificate(SET)));
     TlsIdentity own = pki.server();
     for (String bad : new String[] {"", "nonsense", foreign}) {
       Files.writeString(crlFile, bad);

@@ -33,7 +33,7 @@ record TestPki(PkiDirectory directory) {
 
   /** Trusts the server, but has no client certificate. */
   TlsIdentity anonymous() {
-    return TlsIdentity.trusting(directory.authority(CertificateSet.API_SERVER));
+    return TlsIdentity.trusting(directory.caCertificate(CertificateSet.API_SERVER));
   }
 
   /** Trusts the server, but has a client certificate from another CA. */
@@ -41,11 +41,11 @@ record TestPki(PkiDirectory directory) {
     return TlsIdentity.load(
         directory.certificate(CertificateSet.STORE_CLIENT, "kv"),
         directory.key(CertificateSet.STORE_CLIENT, "kv"),
-        directory.authority(CertificateSet.API_SERVER));
+        directory.caCertificate(CertificateSet.API_SERVER));
   }
 
   TlsIdentity identity(CertificateSet set, String name) {
     return TlsIdentity.load(
-        directory.certificate(set, name), directory.key(set, name), directory.authority(set));
+        directory.certificate(set, name), directory.key(set, name), directory.caCertificate(set));
   }
 }

@@ -84,7 +84,7 @@ class TlsServerToolsTest {
                 "--max-time",
                 "20",
                 "--cacert",
-                pki.directory().authority(CertificateSet.API_SERVER).toString(),
+                pki.directory().caCertificate(CertificateSet.API_SERVER).toString(),
                 "--cert",
                 pki.directory().certificate(CertificateSet.API_SERVER, "admin").toString(),
                 "--key",
@@ -154,7 +154,7 @@ class TlsServerToolsTest {
             "curl",
             "-sS",
             "--cacert",
-            pki.directory().authority(CertificateSet.API_SERVER).toString(),
+            pki.directory().caCertificate(CertificateSet.API_SERVER).toString(),
             "--cert",
             client.certificate(set, name).toString(),
             "--key",
@@ -182,7 +182,7 @@ class TlsServerToolsTest {
       "localhost",
       "-verify_return_error",
       "-CAfile",
-      pki.directory().authority(CertificateSet.API_SERVER).toString(),
+      pki.directory().caCertificate(CertificateSet.API_SERVER).toString(),
       "-alpn",
       "h2"
     };
@@ -203,7 +203,7 @@ class TlsServerToolsTest {
         TlsIdentity.load(
             pki.directory().certificate(CertificateSet.STORE_CLIENT, "kv"),
             pki.directory().key(CertificateSet.STORE_CLIENT, "kv"),
-            pki.directory().authority(CertificateSet.API_SERVER));
+            pki.directory().caCertificate(CertificateSet.API_SERVER));
     try (Socket socket =
         untrusted.sslContext().getSocketFactory().createSocket("127.0.0.1", port())) {
       socket.setSoTimeout(20_000);

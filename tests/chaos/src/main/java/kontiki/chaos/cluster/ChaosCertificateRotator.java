@@ -68,13 +68,12 @@ public final class ChaosCertificateRotator {
       PkiDirectory generated = PkiDirectory.create(stage, plan, InstantSource.system());
       for (var set : SETS) {
         Path used = directory.resolve(set.directory());
-        String caCertificate = Files.readString(generated.authority(set));
+        String caCertificate = Files.readString(generated.caCertificate(set));
         newestCas.put(set, caCertificate);
         writeAtomically(
             used.resolve(CA_CERTIFICATE),
             caCertificate + Files.readString(used.resolve(CA_CERTIFICATE)));
-        Files.move(
-            generated.authorityKey(set), used.resolve(CA_KEY), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(generated.caKey(set), used.resolve(CA_KEY), StandardCopyOption.ATOMIC_MOVE);
       }
     } finally {
       DurableFiles.deleteTree(stage);

@@ -145,7 +145,7 @@ final class RecordingApiClient {
       if (status == NOT_FOUND && method.equals("GET")) {
         return new OperationOutcome.Read(0, KeyObservation.ABSENT);
       }
-      String error = status + " " + ApiClient.refusal(status, bytes).getMessage();
+      String error = status + " " + ApiClient.exceptionFor(status, bytes).getMessage();
       return status < FIRST_SERVER_ERROR
           ? new OperationOutcome.Failed(error)
           : new OperationOutcome.Unknown(error);

@@ -158,7 +158,7 @@ class StyleTest {
    */
   @Test
   void onlyTheStoreAllowsPlaintextOrUnverifiedPeers() {
-    Set<String> without = Set.of("listenPlain", "believing");
+    Set<String> without = Set.of("listenPlain", "withoutVerification", "believing");
     assertThat(
             accesses(
                 target ->
@@ -173,6 +173,8 @@ class StyleTest {
                         && !one.equals("kontiki.orchestrator.dashboard.Dashboard")
                         // Enabled by --kubeadm-kubelet-insecure-tls.
                         && !one.equals("kontiki.orchestrator.apiserver.outbound.KubeadmKubelets")
+                        // Its deprecated method forwards to the new name.
+                        && !one.equals("kontiki.pki.transport.TlsIdentity")
                         // Enabled by --insecure-skip-tls-verify.
                         && !one.equals("kontiki.kvstore.cli.KvConnectionConfig")
                         // Enabled by --discovery-insecure-skip-tls-verify.

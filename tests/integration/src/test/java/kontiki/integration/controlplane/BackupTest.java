@@ -128,8 +128,8 @@ class BackupTest {
         ClusterPlan.of(List.of(both), List.of(), List.of()),
         Set.of(CertificateSet.STORE_PEER),
         InstantSource.system());
-    Files.move(pki.authorityKey(CertificateSet.STORE_PEER), directory.resolve("kept"));
-    pki(pki, "import", "store-peer", "--authority=" + pki.authority(CertificateSet.STORE_PEER));
+    Files.move(pki.caKey(CertificateSet.STORE_PEER), directory.resolve("kept"));
+    pki(pki, "import", "store-peer", "--authority=" + pki.caCertificate(CertificateSet.STORE_PEER));
   }
 
   @Test
@@ -168,11 +168,11 @@ class BackupTest {
     ClusterBackup.unpack(content, after, BackupTest::restore);
     PkiDirectory again = certificates(after);
     for (CertificateSet set : CertificateSet.values()) {
-      assertThat(again.authority(set)).hasSameTextualContentAs(pki.authority(set));
+      assertThat(again.caCertificate(set)).hasSameTextualContentAs(pki.caCertificate(set));
     }
-    assertThat(Revocations.beside(again.authority(CertificateSet.API_SERVER)))
-        .hasSameTextualContentAs(Revocations.beside(pki.authority(CertificateSet.API_SERVER)));
-    assertThat(again.authorityKey(CertificateSet.STORE_PEER)).doesNotExist();
+    assertThat(Revocations.crlFile(again.caCertificate(CertificateSet.API_SERVER)))
+        .hasSameTextualContentAs(Revocations.crlFile(pki.caCertificate(CertificateSet.API_SERVER)));
+    assertThat(again.caKey(CertificateSet.STORE_PEER)).doesNotExist();
     pki(again, "revoke", "apiserver/alice");
     pki(again, "verify");
     try (ComponentProcess member = EtcdMembershipChangeTest.start(after, again)) {

@@ -28,7 +28,7 @@ import kontiki.node.host.trust.CaSyncLoop;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Resource;
 import kontiki.pki.ca.AuthorityFiles;
-import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CertificateExpiries;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
@@ -105,7 +105,7 @@ class CaSyncTest {
     }
 
     List<X509CRL> revoked() throws IOException {
-      Path lists = Revocations.beside(pki.authority(SET));
+      Path lists = Revocations.crlFile(pki.caCertificate(SET));
       return Revocations.parse(Files.readAllBytes(lists), lists.toString());
     }
   }
@@ -148,7 +148,7 @@ class CaSyncTest {
 
   @Test
   void newCaReachesOtherControlPlane(TestControlPlane cluster) throws Exception {
-    String old = Files.readString(first.pki.authority(SET));
+    String old = Files.readString(first.pki.caCertificate(SET));
     try (ApiClient api = cluster.admin()) {
       Resource<Secret> secrets = api.resource(Secret.class).inNamespace("kube-system");
       Map<String, String> earlier = secrets.get("kontiki-authorities").getData();
@@ -162,8 +162,8 @@ class CaSyncTest {
         assertThat(annotation(api, "second"))
             .contains(SET.directory() + "=")
             .isEqualTo(annotation(api, "first"));
-        assertThat(annotation(api, "second", CertificateEnds.ANNOTATION))
-            .isEqualTo(CertificateEnds.of(second.pki).text());
+        assertThat(annotation(api, "second", CertificateExpiries.ANNOTATION))
+            .isEqualTo(CertificateExpiries.of(second.pki).text());
         second.run("verify");
       }
       // Simulates a datastore that was restored from a backup.
@@ -173,7 +173,7 @@ class CaSyncTest {
       first.sync(api);
       assertThat(first.digest()).isEqualTo(second.digest()).isEqualTo(present);
     }
-    assertThat(Files.readString(second.pki.authority(SET))).doesNotContain(old);
+    assertThat(Files.readString(second.pki.caCertificate(SET))).doesNotContain(old);
     assertThat(second.pki.root().resolve("node/next/ca.key")).doesNotExist();
   }
 

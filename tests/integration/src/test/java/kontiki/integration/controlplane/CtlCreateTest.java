@@ -84,11 +84,10 @@ class CtlCreateTest {
         "create secret docker-registry s --docker-username u --docker-password p\"ß"
             + " --docker-email a@example.com");
     both.assertSameObject("create secret docker-registry s --from-file .dockerconfigjson=" + text);
-    String tls = "create secret tls s --cert " + cluster.pki().authority(CertificateSet.NODE);
-    both.assertSameObject(tls + " --key " + cluster.pki().authorityKey(CertificateSet.NODE));
+    String tls = "create secret tls s --cert " + cluster.pki().caCertificate(CertificateSet.NODE);
+    both.assertSameObject(tls + " --key " + cluster.pki().caKey(CertificateSet.NODE));
     both.assertBothFail(
-        tls + " --key " + cluster.pki().authorityKey(CertificateSet.API_SERVER_NODE),
-        "does not match");
+        tls + " --key " + cluster.pki().caKey(CertificateSet.API_SERVER_NODE), "does not match");
     both.assertBothFail("create cm c --from-literal a/b=c", "not a valid key name");
     assertThat(both.ctl("create secret generic s --from-literal hunter2").fails().output())
         .contains("KEY=VALUE")

@@ -179,7 +179,7 @@ class CtlSafetyTest {
             """
                 .formatted(
                     server.url(),
-                    server.pki().authority(CertificateSet.API_SERVER),
+                    server.pki().caCertificate(CertificateSet.API_SERVER),
                     token.replace("TOKEN", SECRET)));
     Logger logger = (Logger) LoggerFactory.getLogger("kontiki");
     Level before = logger.getLevel();

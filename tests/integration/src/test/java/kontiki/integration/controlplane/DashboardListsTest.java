@@ -186,7 +186,8 @@ class DashboardListsTest {
         clusters: [{name: c, cluster: {server: "%s", certificate-authority: "%s"}}]
         users: [{name: u, user: {token: "%s"}}]
         """
-            .formatted(namespace, admin.server(), pki.authority(CertificateSet.API_SERVER), token),
+            .formatted(
+                namespace, admin.server(), pki.caCertificate(CertificateSet.API_SERVER), token),
         pki.root());
   }
 

@@ -44,7 +44,8 @@ class DashboardOutageTest {
     ManagedChannel channel =
         GrpcChannels.open(
             List.of(URI.create(url)),
-            TlsIdentity.load(pki.certificate(set, "kv"), pki.key(set, "kv"), pki.authority(set)));
+            TlsIdentity.load(
+                pki.certificate(set, "kv"), pki.key(set, "kv"), pki.caCertificate(set)));
     try {
       var member = MaintenanceGrpc.newBlockingStub(channel);
       long id = member.status(StatusRequest.getDefaultInstance()).getHeader().getMemberId();
@@ -97,7 +98,7 @@ class DashboardOutageTest {
             "c",
             "admin",
             "https://127.0.0.1:" + port,
-            Files.readString(pki.authority(CertificateSet.API_SERVER)),
+            Files.readString(pki.caCertificate(CertificateSet.API_SERVER)),
             Files.readString(pki.certificate(CertificateSet.API_SERVER, "admin")),
             Files.readString(pki.key(CertificateSet.API_SERVER, "admin")));
     Deque<ComponentProcess> running = new ArrayDeque<>();

@@ -71,8 +71,8 @@ class EnvtestTest {
             "--kubeconfig=" + kubeconfig,
             "--allocate-node-cidrs=true",
             "--controllers=*,bootstrapsigner,-serviceaccount",
-            "--cluster-signing-cert-file=" + pki.authority(CertificateSet.API_SERVER),
-            "--cluster-signing-key-file=" + pki.authorityKey(CertificateSet.API_SERVER),
+            "--cluster-signing-cert-file=" + pki.caCertificate(CertificateSet.API_SERVER),
+            "--cluster-signing-key-file=" + pki.caKey(CertificateSet.API_SERVER),
             "--kube-api-qps=5000");
     var _ = controllers.line(line -> line.contains("--kube-api-qps has no effect"));
     try (ApiClient client = ApiClient.connect(KubeConfig.load(kubeconfig))) {
@@ -95,7 +95,7 @@ class EnvtestTest {
         "--authorization-mode=RBAC",
         "--bind-address=127.0.0.1",
         "--cert-dir=" + directory.resolve("certs"),
-        "--client-ca-file=" + pki.authority(CertificateSet.API_SERVER),
+        "--client-ca-file=" + pki.caCertificate(CertificateSet.API_SERVER),
         "--disable-admission-plugins=ServiceAccount",
         "--etcd-servers=http://127.0.0.1:" + etcd,
         "--secure-port=0",

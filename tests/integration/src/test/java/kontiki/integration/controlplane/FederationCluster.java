@@ -65,7 +65,7 @@ final class FederationCluster implements AutoCloseable {
             name,
             "admin",
             "https://127.0.0.1:" + port,
-            Files.readString(pki.authority(CertificateSet.API_SERVER)),
+            Files.readString(pki.caCertificate(CertificateSet.API_SERVER)),
             Files.readString(pki.certificate(CertificateSet.API_SERVER, "admin")),
             Files.readString(pki.key(CertificateSet.API_SERVER, "admin")));
     config.write(directory.resolve("kubeconfig"));
@@ -114,11 +114,11 @@ final class FederationCluster implements AutoCloseable {
             kubeconfigFlag,
             "--leader-elect=false",
             "--node-monitor-grace-period=1h",
-            "--root-ca-file=" + pki.authority(CertificateSet.API_SERVER),
+            "--root-ca-file=" + pki.caCertificate(CertificateSet.API_SERVER),
             "--cluster-signing-kube-apiserver-client-cert-file="
-                + pki.authority(CertificateSet.API_SERVER),
+                + pki.caCertificate(CertificateSet.API_SERVER),
             "--cluster-signing-kube-apiserver-client-key-file="
-                + pki.authorityKey(CertificateSet.API_SERVER));
+                + pki.caKey(CertificateSet.API_SERVER));
     List<String> scheduler = List.of("scheduler", kubeconfigFlag, "--leader-elect=false");
     if (kubernetes.isPresent()) {
       controlPlane.add(ComponentProcess.start(directory, "info", store));

@@ -133,7 +133,7 @@ class GatewayApiTest {
             "house",
             "gateway",
             "https://127.0.0.1:" + cluster.apiServer().port("ready addresses="),
-            Files.readString(pki.authority(CertificateSet.API_SERVER)),
+            Files.readString(pki.caCertificate(CertificateSet.API_SERVER)),
             Files.readString(pki.certificate(CertificateSet.API_SERVER, "gateway")),
             Files.readString(pki.key(CertificateSet.API_SERVER, "gateway")))
         .write(kubeconfig);

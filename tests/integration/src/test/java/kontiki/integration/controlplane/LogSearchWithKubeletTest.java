@@ -90,7 +90,7 @@ class LogSearchWithKubeletTest {
     FakeRuntime runtime = new FakeRuntime(InstantSource.system());
     runtime.addImage(IMAGE);
     CertificateSet set = CertificateSet.API_SERVER_NODE;
-    Path ca = pki.authority(set);
+    Path ca = pki.caCertificate(set);
     return Kubelet.start(
         new KubeletConfig(
             "kn1",

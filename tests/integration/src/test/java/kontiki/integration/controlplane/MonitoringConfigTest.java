@@ -67,7 +67,7 @@ class MonitoringConfigTest {
     createCredentials(plane);
     String token = Files.readString(directory.resolve("token"));
     PkiDirectory pki = plane.pki();
-    Path ca = pki.authority(CertificateSet.NODE);
+    Path ca = pki.caCertificate(CertificateSet.NODE);
     Path certificate = pki.certificate(CertificateSet.NODE, PkiDirectory.HEALTH);
     Path key = pki.key(CertificateSet.NODE, PkiDirectory.HEALTH);
     Flags flags =

@@ -147,7 +147,7 @@ class NodeJoinTest {
   private static String signer(PkiDirectory own, TestControlPlane cluster) throws IOException {
     CertificateSet set = CertificateSet.NODE;
     String signature = SignedText.sign("text", own.certificate(set, "n1"), own.key(set, "n1"));
-    return SignedText.signer("text", signature, cluster.pki().authority(set), Instant.now());
+    return SignedText.verify("text", signature, cluster.pki().caCertificate(set), Instant.now());
   }
 
   /** Upload the certificates as {@code init phase upload-certs} does. */
@@ -242,9 +242,9 @@ class NodeJoinTest {
     }
     new CaSyncLoop(spec, own, keeper, clock).syncOnce(node);
     for (CertificateSet set : sets) {
-      assertThat(Revocations.beside(own.authority(set)))
-          .hasSameTextualContentAs(Revocations.beside(cluster.pki().authority(set)));
-      assertThat(own.authorityKey(set)).doesNotExist();
+      assertThat(Revocations.crlFile(own.caCertificate(set)))
+          .hasSameTextualContentAs(Revocations.crlFile(cluster.pki().caCertificate(set)));
+      assertThat(own.caKey(set)).doesNotExist();
     }
   }
 

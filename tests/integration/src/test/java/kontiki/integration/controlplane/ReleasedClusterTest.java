@@ -100,8 +100,8 @@ class ReleasedClusterTest {
     ClusterBackup.unpack(content, spec, ReleasedClusterTest::restoreSnapshot);
     PkiDirectory restored = PkiDirectory.open(spec.layout().pki());
     for (CertificateSet set : CertificateSet.values()) {
-      var ca = Pem.certificates(Files.readString(restored.authority(set)), "CA").getFirst();
-      var key = Pem.privateKey(Files.readString(restored.authorityKey(set)), "CA key");
+      var ca = Pem.certificates(Files.readString(restored.caCertificate(set)), "CA").getFirst();
+      var key = Pem.privateKey(Files.readString(restored.caKey(set)), "CA key");
       assertThat(Pem.matches(ca, key)).as("the key of the %s CA", set).isTrue();
     }
     serve(spec, ReleasedClusterTest::assertObjectsOfDe3bd7f8);

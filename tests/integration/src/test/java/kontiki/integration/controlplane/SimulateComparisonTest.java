@@ -83,7 +83,9 @@ class SimulateComparisonTest {
               users: [{name: u, user: {token: %s}}]
               """
                   .formatted(
-                      admin.server(), cluster.pki().authority(CertificateSet.API_SERVER), token));
+                      admin.server(),
+                      cluster.pki().caCertificate(CertificateSet.API_SERVER),
+                      token));
       assertThat(simulate(1, kubeconfig)).contains("error: cannot watch the pods", "forbidden");
     }
   }

@@ -35,9 +35,9 @@ final class SingleMemberFlags {
         "--initial-cluster=" + NAME + "=" + peerUrl,
         "--cert-file=" + pki.certificate(CertificateSet.STORE_CLIENT, NAME),
         "--key-file=" + pki.key(CertificateSet.STORE_CLIENT, NAME),
-        "--trusted-ca-file=" + pki.authority(CertificateSet.STORE_CLIENT),
+        "--trusted-ca-file=" + pki.caCertificate(CertificateSet.STORE_CLIENT),
         "--peer-cert-file=" + pki.certificate(CertificateSet.STORE_PEER, NAME),
         "--peer-key-file=" + pki.key(CertificateSet.STORE_PEER, NAME),
-        "--peer-trusted-ca-file=" + pki.authority(CertificateSet.STORE_PEER));
+        "--peer-trusted-ca-file=" + pki.caCertificate(CertificateSet.STORE_PEER));
   }
 }

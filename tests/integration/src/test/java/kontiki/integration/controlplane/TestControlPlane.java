@@ -52,13 +52,14 @@ final class TestControlPlane implements AutoCloseable {
               List.of(
                   "controllers",
                   "--kubeconfig=" + kubeconfig,
-                  "--root-ca-file=" + pki.authority(CertificateSet.API_SERVER),
-                  signing("kubelet-client-cert", pki.authority(CertificateSet.API_SERVER_NODE)),
-                  signing("kubelet-client-key", pki.authorityKey(CertificateSet.API_SERVER_NODE)),
-                  signing("kubelet-serving-cert", pki.authority(CertificateSet.API_SERVER_NODE)),
-                  signing("kubelet-serving-key", pki.authorityKey(CertificateSet.API_SERVER_NODE)),
-                  signing("node-to-node-cert", pki.authority(CertificateSet.NODE)),
-                  signing("node-to-node-key", pki.authorityKey(CertificateSet.NODE)),
+                  "--root-ca-file=" + pki.caCertificate(CertificateSet.API_SERVER),
+                  signing("kubelet-client-cert", pki.caCertificate(CertificateSet.API_SERVER_NODE)),
+                  signing("kubelet-client-key", pki.caKey(CertificateSet.API_SERVER_NODE)),
+                  signing(
+                      "kubelet-serving-cert", pki.caCertificate(CertificateSet.API_SERVER_NODE)),
+                  signing("kubelet-serving-key", pki.caKey(CertificateSet.API_SERVER_NODE)),
+                  signing("node-to-node-cert", pki.caCertificate(CertificateSet.NODE)),
+                  signing("node-to-node-key", pki.caKey(CertificateSet.NODE)),
                   // This control plane has no kubelet that reports node status.
                   "--node-monitor-grace-period=1h"));
       this.scheduler =
@@ -115,7 +116,7 @@ final class TestControlPlane implements AutoCloseable {
     return List.of(
         "apiserver",
         "--etcd-servers=" + store,
-        "--etcd-cafile=" + pki.authority(CertificateSet.STORE_CLIENT),
+        "--etcd-cafile=" + pki.caCertificate(CertificateSet.STORE_CLIENT),
         "--etcd-certfile=" + pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"),
         "--etcd-keyfile=" + pki.key(CertificateSet.STORE_CLIENT, "apiserver"),
         "--encryption-provider-config=" + SecretEncryptionKeys.path(pki.root()),
@@ -124,8 +125,8 @@ final class TestControlPlane implements AutoCloseable {
         "--enable-bootstrap-token-auth",
         "--tls-cert-file=" + pki.certificate(CertificateSet.API_SERVER, "apiserver"),
         "--tls-private-key-file=" + pki.key(CertificateSet.API_SERVER, "apiserver"),
-        "--client-ca-file=" + pki.authority(CertificateSet.API_SERVER),
-        "--node-client-ca-file=" + pki.authority(CertificateSet.API_SERVER_NODE),
+        "--client-ca-file=" + pki.caCertificate(CertificateSet.API_SERVER),
+        "--node-client-ca-file=" + pki.caCertificate(CertificateSet.API_SERVER_NODE),
         "--service-account-key-file=" + pki.serviceAccountPublicKey(),
         "--service-account-signing-key-file=" + pki.serviceAccountKey());
   }
@@ -136,7 +137,7 @@ final class TestControlPlane implements AutoCloseable {
             "house",
             name,
             "https://127.0.0.1:" + port,
-            Files.readString(pki.authority(CertificateSet.API_SERVER)),
+            Files.readString(pki.caCertificate(CertificateSet.API_SERVER)),
             Files.readString(pki.certificate(CertificateSet.API_SERVER, name)),
             Files.readString(pki.key(CertificateSet.API_SERVER, name)))
         .write(file);

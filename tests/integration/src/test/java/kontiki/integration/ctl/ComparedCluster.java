@@ -98,7 +98,7 @@ final class ComparedCluster implements AutoCloseable {
             """
                 .formatted(
                     server.url(),
-                    pki.authority(CertificateSet.API_SERVER),
+                    pki.caCertificate(CertificateSet.API_SERVER),
                     pki.certificate(CertificateSet.API_SERVER, "admin"),
                     pki.key(CertificateSet.API_SERVER, "admin")));
     reset();

@@ -23,7 +23,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import kontiki.base.tls.InsecureTrustManager;
-import kontiki.pki.ca.Holding;
+import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +103,7 @@ final class ClientTls {
     Path key = files.key();
     KeyManager[] keyManagers = {};
     if (cert != null && key != null) {
-      var keyPair = Holding.settled(cert, key);
+      var keyPair = CertificateKeyPair.readMatching(cert, key);
       keyManagers = new KeyManager[] {new SingleCertKeyManager(keyPair.chain(), keyPair.key())};
     }
     try {

@@ -44,7 +44,7 @@ class KvUnaryGrpcConnectionTest {
     static Server start(PkiDirectory pki, String... groups) throws IOException {
       var set = CertificateSet.STORE_CLIENT;
       var identity =
-          TlsIdentity.load(pki.certificate(set, "m1"), pki.key(set, "m1"), pki.authority(set));
+          TlsIdentity.load(pki.certificate(set, "m1"), pki.key(set, "m1"), pki.caCertificate(set));
       var socket =
           (SSLServerSocket)
               identity
@@ -88,7 +88,7 @@ class KvUnaryGrpcConnectionTest {
   private static SSLContext client(PkiDirectory mine, PkiDirectory trusted) throws IOException {
     return ClientTls.context(
         new ClientTlsConfig(
-            trusted.authority(CertificateSet.STORE_CLIENT),
+            trusted.caCertificate(CertificateSet.STORE_CLIENT),
             mine.certificate(CertificateSet.STORE_CLIENT, "kv"),
             mine.key(CertificateSet.STORE_CLIENT, "kv"),
             false));

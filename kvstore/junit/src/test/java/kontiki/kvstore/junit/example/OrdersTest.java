@@ -18,7 +18,7 @@ class OrdersTest {
         Client.builder()
             .endpoints(store.endpoint())
             .sslContext(tls ->
-                tls.trustManager(store.authority().toFile())
+                tls.trustManager(store.caCertificate().toFile())
                     .keyManager(store.certificate().toFile(), store.key().toFile()))
             .build()) {
       client.getKVClient().put(text("orders/1"), text("a raft")).get();

@@ -96,7 +96,7 @@ public final class AuthInterceptor implements ServerInterceptor {
 
   /** A certificate can have any common name, so an unknown user is treated as anonymous. */
   private static void requireUser(StoreView view, Identity identity) {
-    view.access(identity).somebody();
+    view.access(identity).authenticated();
     if (view.auth().enabled() && view.auth().user(identity.user()) == null) {
       throw new RefusedException(EtcdError.USER_EMPTY);
     }

@@ -142,7 +142,7 @@ public final class ForcedClusterRecovery {
     }
     List<Member> members;
     try (StoreView view = store.view()) {
-      members = view.isFounded() ? view.members() : identity.members();
+      members = view.isBootstrapped() ? view.members() : identity.members();
     }
     long id = identity.self().getID();
     Member self =

@@ -40,7 +40,7 @@ public final class MemberPublisher {
   /** Initializes the member table with the initial members, which are known from the flags. */
   private boolean initializeMemberTable() throws InterruptedException {
     try (StoreView view = node.store().view()) {
-      if (view.isFounded()) {
+      if (view.isBootstrapped()) {
         return true;
       }
     }

@@ -109,7 +109,7 @@ public final class MembershipReconciler {
   }
 
   private List<Member> members(StoreView view) {
-    return view.isFounded() ? view.members() : identity.members();
+    return view.isBootstrapped() ? view.members() : identity.members();
   }
 
   /** Returns another member's membership status, and records that the member is running. */
@@ -125,7 +125,7 @@ public final class MembershipReconciler {
       MemberListResponse.Builder cluster =
           MemberListResponse.newBuilder()
               .setHeader(node.store().ids().header(0, view.state().appliedTerm()));
-      if (view.isFounded()) {
+      if (view.isBootstrapped()) {
         cluster.addAllMembers(view.members());
         return new MembershipStatus(state(view, id), cluster.build()).encode();
       }
@@ -261,7 +261,7 @@ public final class MembershipReconciler {
 
   private MembershipPlan nextStep() {
     try (StoreView view = node.store().view()) {
-      if (!view.isFounded()) {
+      if (!view.isBootstrapped()) {
         return new MembershipPlan.NoChange();
       }
     }

@@ -50,13 +50,13 @@ class ListenersTest {
   static void start() throws IOException, InterruptedException {
     TestCluster plan = new TestCluster(directory, 1);
     PkiDirectory pki = plan.pki();
-    Path ca = pki.authority(CLIENTS);
+    Path ca = pki.caCertificate(CLIENTS);
     valid = TlsIdentity.load(pki.certificate(CLIENTS, "kv"), pki.key(CLIENTS, "kv"), ca);
     pki(pki, "issue", "store-client", "eve", "--out", directory.toString());
     revoked = TlsIdentity.load(directory.resolve("eve.crt"), directory.resolve("eve.key"), ca);
     pki(pki, "revoke", "store-client/eve");
     // The CRL is moved so that it is found only through --client-crl-file.
-    Path crl = Files.move(Revocations.beside(ca), directory.resolve("client.crl"));
+    Path crl = Files.move(Revocations.crlFile(ca), directory.resolve("client.crl"));
     Path data = Files.createDirectory(directory.resolve("m1"));
     Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxrwxrwx"));
 

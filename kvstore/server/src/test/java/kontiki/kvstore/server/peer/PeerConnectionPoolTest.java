@@ -56,7 +56,7 @@ class PeerConnectionPoolTest {
         TlsIdentity.load(
             pki.certificate(CertificateSet.STORE_PEER, "m1"),
             pki.key(CertificateSet.STORE_PEER, "m1"),
-            pki.authority(CertificateSet.STORE_PEER));
+            pki.caCertificate(CertificateSet.STORE_PEER));
     connections = new PeerConnectionPool(1, identity, LIMITS);
   }
 

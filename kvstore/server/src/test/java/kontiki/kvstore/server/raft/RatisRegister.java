@@ -100,7 +100,7 @@ public final class RatisRegister implements ReplicatedRegister {
         TlsIdentity.load(
             pki.certificate(CertificateSet.STORE_PEER, name),
             pki.key(CertificateSet.STORE_PEER, name),
-            pki.authority(CertificateSet.STORE_PEER));
+            pki.caCertificate(CertificateSet.STORE_PEER));
     PeerConnectionPool links =
         new PeerConnectionPool(
             Long.parseLong(name, 16),

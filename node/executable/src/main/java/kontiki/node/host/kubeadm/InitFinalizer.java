@@ -143,7 +143,7 @@ final class InitFinalizer {
     PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
     return new DiscoveredCluster(
         cluster.network().publicEndpoint(),
-        Files.readString(pki.authority(CertificateSet.API_SERVER)));
+        Files.readString(pki.caCertificate(CertificateSet.API_SERVER)));
   }
 
   private BootstrapToken createToken(ApiClient api) throws IOException {

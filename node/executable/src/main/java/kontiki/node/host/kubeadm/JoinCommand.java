@@ -336,7 +336,7 @@ public final class JoinCommand extends HostCommand {
     }
     UploadCertsCommand.check(spec, certificateKey);
     for (String hash : caCertHashes) {
-      if (!KeyPin.isOne(hash)) {
+      if (!KeyPin.isValid(hash)) {
         throw usageError(
             "'" + hash + "' is not a valid hash: expected sha256: and 64 hexadecimal digits");
       }

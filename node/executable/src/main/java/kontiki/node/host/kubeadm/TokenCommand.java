@@ -210,7 +210,7 @@ public final class TokenCommand extends GroupCommand {
       if (local.isPresent()
           && Files.readString(
                   PkiDirectory.open(local.get().layout().pki())
-                      .authority(CertificateSet.API_SERVER))
+                      .caCertificate(CertificateSet.API_SERVER))
               .equals(target.caPem())) {
         // The API server in cluster-info may be down, but the local one is up.
         return new DiscoveredCluster(local.get().network().publicEndpoint(), target.caPem());

@@ -85,7 +85,7 @@ final class EtcdAotTraining {
             "--initial-cluster=" + all,
             "--peer-cert-file=" + pki.certificate(CertificateSet.STORE_PEER, member),
             "--peer-key-file=" + pki.key(CertificateSet.STORE_PEER, member),
-            "--peer-trusted-ca-file=" + pki.authority(CertificateSet.STORE_PEER),
+            "--peer-trusted-ca-file=" + pki.caCertificate(CertificateSet.STORE_PEER),
             "--peer-client-cert-auth");
     String options = ComponentLauncher.etcdJvmOptions(directory);
     command

@@ -273,7 +273,8 @@ class MigrateCommandTest {
         yaml(
             "{apiVersion: v1, kind: ConfigMap, metadata: {namespace: kube-system, name:"
                 + " kube-root-ca.crt}}");
-    map.ensureObject("data").put("ca.crt", Files.readString(pki.authority(CertificateSet.NODE)));
+    map.ensureObject("data")
+        .put("ca.crt", Files.readString(pki.caCertificate(CertificateSet.NODE)));
     source.put("/registry/configmaps/kube-system/kube-root-ca.crt", KubernetesProtobuf.encode(map));
 
     assertThat(migrate(1)).contains("lacks this host's CA");

@@ -77,7 +77,7 @@ public final class GatewayServices {
         .endMetadata()
         .withNewSpec()
         .withType("LoadBalancer")
-        .withIpFamilies(IpFamily.of(node.address).word())
+        .withIpFamilies(IpFamily.of(node.address).apiName())
         .withExternalTrafficPolicy("Local")
         .withAllocateLoadBalancerNodePorts(false)
         .withPorts(
@@ -108,7 +108,7 @@ public final class GatewayServices {
                 MANAGER))
         .withOwnerReferences(owner(service))
         .endMetadata()
-        .withAddressType(IpFamily.of(node.address).word())
+        .withAddressType(IpFamily.of(node.address).apiName())
         .addNewEndpoint()
         .withAddresses(node.address)
         .withNodeName(node.name)

@@ -22,8 +22,8 @@ import kontiki.node.kubelet.logexport.ExportException.Reason;
 import kontiki.node.kubelet.logexport.LogExporter.Services;
 import kontiki.pki.transport.HttpRequester;
 import kontiki.pki.transport.HttpsClient;
-import kontiki.pki.transport.ServerProof;
-import kontiki.pki.transport.UnprovenClient;
+import kontiki.pki.transport.InsecureHttpClient;
+import kontiki.pki.transport.ServerVerification;
 
 /**
  * Sends requests to the configured receiver, and never follows a redirect. A node does not use the
@@ -60,13 +60,14 @@ final class ReceiverClient implements AutoCloseable {
             "([^.]+)\\.([^.]+)\\.svc(\\." + Pattern.quote(services.clusterDomain()) + ")?");
     String host = config.url().getHost();
     if (config.url().getScheme().equals("http")) {
-      UnprovenClient client = new UnprovenClient();
+      InsecureHttpClient client = new InsecureHttpClient();
       http = client;
       closeHttp = client::close;
     } else {
       HttpsClient client =
           serviceHost.matcher(host).matches()
-              ? HttpsClient.createTowards(config.identity(), new ServerProof(host, config.caPem()))
+              ? HttpsClient.createForServer(
+                  config.identity(), new ServerVerification(host, config.caPem()))
               : HttpsClient.create(config.identity());
       http = client;
       closeHttp = client::close;

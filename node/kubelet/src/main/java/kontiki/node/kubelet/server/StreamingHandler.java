@@ -230,11 +230,11 @@ public final class StreamingHandler implements AutoCloseable {
       throw new KubeletHttpException(
           500, "cannot reach the container runtime: " + unreachable.getMessage());
     }
-    if (backend.isAgreed()) {
+    if (backend.isUpgraded()) {
       return backend;
     }
     try (backend) {
-      String reason = new String(backend.refusal(), StandardCharsets.UTF_8).strip();
+      String reason = new String(backend.readBody(), StandardCharsets.UTF_8).strip();
       throw new KubeletHttpException(backend.status(), reason);
     }
   }

@@ -247,7 +247,10 @@ public final class VolumeManager {
     // As in Kubernetes, a change of the node's labels does not affect a running pod.
     if (volume.getSpec().getNodeAffinity() != null
         && !LocalVolumes.hasStarted(pod)
-        && objects.node(node).filter(own -> VolumeMatch.isReachedFrom(volume, own)).isEmpty()) {
+        && objects
+            .node(node)
+            .filter(own -> VolumeMatch.matchesNodeAffinity(volume, own))
+            .isEmpty()) {
       throw new VolumeException(
           name,
           "the node affinity of PersistentVolume %s does not match node %s: run the pod on a node that matches"

@@ -84,8 +84,8 @@ final class SpdyClient implements AutoCloseable {
             "content-length", "0",
             "x-stream-protocol-version", protocol);
     connection = https.upgrade(new UpgradedConnection.Request("POST", address, headers));
-    if (!connection.isAgreed()) {
-      throw new IOException(new String(connection.refusal(), UTF_8));
+    if (!connection.isUpgraded()) {
+      throw new IOException(new String(connection.readBody(), UTF_8));
     }
     assertThat(connection.headers().first("x-stream-protocol-version")).contains(protocol);
     Thread.startVirtualThread(this::receive);

@@ -73,20 +73,20 @@ class KubeletServerTest {
             new Kubelet.Dependencies(
                 new FakeRuntime(clock),
                 api,
-                TlsIdentity.trusting(pki.authority(set)),
+                TlsIdentity.trusting(pki.caCertificate(set)),
                 identity(pki, KubeletUnderTest.NODE),
-                TlsIdentity.trusting(pki.authority(set)),
+                TlsIdentity.trusting(pki.caCertificate(set)),
                 new LinuxMounter(),
                 new CgroupManager(directory.resolve("cgroup")),
                 clock));
-    String caPem = Files.readString(pki.authority(set));
+    String caPem = Files.readString(pki.caCertificate(set));
     https = HttpsClient.create(TlsIdentity.ofPem(null, null, caPem));
     apiServer = HttpsClient.create(identity(pki, "apiserver"));
   }
 
   private static TlsIdentity identity(PkiDirectory pki, String name) {
     CertificateSet set = CertificateSet.API_SERVER_NODE;
-    return TlsIdentity.load(pki.certificate(set, name), pki.key(set, name), pki.authority(set));
+    return TlsIdentity.load(pki.certificate(set, name), pki.key(set, name), pki.caCertificate(set));
   }
 
   @AfterAll

@@ -70,7 +70,7 @@ public final class WireGuardKeys {
     }
     // A signature made with an older certificate would expire with that certificate.
     if (!verifiedKey(node, annotation).equals(Optional.of(key))
-        || !annotation.contains(" " + SignedText.beginning(identity.certificate()))) {
+        || !annotation.contains(" " + SignedText.signaturePrefix(identity.certificate()))) {
       String signature =
           SignedText.sign(signedMessage(node, key), identity.certificate(), identity.key());
       publisher.publish(key + " " + signature);
@@ -109,7 +109,7 @@ public final class WireGuardKeys {
     String problem;
     try {
       String signer =
-          SignedText.signer(
+          SignedText.verify(
               signedMessage(node, key),
               annotation.substring(key.length() + 1),
               identity.caFile(),

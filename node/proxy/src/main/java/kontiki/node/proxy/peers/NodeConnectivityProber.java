@@ -17,8 +17,8 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
-import kontiki.pki.transport.Reach;
-import kontiki.pki.transport.Reach.Obstacle;
+import kontiki.pki.transport.ReachabilityProbe;
+import kontiki.pki.transport.ReachabilityProbe.FailureReason;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -128,11 +128,12 @@ public final class NodeConnectivityProber {
     try {
       InetSocketAddress address =
           new InetSocketAddress(InetAddress.ofLiteral(peer.address()), port);
-      Duration roundTrip = Reach.ask(localIdentity, address, PROBE_PATH, PROBE_TIMEOUT).roundTrip();
+      Duration roundTrip =
+          ReachabilityProbe.get(localIdentity, address, PROBE_PATH, PROBE_TIMEOUT).roundTrip();
       Instant since = before != null && before.isReachable() ? before.since() : now;
       return new NodeProbeResult(peer, Optional.empty(), "", roundTrip, since);
-    } catch (Reach.UnreachedException e) {
-      Optional<Obstacle> failure = Optional.of(e.obstacle());
+    } catch (ReachabilityProbe.UnreachableException e) {
+      Optional<FailureReason> failure = Optional.of(e.reason());
       return new NodeProbeResult(
           peer,
           failure,
@@ -145,7 +146,7 @@ public final class NodeConnectivityProber {
   private void record(NodeProbeResult result) {
     NodeProbeResult before = results.put(result.peer().name(), result);
     metrics.record(result);
-    Optional<Obstacle> previousFailure = before == null ? Optional.empty() : before.failure();
+    Optional<FailureReason> previousFailure = before == null ? Optional.empty() : before.failure();
     if (result.failure().equals(previousFailure)) {
       return;
     }

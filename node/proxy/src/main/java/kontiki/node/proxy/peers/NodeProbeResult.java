@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.pki.transport.Reach.Obstacle;
+import kontiki.pki.transport.ReachabilityProbe.FailureReason;
 
 /**
  * The result of probing another node.
@@ -22,7 +22,7 @@ import kontiki.pki.transport.Reach.Obstacle;
  */
 public record NodeProbeResult(
     ConnectivityProbeTarget peer,
-    Optional<Obstacle> failure,
+    Optional<FailureReason> failure,
     String detail,
     Duration roundTrip,
     Instant since) {
@@ -64,11 +64,11 @@ public record NodeProbeResult(
   }
 
   /** Treats an unknown failure kind, which a newer release may report, as a broken connection. */
-  private static Obstacle parseFailure(JsonObject json) {
-    return Arrays.stream(Obstacle.values())
+  private static FailureReason parseFailure(JsonObject json) {
+    return Arrays.stream(FailureReason.values())
         .filter(one -> label(one).equals(json.string("obstacle")))
         .findFirst()
-        .orElse(Obstacle.BROKEN);
+        .orElse(FailureReason.BROKEN);
   }
 
   /** Returns all results of one node, as served to clients with a node-to-node certificate. */
@@ -81,7 +81,10 @@ public record NodeProbeResult(
   }
 
   /** Returns the name used in JSON and metrics. */
-  public static String label(Obstacle failure) {
-    return failure.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  public static String label(FailureReason failure) {
+    // Nodes of earlier releases and the metrics call a timeout "silent".
+    return failure == FailureReason.TIMEOUT
+        ? "silent"
+        : failure.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -194,7 +194,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
     if (informers == null) {
       informers =
           new PeerInformers(
-              Informer.of(api.resource(Pod.class).inOutline())
+              Informer.of(api.resource(Pod.class).trimmed())
                   .within(ObjectBudget.OF_PROCESS)
                   .handler(
                       ResourceHandler.onChange(

@@ -82,7 +82,7 @@ class CrossNodeTrafficTest {
             new WireGuardKeys.Identity(
                 pki.certificate(CertificateSet.NODE, name),
                 pki.key(CertificateSet.NODE, name),
-                pki.authority(CertificateSet.NODE)),
+                pki.caCertificate(CertificateSet.NODE)),
             annotation -> annotations.put(name, annotation),
             InstantSource.system());
     return new PodNetwork(
@@ -349,7 +349,7 @@ class CrossNodeTrafficTest {
           pki.key(CertificateSet.NODE, "n1"),
           Files.readAllBytes(next.key(CertificateSet.NODE, "n1")));
       network.apply(settled, Optional.empty(), true);
-      assertThat(annotations.get("n1")).contains(SignedText.beginning(certificate));
+      assertThat(annotations.get("n1")).contains(SignedText.signaturePrefix(certificate));
     }
   }
 }

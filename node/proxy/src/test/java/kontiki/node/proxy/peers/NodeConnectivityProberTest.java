@@ -17,8 +17,8 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.transport.Reach;
-import kontiki.pki.transport.Reach.Obstacle;
+import kontiki.pki.transport.ReachabilityProbe;
+import kontiki.pki.transport.ReachabilityProbe.FailureReason;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,7 +52,7 @@ class NodeConnectivityProberTest {
   }
 
   private TlsIdentity identity(CertificateSet set, String name) {
-    return TlsIdentity.load(pki.certificate(set, name), pki.key(set, name), pki.authority(set));
+    return TlsIdentity.load(pki.certificate(set, name), pki.key(set, name), pki.caCertificate(set));
   }
 
   /** Starts the other node, on a free port or on its previous one. */
@@ -80,7 +80,7 @@ class NodeConnectivityProberTest {
     return page.toString(StandardCharsets.UTF_8);
   }
 
-  private static void assertFailure(NodeConnectivityProber watch, Obstacle expected) {
+  private static void assertFailure(NodeConnectivityProber watch, FailureReason expected) {
     assertThat(watch.results())
         .singleElement()
         .satisfies(sight -> assertThat(sight.failure()).as(sight.detail()).contains(expected));
@@ -103,7 +103,7 @@ class NodeConnectivityProberTest {
           .contains("kontiki_node_round_trip_seconds_count{to=\"n2\"} 1");
     }
     watch.probeAll();
-    assertFailure(watch, Obstacle.REFUSED);
+    assertFailure(watch, FailureReason.REFUSED);
     assertThat(metrics())
         .contains("kontiki_node_reached{to=\"n2\"} 0.0")
         .contains("kontiki_node_unreached_total{to=\"n2\"} 1.0");
@@ -119,7 +119,7 @@ class NodeConnectivityProberTest {
     try (TlsServer server = other(CertificateSet.API_SERVER_NODE, 0)) {
       NodeConnectivityProber watch = watch(server.addresses().getFirst().getPort());
       watch.probeAll();
-      assertFailure(watch, Obstacle.CERTIFICATE);
+      assertFailure(watch, FailureReason.CERTIFICATE);
     }
   }
 
@@ -136,8 +136,8 @@ class NodeConnectivityProberTest {
             .identity(identity(CertificateSet.NODE, "n1"))
             .http(watch::serveResults)
             .start()) {
-      Reach.Answer response =
-          Reach.ask(
+      ReachabilityProbe.Response response =
+          ReachabilityProbe.get(
               identity(CertificateSet.NODE, "n2"),
               server.addresses().getFirst(),
               NodeConnectivityProber.PATH,

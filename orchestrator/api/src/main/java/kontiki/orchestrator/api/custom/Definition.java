@@ -61,12 +61,20 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
   }
 
   /** Returns whether clients see the same objects through this CRD as through the other one. */
-  public boolean showsAs(Definition other) {
+  public boolean servesSameObjectsAs(Definition other) {
     return stored.groupResource().equals(other.stored.groupResource())
         && stored.apiVersion().equals(other.stored.apiVersion())
         && stored.kind().equals(other.stored.kind())
         && stored.namespaced() == other.stored.namespaced()
         && schemas().equals(other.schemas());
+  }
+
+  /**
+   * @deprecated use {@link #servesSameObjectsAs}
+   */
+  @Deprecated
+  public boolean showsAs(Definition other) {
+    return servesSameObjectsAs(other);
   }
 
   private Map<String, CustomVersion> schemas() {

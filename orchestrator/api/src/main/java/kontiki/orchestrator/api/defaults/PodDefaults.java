@@ -80,8 +80,8 @@ final class PodDefaults {
     if (!limits.isEmpty()) {
       Amounts requests =
           PodAmounts.of(spec, "requests")
-              .orElse(PodAmounts.requests(spec).only(PodAmounts::isOfPods))
-              .orElse(limits.only(PodAmounts::isOfPods));
+              .orElse(PodAmounts.requests(spec).only(PodAmounts::isPodLevelResource))
+              .orElse(limits.only(PodAmounts::isPodLevelResource));
       if (!requests.isEmpty()) {
         spec.ensureObject("resources").put("requests", requests.toTree());
       }

@@ -14,8 +14,16 @@ public final class PodAmounts {
   private PodAmounts() {}
 
   /** Returns whether a resource can be specified at the pod level. */
-  public static boolean isOfPods(String name) {
+  public static boolean isPodLevelResource(String name) {
     return POD_LEVEL_RESOURCES.contains(name) || name.startsWith("hugepages-");
+  }
+
+  /**
+   * @deprecated use {@link #isPodLevelResource}
+   */
+  @Deprecated
+  public static boolean isOfPods(String name) {
+    return isPodLevelResource(name);
   }
 
   /** Returns the effective requests of a pod spec, excluding overhead. */
@@ -39,7 +47,7 @@ public final class PodAmounts {
   }
 
   private static Amounts total(JsonObject spec, String field) {
-    return of(spec, field).only(PodAmounts::isOfPods).orElse(ofContainers(spec, field));
+    return of(spec, field).only(PodAmounts::isPodLevelResource).orElse(ofContainers(spec, field));
   }
 
   /** Returns the effective requests or limits of the containers, ignoring pod-level resources. */

@@ -142,7 +142,7 @@ final class EndpointValidation {
         List<String> errors =
             type.equals("IPv4") ? IpValidation.ip(address) : IpValidation.canonicalIp(address);
         endpoint.addInvalid(at, address, errors);
-        if (errors.isEmpty() && !IpFamily.of(address).word().equals(type)) {
+        if (errors.isEmpty() && !IpFamily.of(address).apiName().equals(type)) {
           endpoint.invalid("addresses", address, "must be an " + type + " address");
         }
         checkNonSpecialIp(endpoint, at, address);

@@ -33,8 +33,16 @@ public enum IpFamily {
   }
 
   /** Returns the family's name in the API. */
-  public String word() {
+  public String apiName() {
     return apiName;
+  }
+
+  /**
+   * @deprecated use {@link #apiName}
+   */
+  @Deprecated
+  public String word() {
+    return apiName();
   }
 
   /** Returns the address length in bits. */

@@ -17,7 +17,7 @@ import kontiki.orchestrator.apiserver.outbound.WebhookEndpoint;
 import kontiki.orchestrator.apiserver.proxying.StreamCopier;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpsClient;
-import kontiki.pki.transport.ServerProof;
+import kontiki.pki.transport.ServerVerification;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.UpgradedConnection;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +31,12 @@ public final class FrontProxy implements AutoCloseable {
 
   private final @Nullable TlsIdentity identity;
   private final ServiceResolver services;
-  private final Map<ServerProof, HttpsClient> clients =
+  private final Map<ServerVerification, HttpsClient> clients =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<ServerProof, HttpsClient> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<ServerVerification, HttpsClient> eldest) {
           // The evicted client is not closed. It shuts down once its in-flight requests finish.
           return size() > MAX_CLIENTS;
         }
@@ -95,13 +95,13 @@ public final class FrontProxy implements AutoCloseable {
               + " --proxy-client-cert-file, --proxy-client-key-file and"
               + " --requestheader-client-ca-file");
     }
-    ServerProof verification =
+    ServerVerification verification =
         target.insecureSkipTlsVerify()
-            ? ServerProof.waived(target.serverName())
-            : new ServerProof(target.serverName(), target.caPem());
+            ? ServerVerification.skip(target.serverName())
+            : new ServerVerification(target.serverName(), target.caPem());
     synchronized (clients) {
       return clients.computeIfAbsent(
-          verification, server -> HttpsClient.createTowards(clientIdentity, server));
+          verification, server -> HttpsClient.createForServer(clientIdentity, server));
     }
   }
 

@@ -150,7 +150,7 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
       JsonObject created = JsonObject.of("metadata", JsonObject.of("name", "kubernetes"));
       created.ensureObject("metadata").put("labels", labels);
       if (isSlice) {
-        created.put("addressType", IpFamily.of(self.address()).word());
+        created.put("addressType", IpFamily.of(self.address()).apiName());
       }
       writer.fill(created, List.of(self.address()));
       if (registry.createIfAbsent(call, created)) {

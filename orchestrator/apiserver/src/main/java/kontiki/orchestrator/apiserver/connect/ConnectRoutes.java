@@ -6,11 +6,11 @@ import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.http.SubresourceHandlers;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
-import kontiki.pki.transport.UnprovenClient;
+import kontiki.pki.transport.InsecureHttpClient;
 
 /** Wires together the log, exec, attach, portforward and proxy subresources. Thread-safe. */
 public final class ConnectRoutes implements AutoCloseable {
-  private final UnprovenClient unverifiedClient = new UnprovenClient();
+  private final InsecureHttpClient unverifiedClient = new InsecureHttpClient();
   private final PodLogRoute logs;
   private final PodStreamRoute streams;
   private final ConnectAdmission connectAdmission;

@@ -60,7 +60,7 @@ record PodLogRoute(ResourceRegistry registry, KubeletConnector kubelets)
       if (response.statusCode() != 200) {
         throw failure(response.statusCode(), log);
       }
-      if (WebSocketConnection.isWanted(request.exchange().headers())) {
+      if (WebSocketConnection.isRequested(request.exchange().headers())) {
         WebSocketLogStreamer.send(request, log);
       } else {
         StreamCopier.copyResponse(request, 200, Headers.of("content-type", "text/plain"), log);

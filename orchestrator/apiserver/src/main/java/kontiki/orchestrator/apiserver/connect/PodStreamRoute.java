@@ -78,7 +78,7 @@ record PodStreamRoute(
     if (tunnel.isPresent()) {
       String inner = tunnel.get().substring(TUNNEL_PREFIX.length());
       try (UpgradedConnection kubelet = dialSpdy(request, node, address, inner)) {
-        if (kubelet.isAgreed()) {
+        if (kubelet.isUpgraded()) {
           new WebSocketTunnel(request.upgradeToWebSocket(tunnel.get()), kubelet).run();
         } else {
           StreamCopier.forwardUpgradeRejection(request, kubelet);
@@ -86,7 +86,7 @@ record PodStreamRoute(
       }
     } else if (command != null && offered.contains(PROTOCOL_V5)) {
       try (UpgradedConnection kubelet = dialSpdy(request, node, address, PROTOCOL_V4)) {
-        if (kubelet.isAgreed()) {
+        if (kubelet.isUpgraded()) {
           new StreamTranslator(request.upgradeToWebSocket(PROTOCOL_V5), new SpdyConnection(kubelet))
               .run(command);
         } else {

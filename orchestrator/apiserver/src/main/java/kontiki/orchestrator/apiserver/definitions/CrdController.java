@@ -188,7 +188,7 @@ public final class CrdController implements AutoCloseable {
       if (definition != null) {
         ServedResource existing = resources.get(each.getKey());
         StoredResource stored =
-            existing != null && existing.definition().showsAs(definition)
+            existing != null && existing.definition().servesSameObjectsAs(definition)
                 ? existing.stored()
                 : addToFeed(definition);
         next.put(each.getKey(), new ServedResource(definition, stored));

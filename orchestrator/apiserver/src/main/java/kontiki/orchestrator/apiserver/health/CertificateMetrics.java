@@ -9,7 +9,7 @@ import java.util.List;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
-import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CertificateExpiries;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ public final class CertificateMetrics {
   private static final String NAME = "kontiki_certificate_end_timestamp_seconds";
 
   /** A certificate of a host. */
-  record Expiry(String machine, CertificateEnds.End end) {}
+  record Expiry(String machine, CertificateExpiries.Expiry certificate) {}
 
   private final WatchCache nodes;
   private volatile @Nullable Path localDirectory;
@@ -44,13 +44,13 @@ public final class CertificateMetrics {
     for (Expiry one : all()) {
       out.gauge(NAME, "Expiry time of a certificate since the Unix epoch.")
           .sample(
-              one.end().until().getEpochSecond(),
+              one.certificate().notAfter().getEpochSecond(),
               "machine",
               one.machine(),
               "set",
-              one.end().set().directory(),
+              one.certificate().set().directory(),
               "name",
-              one.end().name());
+              one.certificate().name());
     }
   }
 
@@ -59,9 +59,9 @@ public final class CertificateMetrics {
     List<Expiry> all = new ArrayList<>();
     for (CachedObject node : nodes.all()) {
       String annotation =
-          node.tree().stringAt("metadata", "annotations", CertificateEnds.ANNOTATION);
+          node.tree().stringAt("metadata", "annotations", CertificateExpiries.ANNOTATION);
       if (annotation != null) {
-        CertificateEnds.parse(annotation)
+        CertificateExpiries.parse(annotation)
             .all()
             .forEach(end -> all.add(new Expiry(node.name(), end)));
       }
@@ -69,14 +69,14 @@ public final class CertificateMetrics {
     Path directory = localDirectory;
     if (directory != null) {
       try {
-        CertificateEnds.of(PkiDirectory.open(directory))
+        CertificateExpiries.of(PkiDirectory.open(directory))
             .all()
             .forEach(end -> all.add(new Expiry("localhost", end)));
       } catch (IOException | UncheckedIOException | PkiException e) {
         LOG.warn("cannot read the certificates for {}: reason={}", NAME, e.getMessage());
       }
     }
-    all.sort(Comparator.comparing(one -> one.end().until()));
+    all.sort(Comparator.comparing(one -> one.certificate().notAfter()));
     return all;
   }
 }

@@ -46,13 +46,13 @@ public final class ControlPlaneStatusRoutes implements RequestDispatcher.PathRou
         .map(one ->
             JsonObject.of(
                 "set",
-                one.end().set().directory(),
+                one.certificate().set().directory(),
                 "name",
-                one.end().name(),
+                one.certificate().name(),
                 "machine",
                 one.machine(),
                 "expires",
-                Timestamps.seconds(one.end().until())))
+                Timestamps.seconds(one.certificate().notAfter())))
         .toList();
   }
 }

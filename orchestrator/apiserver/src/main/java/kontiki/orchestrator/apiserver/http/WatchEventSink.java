@@ -31,7 +31,7 @@ interface WatchEventSink extends Closeable {
   /** Starts the response with the transport that the client requested. */
   static WatchEventSink begin(ApiRequest request, ResponseFormat.Media media) throws IOException {
     Headers requestHeaders = request.exchange().headers();
-    if (WebSocketConnection.isWanted(requestHeaders)) {
+    if (WebSocketConnection.isRequested(requestHeaders)) {
       return WebSocketSink.begin(request, requestHeaders);
     }
     String contentType =

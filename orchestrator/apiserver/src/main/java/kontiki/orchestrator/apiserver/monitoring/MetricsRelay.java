@@ -81,7 +81,7 @@ final class MetricsRelay {
       if (!request.exchange().responseBegun()) {
         throw ApiErrors.unavailable("cannot get " + sent.uri() + ": " + cause);
       }
-      request.exchange().breakOff();
+      request.exchange().abort();
     } finally {
       finished.complete(null);
     }

@@ -29,7 +29,7 @@ public record KubeadmKubelets(
 
   public TlsIdentity identity() {
     return caFiles.isEmpty()
-        ? TlsIdentity.believing(certificate, privateKey)
+        ? TlsIdentity.withoutVerification(certificate, privateKey)
         : TlsIdentity.load(certificate, privateKey, caFiles.toArray(Path[]::new));
   }
 }

@@ -9,7 +9,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.pki.transport.HttpsClient;
-import kontiki.pki.transport.ServerProof;
+import kontiki.pki.transport.ServerVerification;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
@@ -25,9 +25,9 @@ public final class KubeconfigWebhookClient implements AutoCloseable {
   public KubeconfigWebhookClient(WebhookKubeconfig config) {
     this.config = config;
     this.client =
-        HttpsClient.createTowards(
+        HttpsClient.createForServer(
             TlsIdentity.ofPem(config.certificate(), config.key(), config.caPem()),
-            new ServerProof(config.serverName(), config.caPem()));
+            new ServerVerification(config.serverName(), config.caPem()));
   }
 
   /** Posts a review and returns it with its status. Throws IOException on failure or timeout. */

@@ -22,7 +22,7 @@ import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.transport.HttpsClient;
-import kontiki.pki.transport.ServerProof;
+import kontiki.pki.transport.ServerVerification;
 import kontiki.pki.transport.TlsIdentity;
 
 /**
@@ -39,12 +39,12 @@ public final class WebhookClient implements AutoCloseable {
 
   private final ServiceResolver services;
   private final RestClientMetrics metrics = new RestClientMetrics();
-  private final Map<ServerProof, HttpsClient> clients =
+  private final Map<ServerVerification, HttpsClient> clients =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<ServerProof, HttpsClient> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<ServerVerification, HttpsClient> eldest) {
           // The client is not closed: it shuts down by itself once its in-flight calls finish.
           return size() > SERVERS_MAX;
         }
@@ -106,14 +106,13 @@ public final class WebhookClient implements AutoCloseable {
   }
 
   private HttpsClient client(WebhookEndpoint target) {
-    ServerProof serverTrust =
-        new ServerProof(target.isService() ? target.serverName() : null, target.caPem());
+    ServerVerification serverTrust =
+        new ServerVerification(target.isService() ? target.serverName() : null, target.caPem());
     synchronized (clients) {
       return clients.computeIfAbsent(
           serverTrust,
           server ->
-              HttpsClient.createTowards(
-                  TlsIdentity.ofPem(null, null, server.authorities()), server));
+              HttpsClient.createForServer(TlsIdentity.ofPem(null, null, server.caPem()), server));
     }
   }
 

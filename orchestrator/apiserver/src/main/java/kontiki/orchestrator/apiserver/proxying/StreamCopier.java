@@ -63,7 +63,7 @@ public final class StreamCopier {
     try {
       return from.read(buffer);
     } catch (IOException e) {
-      client.breakOff();
+      client.abort();
       throw e;
     }
   }
@@ -74,7 +74,7 @@ public final class StreamCopier {
    */
   public static void relayUpgrade(ApiRequest request, UpgradedConnection server)
       throws IOException, InterruptedException {
-    if (!server.isAgreed()) {
+    if (!server.isUpgraded()) {
       forwardUpgradeRejection(request, server);
       return;
     }
@@ -101,7 +101,7 @@ public final class StreamCopier {
     }
     byte[] body;
     try {
-      body = server.refusal();
+      body = server.readBody();
     } catch (IOException e) {
       throw ApiErrors.badGateway("invalid upgrade response: " + e.getMessage());
     }

@@ -54,7 +54,8 @@ final class QualityOfService {
     boolean podLevel =
         Stream.of("requests", "limits")
             .anyMatch(field ->
-                PodAmounts.of(podSpec, field).names().stream().anyMatch(PodAmounts::isOfPods));
+                PodAmounts.of(podSpec, field).names().stream()
+                    .anyMatch(PodAmounts::isPodLevelResource));
     return podLevel
         ? List.of(podSpec)
         : Stream.of("containers", "initContainers")

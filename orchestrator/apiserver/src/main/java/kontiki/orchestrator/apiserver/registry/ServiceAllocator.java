@@ -283,7 +283,10 @@ public final class ServiceAllocator {
   private JsonObject addressObject(String address, String namespace, String service) {
     JsonObject labels =
         JsonObject.of(
-            "ipaddress.kubernetes.io/ip-family", IpFamily.of(address).word(), MANAGED_BY, MANAGER);
+            "ipaddress.kubernetes.io/ip-family",
+            IpFamily.of(address).apiName(),
+            MANAGED_BY,
+            MANAGER);
     JsonObject metadata =
         new JsonObject()
             .put("name", address)

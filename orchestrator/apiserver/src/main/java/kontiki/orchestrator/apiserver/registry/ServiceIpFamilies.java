@@ -62,7 +62,7 @@ final class ServiceIpFamilies {
     if (!single && families.size() == 1 && (isHeadlessSelectorless(spec) || cluster.size() == 2)) {
       families.add(families.getFirst().other());
     }
-    spec.put(FAMILIES, JsonArray.copyOf(families.stream().map(IpFamily::word).toList()));
+    spec.put(FAMILIES, JsonArray.copyOf(families.stream().map(IpFamily::apiName).toList()));
     return errors;
   }
 
@@ -135,7 +135,7 @@ final class ServiceIpFamilies {
               FieldError.invalid(
                   "spec." + ADDRESSES + "[" + i + "]",
                   JsonArray.copyOf(addresses),
-                  family.word() + " is not configured on this cluster"));
+                  family.apiName() + " is not configured on this cluster"));
         }
       }
     }
@@ -157,7 +157,7 @@ final class ServiceIpFamilies {
         errors.add(
             FieldError.invalid(
                 "spec." + FAMILIES + "[" + i + "]",
-                families.get(i).word(),
+                families.get(i).apiName(),
                 "not configured on this cluster"));
       }
     }

@@ -56,7 +56,7 @@ class ProxyingTest extends SharedApiServerTestBase {
             .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .identity(
                 TlsIdentity.load(
-                    pki.certificate(nodes, "kn1"), pki.key(nodes, "kn1"), pki.authority(nodes)))
+                    pki.certificate(nodes, "kn1"), pki.key(nodes, "kn1"), pki.caCertificate(nodes)))
             .http(this::serve)
             .start();
     aggregated = TestBackendServer.with(pki).http(this::serve).start();
@@ -72,7 +72,7 @@ class ProxyingTest extends SharedApiServerTestBase {
          'version':'v1','groupPriorityMinimum':2000,'versionPriority':200,'caBundle':'%s',
          'service':{'name':'sample','namespace':'default','port':%d}}}
         """;
-    byte[] ca = Files.readAllBytes(pki.authority(CertificateSet.API_SERVER));
+    byte[] ca = Files.readAllBytes(pki.caCertificate(CertificateSet.API_SERVER));
     String bundle = Base64.getEncoder().encodeToString(ca);
     admin.post(API_SERVICES, apiService.formatted(bundle, port(aggregated))).ok();
     admin.await(API_SERVICES, event -> event.toString().contains("\"Passed\""));

@@ -122,7 +122,7 @@ class ImpersonationTest {
     }
     try (HttpsClient https =
         HttpsClient.create(
-            TlsIdentity.trusting(api.server().pki().authority(CertificateSet.API_SERVER)))) {
+            TlsIdentity.trusting(api.server().pki().caCertificate(CertificateSet.API_SERVER)))) {
       HttpResponse<String> response =
           https.send(request.build(), HttpResponse.BodyHandlers.ofString());
       return new TestClient.Response(response.statusCode(), Json.parseObject(response.body()), "");

@@ -94,7 +94,7 @@ class ServiceAccountsTest {
             .header("authorization", "Basic YTpi")
             .build();
     TlsIdentity nobody =
-        TlsIdentity.trusting(api.server().pki().authority(CertificateSet.API_SERVER));
+        TlsIdentity.trusting(api.server().pki().caCertificate(CertificateSet.API_SERVER));
     try (HttpsClient client = HttpsClient.create(nobody)) {
       HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
       assertThat(response.statusCode()).isEqualTo(403);

@@ -51,7 +51,7 @@ final class FakeKubelet implements AutoCloseable {
                 TlsIdentity.load(
                     pki.certificate(CertificateSet.API_SERVER_NODE, "kn1"),
                     pki.key(CertificateSet.API_SERVER_NODE, "kn1"),
-                    pki.authority(CertificateSet.API_SERVER_NODE)))
+                    pki.caCertificate(CertificateSet.API_SERVER_NODE)))
             .clientAuth(TlsServer.ClientAuth.REQUIRED)
             .http(this::serve)
             .start();

@@ -58,7 +58,7 @@ class ProxyTest {
             TlsIdentity.load(
                 pki.certificate(CertificateSet.API_SERVER, "admin"),
                 pki.key(CertificateSet.API_SERVER, "admin"),
-                pki.authority(CertificateSet.API_SERVER)));
+                pki.caCertificate(CertificateSet.API_SERVER)));
     node = new FakeKubelet(pki);
     node.register(client);
     TestPods pods = TestPods.inDefault(client);

@@ -54,7 +54,7 @@ final class WebSocketClient implements AutoCloseable {
     return TlsIdentity.load(
         pki.certificate(CertificateSet.API_SERVER, "admin"),
         pki.key(CertificateSet.API_SERVER, "admin"),
-        pki.authority(CertificateSet.API_SERVER));
+        pki.caCertificate(CertificateSet.API_SERVER));
   }
 
   UpgradedConnection connection() {

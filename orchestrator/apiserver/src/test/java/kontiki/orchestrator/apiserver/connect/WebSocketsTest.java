@@ -140,7 +140,8 @@ class WebSocketsTest {
             .withoutPadding()
             .encodeToString(token.getBytes(StandardCharsets.UTF_8));
     String protocol = "base64url.bearer.authorization.k8s.io." + encoded;
-    TlsIdentity nobody = TlsIdentity.trusting(server.pki().authority(CertificateSet.API_SERVER));
+    TlsIdentity nobody =
+        TlsIdentity.trusting(server.pki().caCertificate(CertificateSet.API_SERVER));
     String watch = "/api/v1/namespaces/default/pods?watch=true&resourceVersion=0";
     try (WebSocketClient pods =
         new WebSocketClient(server, nobody, watch, protocol + ", base64.binary.k8s.io")) {

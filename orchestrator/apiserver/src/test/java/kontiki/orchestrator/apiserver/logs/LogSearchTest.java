@@ -63,7 +63,7 @@ class LogSearchTest {
             TlsIdentity.load(
                 pki.certificate(set, "kn1-client"),
                 pki.key(set, "kn1-client"),
-                pki.authority(set)));
+                pki.caCertificate(set)));
     a = new ScriptedKubelet(pki);
     b = new ScriptedKubelet(pki);
   }

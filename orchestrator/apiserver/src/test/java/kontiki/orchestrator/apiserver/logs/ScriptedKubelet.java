@@ -39,7 +39,7 @@ public final class ScriptedKubelet implements AutoCloseable {
             .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .identity(
                 TlsIdentity.load(
-                    pki.certificate(set, "kn1"), pki.key(set, "kn1"), pki.authority(set)))
+                    pki.certificate(set, "kn1"), pki.key(set, "kn1"), pki.caCertificate(set)))
             .http(exchange -> handler.handle(exchange))
             .start();
   }

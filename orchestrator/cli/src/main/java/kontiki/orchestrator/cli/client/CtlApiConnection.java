@@ -104,7 +104,7 @@ public final class CtlApiConnection implements AutoCloseable {
     try (ApiTransport.Answer response = client.raw(request)) {
       byte[] bytes = response.body().readNBytes(MAX_RESPONSE_BYTES);
       if (response.status() >= 300) {
-        throw ApiClient.refusal(response.status(), bytes);
+        throw ApiClient.exceptionFor(response.status(), bytes);
       }
       String warning = response.header("warning");
       if (warning != null) {
@@ -129,9 +129,9 @@ public final class CtlApiConnection implements AutoCloseable {
     }
     try (response;
         InputStream body = response.body()) {
-      throw ApiClient.refusal(response.status(), body.readNBytes(MAX_RESPONSE_BYTES));
+      throw ApiClient.exceptionFor(response.status(), body.readNBytes(MAX_RESPONSE_BYTES));
     } catch (IOException e) {
-      throw ApiClient.refusal(response.status(), new byte[0]);
+      throw ApiClient.exceptionFor(response.status(), new byte[0]);
     }
   }
 
@@ -179,11 +179,11 @@ public final class CtlApiConnection implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted", e);
     }
-    if (upgraded.isAgreed()) {
+    if (upgraded.isUpgraded()) {
       return new SpdyConnection(upgraded);
     }
     try (upgraded) {
-      throw ApiClient.refusal(upgraded.status(), upgraded.refusal());
+      throw ApiClient.exceptionFor(upgraded.status(), upgraded.readBody());
     }
   }
 

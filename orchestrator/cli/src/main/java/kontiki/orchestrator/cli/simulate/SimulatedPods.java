@@ -145,7 +145,7 @@ public final class SimulatedPods {
     String path = PODS + labelSelector + WATCH + version;
     try (ApiTransport.Answer response = client.raw(ApiRequest.get(path))) {
       if (response.status() >= 300) {
-        throw ApiClient.refusal(response.status(), response.body().readAllBytes());
+        throw ApiClient.exceptionFor(response.status(), response.body().readAllBytes());
       }
       BufferedReader lines =
           new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));
@@ -154,7 +154,8 @@ public final class SimulatedPods {
         JsonObject object = event.ensureObject("object");
         String type = event.string("type", "");
         if (type.equals("ERROR")) {
-          throw ApiClient.refusal(Math.toIntExact(object.integer("code", 500)), Json.write(object));
+          throw ApiClient.exceptionFor(
+              Math.toIntExact(object.integer("code", 500)), Json.write(object));
         }
         if (!type.equals("BOOKMARK")) {
           onPodEvent(type.equals("DELETED"), object);

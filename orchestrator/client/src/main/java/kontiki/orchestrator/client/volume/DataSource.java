@@ -32,10 +32,18 @@ public record DataSource(String group, String kind, String namespace, String nam
   }
 
   /** Returns whether this source is a PVC in the claim's namespace, making the claim a clone. */
-  public boolean isClaimBeside(PersistentVolumeClaim claim) {
+  public boolean isPvcInSameNamespace(PersistentVolumeClaim claim) {
     return group.isEmpty()
         && kind.equals("PersistentVolumeClaim")
         && namespace.equals(claim.getMetadata().getNamespace());
+  }
+
+  /**
+   * @deprecated use {@link #isPvcInSameNamespace}
+   */
+  @Deprecated
+  public boolean isClaimBeside(PersistentVolumeClaim claim) {
+    return isPvcInSameNamespace(claim);
   }
 
   private static String orDefault(@Nullable String text, String otherwise) {

@@ -41,7 +41,7 @@ public final class VolumeMatch {
         .filter(volume ->
             claim.getSpec().getSelector() == null
                 || LabelSelectors.matches(claim.getSpec().getSelector(), volume))
-        .filter(volume -> node == null || isReachedFrom(volume, node))
+        .filter(volume -> node == null || matchesNodeAffinity(volume, node))
         .min(
             Comparator.comparingLong(VolumeMatch::bytes)
                 .thenComparing(volume -> volume.getMetadata().getName()));
@@ -83,11 +83,19 @@ public final class VolumeMatch {
   }
 
   /** Returns whether a node satisfies a PV's node affinity. */
-  public static boolean isReachedFrom(PersistentVolume volume, Node node) {
+  public static boolean matchesNodeAffinity(PersistentVolume volume, Node node) {
     VolumeNodeAffinity affinity = volume.getSpec().getNodeAffinity();
     return affinity == null
         || affinity.getRequired() == null
         || NodeSelectors.matchesAny(affinity.getRequired().getNodeSelectorTerms(), node);
+  }
+
+  /**
+   * @deprecated use {@link #matchesNodeAffinity}
+   */
+  @Deprecated
+  public static boolean isReachedFrom(PersistentVolume volume, Node node) {
+    return matchesNodeAffinity(volume, node);
   }
 
   public static boolean sameMode(PersistentVolume volume, PersistentVolumeClaim claim) {

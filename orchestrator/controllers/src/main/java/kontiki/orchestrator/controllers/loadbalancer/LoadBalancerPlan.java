@@ -152,7 +152,7 @@ final class LoadBalancerPlan {
   private static boolean isAcceptable(Service service, String address) {
     String requested = requestedIp(service);
     IpFamily family = IpFamily.of(address);
-    return familyNames(service).contains(family.word())
+    return familyNames(service).contains(family.apiName())
         && (requested.isEmpty() || IpFamily.of(requested) != family || requested.equals(address));
   }
 
@@ -168,7 +168,7 @@ final class LoadBalancerPlan {
   /** Returns the names of the Service's IP families, in order. */
   private static List<String> familyNames(Service service) {
     List<String> names = service.getSpec().getIpFamilies();
-    return names == null || names.isEmpty() ? List.of(IpFamily.IPV4.word()) : names;
+    return names == null || names.isEmpty() ? List.of(IpFamily.IPV4.apiName()) : names;
   }
 
   /** Returns the Service's IP families that the pool covers. The others get no address. */

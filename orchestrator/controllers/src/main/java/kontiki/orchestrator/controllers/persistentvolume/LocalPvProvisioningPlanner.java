@@ -72,7 +72,7 @@ record LocalPvProvisioningPlanner(
               + " create a PersistentVolume with these labels");
     }
     return DataSource.of(claim)
-        .filter(source -> !source.isClaimBeside(claim))
+        .filter(source -> !source.isPvcInSameNamespace(claim))
         .map(source ->
             "a node-local volume cannot be populated from the %s %s/%s: use a PVC in the same namespace, or the StorageClass of a CSI driver"
                 .formatted(source.kind(), source.namespace(), source.name()));
@@ -122,7 +122,7 @@ record LocalPvProvisioningPlanner(
     if (Claims.storage(capacity) > Claims.bytes(claim)) {
       return new Reject(prefix + "is larger: request at least " + capacity.get("storage"));
     }
-    if (!VolumeMatch.isReachedFrom(found.get(), node)) {
+    if (!VolumeMatch.matchesNodeAffinity(found.get(), node)) {
       return new Reschedule(prefix + "is not on node \"" + node.getMetadata().getName() + "\"");
     }
     return new Provision(

@@ -40,7 +40,7 @@ final class VolumeRecycler {
     boolean shared = volume.getSpec().getNfs() != null;
     List<String> names =
         nodeStore.list().stream()
-            .filter(node -> VolumeMatch.isReachedFrom(volume, node))
+            .filter(node -> VolumeMatch.matchesNodeAffinity(volume, node))
             .map(node -> node.getMetadata().getName())
             .sorted()
             .toList();

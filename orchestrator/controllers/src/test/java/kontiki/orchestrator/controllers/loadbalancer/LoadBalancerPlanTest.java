@@ -28,7 +28,7 @@ class LoadBalancerPlanTest {
             .withNewSpec()
             .withType("LoadBalancer")
             .withLoadBalancerIP(wanted)
-            .withIpFamilies(IpFamily.of(wanted).word())
+            .withIpFamilies(IpFamily.of(wanted).apiName())
             .addNewPort()
             .withPort(53)
             .withProtocol(protocol)

@@ -101,7 +101,7 @@ public final class ControlPlaneRoute {
               .map(line -> new Check(line.group(2), line.group(1).equals("+")))
               .toList();
       if (checks.isEmpty() && response.status() != 200) {
-        throw ApiClient.refusal(response.status(), body);
+        throw ApiClient.exceptionFor(response.status(), body);
       }
       return checks;
     } catch (IOException e) {

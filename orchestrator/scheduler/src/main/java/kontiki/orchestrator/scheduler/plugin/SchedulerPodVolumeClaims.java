@@ -118,7 +118,8 @@ public record SchedulerPodVolumeClaims(
       PersistentVolumeClaim claim, StorageClass storageClass) {
     return DataSource.of(claim)
         .filter(source ->
-            NodeDisk.DRIVER.equals(storageClass.getProvisioner()) && source.isClaimBeside(claim));
+            NodeDisk.DRIVER.equals(storageClass.getProvisioner())
+                && source.isPvcInSameNamespace(claim));
   }
 
   private static SchedulerPodVolumeClaims withCloneSources(
@@ -182,14 +183,14 @@ public record SchedulerPodVolumeClaims(
 
   /** Returns how the PVCs would be bound if the pod ran on the node. */
   public BindingPlan planFor(Node node) {
-    if (!bound.stream().allMatch(volume -> VolumeMatch.isReachedFrom(volume, node))) {
+    if (!bound.stream().allMatch(volume -> VolumeMatch.matchesNodeAffinity(volume, node))) {
       return new BindingPlan(List.of(), CONFLICT);
     }
     List<ClaimBinding> bindings = new ArrayList<>();
     List<PersistentVolume> taken = new ArrayList<>();
     for (UnboundClaim each : unbound) {
       Optional<PersistentVolume> reserved = VolumeMatch.reserved(each.claim(), each.volumes());
-      if (reserved.isPresent() && !VolumeMatch.isReachedFrom(reserved.get(), node)) {
+      if (reserved.isPresent() && !VolumeMatch.matchesNodeAffinity(reserved.get(), node)) {
         return new BindingPlan(List.of(), CONFLICT);
       }
       List<PersistentVolume> available =

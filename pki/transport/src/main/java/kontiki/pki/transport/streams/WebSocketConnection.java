@@ -60,13 +60,21 @@ public final class WebSocketConnection implements Closeable {
   }
 
   /** Returns whether the request asks for a WebSocket upgrade. */
-  public static boolean isWanted(Headers request) {
+  public static boolean isRequested(Headers request) {
     return request.first("upgrade").filter("websocket"::equalsIgnoreCase).isPresent();
+  }
+
+  /**
+   * @deprecated use {@link #isRequested}
+   */
+  @Deprecated
+  public static boolean isWanted(Headers request) {
+    return isRequested(request);
   }
 
   /** Returns the subprotocols that the client offers; empty if it does not request a WebSocket. */
   public static List<String> offered(Headers request) {
-    return isWanted(request)
+    return isRequested(request)
         ? request.all("sec-websocket-protocol").stream()
             .flatMap(line -> Arrays.stream(line.split(",")))
             .map(String::strip)

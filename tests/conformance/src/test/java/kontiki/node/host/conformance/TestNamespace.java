@@ -118,7 +118,7 @@ final class TestNamespace implements AutoCloseable {
     try (var response = admin.raw(request)) {
       byte[] body = response.body().readAllBytes();
       if (response.status() >= 300) {
-        throw ApiClient.refusal(response.status(), body);
+        throw ApiClient.exceptionFor(response.status(), body);
       }
       return Json.read(body, type);
     } catch (IOException e) {

@@ -81,8 +81,8 @@ final class TestClientCertificates {
       issue(set, Kind.NOT_YET_VALID, cluster, now.plus(DAY));
       issue(set, Kind.SERVERS, cluster, now);
       issue(set, Kind.ANOTHER_CLUSTERS, other, now);
-      copy(other.authority(set), Kind.SELF_SIGNED.of(set) + ".crt");
-      copy(other.authorityKey(set), Kind.SELF_SIGNED.of(set) + ".key");
+      copy(other.caCertificate(set), Kind.SELF_SIGNED.of(set) + ".crt");
+      copy(other.caKey(set), Kind.SELF_SIGNED.of(set) + ".key");
     }
   }
 
@@ -101,7 +101,7 @@ final class TestClientCertificates {
     List<String> usages =
         List.of("digital signature", kind == Kind.SERVERS ? "server auth" : "client auth");
     String certificate =
-        new RequestSigner(by.authority(set), by.authorityKey(set))
+        new RequestSigner(by.caCertificate(set), by.caKey(set))
             .sign(CertificateRequest.parse(made.pem()), usages, DAY, from);
     // Only the PKI directory can write the key.
     PkiDirectory drawer = PkiDirectory.empty(directory.resolveSibling("drawer"));

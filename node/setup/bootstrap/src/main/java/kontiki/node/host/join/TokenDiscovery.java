@@ -17,7 +17,7 @@ import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
 import kontiki.orchestrator.controllers.bootstrap.ClusterInfo;
 import kontiki.orchestrator.controllers.bootstrap.DetachedSignature;
 import kontiki.pki.ca.PkiException;
-import kontiki.pki.transport.UnprovenClient;
+import kontiki.pki.transport.InsecureHttpClient;
 
 /**
  * Discovers a cluster's API server address and CA from a server that is not trusted yet, like
@@ -78,7 +78,7 @@ public final class TokenDiscovery {
   }
 
   private JsonObject fetchClusterInfo() throws IOException, InterruptedException {
-    try (UnprovenClient client = new UnprovenClient()) {
+    try (InsecureHttpClient client = new InsecureHttpClient()) {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("https://" + endpoint + PATH))
               .timeout(REQUEST_TIMEOUT)

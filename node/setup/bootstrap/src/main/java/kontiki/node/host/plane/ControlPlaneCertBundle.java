@@ -76,7 +76,7 @@ public final class ControlPlaneCertBundle {
       Optional<String> missing = ca.missing();
       if (missing.isPresent()) {
         throw new IOException(
-            pki.authority(set).resolveSibling(missing.get()) + " is missing: restore it");
+            pki.caCertificate(set).resolveSibling(missing.get()) + " is missing: restore it");
       }
       add(set, ca.texts(), files);
     }

@@ -81,7 +81,7 @@ public final class EtcdMembership implements AutoCloseable {
   public static KvClient client(List<String> urls, PkiDirectory pki) {
     CertificateSet set = CertificateSet.STORE_CLIENT;
     TlsIdentity identity =
-        TlsIdentity.load(pki.certificate(set, "kv"), pki.key(set, "kv"), pki.authority(set));
+        TlsIdentity.load(pki.certificate(set, "kv"), pki.key(set, "kv"), pki.caCertificate(set));
     return new KvClient(
         GrpcChannels.open(urls.stream().map(URI::create).toList(), identity),
         REQUEST_TIMEOUT,

@@ -47,8 +47,8 @@ class ControlPlaneCertBundleTest {
     ControlPlaneCertBundle.write(ControlPlaneCertBundle.decrypt(sealed, key), second);
     PkiDirectory.create(second.root(), plan, InstantSource.system());
     for (CertificateSet set : CertificateSet.values()) {
-      assertThat(second.authority(set)).hasSameTextualContentAs(first.authority(set));
-      assertThat(Files.getPosixFilePermissions(second.authorityKey(set)))
+      assertThat(second.caCertificate(set)).hasSameTextualContentAs(first.caCertificate(set));
+      assertThat(Files.getPosixFilePermissions(second.caKey(set)))
           .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
     assertThat(second.serviceAccountKey()).hasSameTextualContentAs(first.serviceAccountKey());
@@ -85,8 +85,8 @@ class ControlPlaneCertBundleTest {
     PkiDirectory first = first();
     Map<String, byte[]> files = new TreeMap<>();
     for (CertificateSet set : CertificateSet.values()) {
-      files.put(set.directory() + "_ca.crt", Files.readAllBytes(first.authority(set)));
-      files.put(set.directory() + "_ca.key", Files.readAllBytes(first.authorityKey(set)));
+      files.put(set.directory() + "_ca.crt", Files.readAllBytes(first.caCertificate(set)));
+      files.put(set.directory() + "_ca.key", Files.readAllBytes(first.caKey(set)));
     }
     files.put("sa.key", Files.readAllBytes(first.serviceAccountKey()));
     files.put("sa.pub", Files.readAllBytes(first.serviceAccountPublicKey()));
@@ -102,12 +102,12 @@ class ControlPlaneCertBundleTest {
   @Test
   void externalCaRequiresImportedCertificates() throws IOException {
     PkiDirectory first = first();
-    Files.delete(first.authorityKey(CertificateSet.NODE));
+    Files.delete(first.caKey(CertificateSet.NODE));
     assertThatThrownBy(() -> ControlPlaneCertBundle.read(first)).hasMessageContaining("is missing");
     pki(
         "import",
         "node",
-        "--authority=" + first.authority(CertificateSet.NODE),
+        "--authority=" + first.caCertificate(CertificateSet.NODE),
         "--dir=" + first.root());
     PkiDirectory second = PkiDirectory.empty(directory.resolve("b"));
     ControlPlaneCertBundle.write(ControlPlaneCertBundle.read(first), second);

@@ -27,7 +27,7 @@ import kontiki.node.host.supervise.SupervisorStateFile;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CertificateExpiries;
 import kontiki.pki.ca.PkiCommand;
 import kontiki.pki.ca.PkiDirectory;
 import picocli.CommandLine;
@@ -85,13 +85,14 @@ final class ClusterChecks {
       return CheckResult.of(
           defects.toString().lines().map(one -> CheckResult.fail(one, fix)).toList(), "");
     }
-    List<CertificateEnds.End> expiries = CertificateEnds.of(PkiDirectory.open(pki)).all();
+    List<CertificateExpiries.Expiry> expiries =
+        CertificateExpiries.of(PkiDirectory.open(pki)).all();
     return CheckResult.of(
         expiries.stream()
-            .filter(expiry -> expiry.until().isBefore(now.plus(EXPIRY_WARNING)))
+            .filter(expiry -> expiry.notAfter().isBefore(now.plus(EXPIRY_WARNING)))
             .map(expiry ->
                 CheckResult.warning(
-                    expiry + " expires on " + expiry.until(),
+                    expiry + " expires on " + expiry.notAfter(),
                     Files.exists(PkiDirectory.open(pki).certificate(expiry.set(), expiry.name()))
                         ? "on a control plane: " + renew + " --all"
                         : "rotate the CA; see '" + ProgramName.NAME + " pki rotate --help'"))

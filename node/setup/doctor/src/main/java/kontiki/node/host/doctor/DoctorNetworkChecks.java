@@ -62,7 +62,7 @@ final class DoctorNetworkChecks {
           problems.add(
               CheckResult.warning(
                   "the %s chain %s of iptables drops by default and lacks the cluster's rules"
-                      .formatted(family.word(), chain),
+                      .formatted(family.apiName(), chain),
                   SUPERVISOR_LOG + spec.layout().log(ProcessTopology.SUPERVISOR)));
         }
       }
@@ -184,7 +184,7 @@ final class DoctorNetworkChecks {
         if (!NodeOutboundNatConfigurer.isOpen(spec.slot(), family)) {
           problems.add(
               CheckResult.fail(
-                  "the " + family.word() + " NAT rules for outbound access are missing",
+                  "the " + family.apiName() + " NAT rules for outbound access are missing",
                   SUPERVISOR_LOG + spec.layout().log(ProcessTopology.SUPERVISOR)));
         }
       }

@@ -30,7 +30,7 @@ import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
-import kontiki.pki.transport.Reach;
+import kontiki.pki.transport.ReachabilityProbe;
 import kontiki.pki.transport.TlsIdentity;
 
 /** Asks every node which peers it can reach, using this host's node-to-node certificate. */
@@ -99,7 +99,7 @@ public final class ConnectivityCollector {
     return TlsIdentity.load(
         pki.certificate(CertificateSet.NODE, name),
         pki.key(CertificateSet.NODE, name),
-        pki.authority(CertificateSet.NODE));
+        pki.caCertificate(CertificateSet.NODE));
   }
 
   private List<RegisteredNode> listNodes() throws IOException {
@@ -147,8 +147,8 @@ public final class ConnectivityCollector {
         new InetSocketAddress(
             InetAddress.ofLiteral(node.peer.address()), ClusterNetworkDefaults.PROXY_PORT);
     try {
-      Reach.Answer response =
-          Reach.ask(
+      ReachabilityProbe.Response response =
+          ReachabilityProbe.get(
               clientIdentity,
               address,
               NodeConnectivityProber.PATH,
@@ -160,12 +160,12 @@ public final class ConnectivityCollector {
                   Json.parseObject(response.body().getBytes(StandardCharsets.UTF_8)))
               : List.of();
       return new NodeConnectivity(node.peer, node.notReadyReason, Optional.empty(), links);
-    } catch (Reach.UnreachedException unreached) {
+    } catch (ReachabilityProbe.UnreachableException unreachable) {
       NodeProbeResult reachability =
           new NodeProbeResult(
               node.peer,
-              Optional.of(unreached.obstacle()),
-              String.valueOf(unreached.getMessage()),
+              Optional.of(unreachable.reason()),
+              String.valueOf(unreachable.getMessage()),
               Duration.ZERO,
               Instant.now().truncatedTo(ChronoUnit.SECONDS));
       return new NodeConnectivity(

@@ -14,7 +14,7 @@ import kontiki.node.proxy.peers.ConnectivityProbeTarget;
 import kontiki.node.proxy.peers.NodeProbeResult;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.pki.transport.Reach.Obstacle;
+import kontiki.pki.transport.ReachabilityProbe.FailureReason;
 
 /**
  * Reports which nodes can reach each other and explains each failure. Does no I/O.
@@ -27,7 +27,7 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
   private static final String THIS_HOST = "this machine";
 
   /** Groups the failed connections that have the same target node and cause. */
-  private record Failure(ConnectivityProbeTarget to, Obstacle obstacle) {}
+  private record Failure(ConnectivityProbeTarget to, FailureReason reason) {}
 
   public ConnectivityReport {
     nodes = nodes.stream().sorted(Comparator.comparing(node -> node.peer().name())).toList();
@@ -147,14 +147,14 @@ public record ConnectivityReport(List<NodeConnectivity> nodes, String incomplete
 
   private String explain(Failure failure, String detail) {
     String node = failure.to().name();
-    return switch (failure.obstacle()) {
+    return switch (failure.reason()) {
       case REFUSED ->
           "connection refused. The proxy on "
               + node
               + " is not running (check '"
               + ProgramName.NAME
               + " status' there), or a firewall rejects the port";
-      case SILENT ->
+      case TIMEOUT ->
           "no response. "
               + (isUnready(node)
                   ? "Its host is down or hung"

@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.proxy.peers.ConnectivityProbeTarget;
 import kontiki.node.proxy.peers.NodeProbeResult;
-import kontiki.pki.transport.Reach.Obstacle;
+import kontiki.pki.transport.ReachabilityProbe.FailureReason;
 import org.junit.jupiter.api.Test;
 
 /** Tests the text of the node connectivity report. */
@@ -27,9 +27,9 @@ class ConnectivityReportTest {
     return new NodeProbeResult(to, Optional.empty(), "", Duration.ofNanos(micros * 1000L), NOON);
   }
 
-  private static NodeProbeResult unreachable(ConnectivityProbeTarget to, Obstacle obstacle) {
+  private static NodeProbeResult unreachable(ConnectivityProbeTarget to, FailureReason reason) {
     return new NodeProbeResult(
-        to, Optional.of(obstacle), "what the system says", Duration.ZERO, NOON);
+        to, Optional.of(reason), "what the system says", Duration.ZERO, NOON);
   }
 
   private static NodeConnectivity node(ConnectivityProbeTarget peer, NodeProbeResult... links) {
@@ -58,9 +58,9 @@ class ConnectivityReportTest {
     ConnectivityReport report =
         new ConnectivityReport(
             List.of(
-                node(ALPHA, reachable(BETA, 300), unreachable(GAMMA, Obstacle.REFUSED)),
-                node(BETA, reachable(ALPHA, 300), unreachable(GAMMA, Obstacle.REFUSED)),
-                node(GAMMA, reachable(ALPHA, 300), unreachable(BETA, Obstacle.CERTIFICATE))),
+                node(ALPHA, reachable(BETA, 300), unreachable(GAMMA, FailureReason.REFUSED)),
+                node(BETA, reachable(ALPHA, 300), unreachable(GAMMA, FailureReason.REFUSED)),
+                node(GAMMA, reachable(ALPHA, 300), unreachable(BETA, FailureReason.CERTIFICATE))),
             "");
     assertThat(report.isHealthy()).isFalse();
     assertThat(report.problems())
@@ -82,10 +82,11 @@ class ConnectivityReportTest {
         new NodeConnectivity(
             GAMMA,
             Optional.of("Kubelet stopped posting node status."),
-            Optional.of(unreachable(GAMMA, Obstacle.SILENT)),
+            Optional.of(unreachable(GAMMA, FailureReason.TIMEOUT)),
             List.of());
     ConnectivityReport report =
-        new ConnectivityReport(List.of(node(ALPHA, unreachable(GAMMA, Obstacle.SILENT)), gone), "");
+        new ConnectivityReport(
+            List.of(node(ALPHA, unreachable(GAMMA, FailureReason.TIMEOUT)), gone), "");
     assertThat(report.problems())
         .containsExactly(
             "gamma is not Ready: Kubelet stopped posting node status.",
@@ -131,5 +132,10 @@ class ConnectivityReportTest {
             "The list is incomplete.");
 
     assertThat(report.text()).endsWith("The list is incomplete.");
+  }
+
+  @Test
+  void timeoutKeepsTheLabelOfEarlierReleases() {
+    assertThat(NodeProbeResult.label(FailureReason.TIMEOUT)).isEqualTo("silent");
   }
 }

@@ -59,7 +59,7 @@ public final class NodeAddressDetector {
         .orElseThrow(() ->
             new IOException(
                 "this host has no "
-                    + family.word()
+                    + family.apiName()
                     + " default route: specify its address of that family with --node-ip"));
   }
 

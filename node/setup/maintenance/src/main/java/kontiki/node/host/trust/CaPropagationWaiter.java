@@ -22,9 +22,9 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.pki.ca.AuthorityFiles;
-import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CaConsumers;
+import kontiki.pki.ca.CertificateExpiries;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.Followers;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
@@ -32,7 +32,7 @@ import kontiki.pki.ca.PkiDirectory;
  * components, other hosts and pods. For a PKI directory that belongs to no cluster, it only waits
  * for readers to reload the files.
  */
-public final class CaPropagationWaiter implements Followers {
+public final class CaPropagationWaiter implements CaConsumers {
   /** Long enough for a host that is rebooting. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
@@ -83,12 +83,13 @@ public final class CaPropagationWaiter implements Followers {
         requireNoUnmanagedNodes(unmanaged, directory, set);
       }
     }
-    Thread.sleep(SETTLING);
+    Thread.sleep(RELOAD_DELAY);
   }
 
   @Override
-  public SortedMap<String, CertificateEnds> ends(PkiDirectory directory) throws IOException {
-    SortedMap<String, CertificateEnds> others = new TreeMap<>();
+  public SortedMap<String, CertificateExpiries> expiries(PkiDirectory directory)
+      throws IOException {
+    SortedMap<String, CertificateExpiries> others = new TreeMap<>();
     Optional<ClusterSpec> spec =
         cluster(directory)
             .filter(candidate ->
@@ -100,10 +101,10 @@ public final class CaPropagationWaiter implements Followers {
     try (ApiClient api =
         ApiClient.connect(KubeconfigGenerator.hostKubeconfig(spec.get()), "kontiki")) {
       for (Node node : api.resource(Node.class).listAll(ListOptions.ALL).items()) {
-        String annotation = CaSyncLoop.annotationOf(node, CertificateEnds.ANNOTATION);
+        String annotation = CaSyncLoop.annotationOf(node, CertificateExpiries.ANNOTATION);
         String name = node.getMetadata().getName();
         if (!annotation.isEmpty() && !name.equals(spec.get().network().node())) {
-          others.put(name, CertificateEnds.parse(annotation));
+          others.put(name, CertificateExpiries.parse(annotation));
         }
       }
     } catch (ApiException e) {
@@ -188,14 +189,14 @@ public final class CaPropagationWaiter implements Followers {
             + ": "
             + (needCertificates
                 ? "have their kubelets request new certificates"
-                : "make sure their kubelets trust " + directory.authority(set))
+                : "make sure their kubelets trust " + directory.caCertificate(set))
             + ", then continue with --step");
   }
 
   /** Returns the namespaces whose kube-root-ca.crt differs from this directory's CA. */
   private static List<String> namespacesWithOldCa(ApiClient api, PkiDirectory directory)
       throws IOException {
-    String expected = Files.readString(directory.authority(CertificateSet.API_SERVER));
+    String expected = Files.readString(directory.caCertificate(CertificateSet.API_SERVER));
     return api
         .resource(ConfigMap.class)
         .listAll(ListOptions.fields("metadata.name=" + ROOT_CA_CONFIG_MAP))

@@ -18,7 +18,7 @@ import kontiki.node.host.supervise.CertificateRenewer;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.pki.ca.AuthorityFiles;
-import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CertificateExpiries;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
@@ -165,7 +165,7 @@ public final class CaSyncLoop {
       throws IOException {
     StringBuilder text = new StringBuilder();
     for (CertificateSet set : CertificateSet.values()) {
-      if (!outdatedSets.contains(set) && Files.exists(pki.authority(set))) {
+      if (!outdatedSets.contains(set) && Files.exists(pki.caCertificate(set))) {
         text.append(text.isEmpty() ? "" : ",")
             .append(set.directory())
             .append('=')
@@ -173,7 +173,7 @@ public final class CaSyncLoop {
       }
     }
     Map<String, String> values = new TreeMap<>();
-    values.put(CertificateEnds.ANNOTATION, CertificateEnds.of(pki).text());
+    values.put(CertificateExpiries.ANNOTATION, CertificateExpiries.of(pki).text());
     // The kubeadm kubelet on a migrated control plane does not use these CAs.
     if (spec.runsNodes()) {
       values.put(ANNOTATION, text.toString());

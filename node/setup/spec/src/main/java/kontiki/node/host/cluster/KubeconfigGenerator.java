@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.Holding;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 
@@ -83,15 +83,15 @@ public final class KubeconfigGenerator {
    * published endpoint, so users can copy it to another host.
    */
   public KubeConfig admin() throws IOException {
-    Holding credentials =
-        Holding.settled(
+    CertificateKeyPair credentials =
+        CertificateKeyPair.readMatching(
             pki.certificate(CertificateSet.API_SERVER, "admin"),
             pki.key(CertificateSet.API_SERVER, "admin"));
     return KubeConfig.of(
         network.slot().context(),
         network.slot().context(),
         network.isHostNode() ? "https://" + network.publicEndpoint() : localServer,
-        Files.readString(pki.authority(CertificateSet.API_SERVER)),
+        Files.readString(pki.caCertificate(CertificateSet.API_SERVER)),
         credentials.chain().stream().map(Pem::encode).collect(Collectors.joining()),
         Pem.encode(credentials.key()));
   }
@@ -165,7 +165,7 @@ public final class KubeconfigGenerator {
         .formatted(
             name,
             server,
-            pki.authority(caSet),
+            pki.caCertificate(caSet),
             name,
             pki.certificate(set, name),
             pki.key(set, name));

@@ -45,8 +45,8 @@ public final class NodeJoinResourceWriter {
   /** Creates or updates all the objects. */
   public void write(NetworkSpec network, ExternalTrafficSettings ingress, PkiDirectory pki)
       throws IOException {
-    String kubeletClientCa = Files.readString(pki.authority(CertificateSet.API_SERVER_NODE));
-    String nodeCa = Files.readString(pki.authority(CertificateSet.NODE));
+    String kubeletClientCa = Files.readString(pki.caCertificate(CertificateSet.API_SERVER_NODE));
+    String nodeCa = Files.readString(pki.caCertificate(CertificateSet.NODE));
     applyConfigMap(
         KubeadmConfigMap.NAMESPACE,
         KubeadmConfigMap.NAME,
@@ -169,7 +169,7 @@ public final class NodeJoinResourceWriter {
     String caData =
         Base64.getEncoder()
             .encodeToString(
-                Files.readString(pki.authority(CertificateSet.API_SERVER))
+                Files.readString(pki.caCertificate(CertificateSet.API_SERVER))
                     .getBytes(StandardCharsets.US_ASCII));
     JsonObject cluster =
         JsonObject.of(

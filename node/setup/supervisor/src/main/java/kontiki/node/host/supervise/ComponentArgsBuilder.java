@@ -52,11 +52,11 @@ record ComponentArgsBuilder(List<String> args) {
 
   /** Adds the flags that sign approved CSRs with a set's CA, if the CA key is on this host. */
   ComponentArgsBuilder csrSigner(String signer, CertificateSet set, PkiDirectory pki) {
-    if (!Files.exists(pki.authorityKey(set))) {
+    if (!Files.exists(pki.caKey(set))) {
       return this;
     }
-    return add("--cluster-signing-" + signer + "-cert-file", pki.authority(set))
-        .add("--cluster-signing-" + signer + "-key-file", pki.authorityKey(set));
+    return add("--cluster-signing-" + signer + "-cert-file", pki.caCertificate(set))
+        .add("--cluster-signing-" + signer + "-key-file", pki.caKey(set));
   }
 
   /** Adds the flags that serve health endpoints to clients with a node-to-node certificate. */
@@ -72,7 +72,7 @@ record ComponentArgsBuilder(List<String> args) {
         .add("--secure-port", port)
         .add("--tls-cert-file", pki.certificate(set, certificate))
         .add("--tls-private-key-file", pki.key(set, certificate))
-        .add("--client-ca-file", pki.authority(set));
+        .add("--client-ca-file", pki.caCertificate(set));
   }
 
   /** Returns the arguments with the user's flags, which replace flags of the same name. */

@@ -118,7 +118,7 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
   /** Returns the modification times of the files that user kubeconfigs embed. */
   private List<FileTime> embeddedFileTimes() {
     return List.of(
-        modifiedTime(pki.authority(CertificateSet.API_SERVER)),
+        modifiedTime(pki.caCertificate(CertificateSet.API_SERVER)),
         modifiedTime(pki.certificate(CertificateSet.API_SERVER, "admin")));
   }
 

@@ -18,7 +18,7 @@ final class MetricsTargetFlags {
             "--metrics-client-certificate",
             pki.certificate(CertificateSet.NODE, PkiDirectory.HEALTH))
         .add("--metrics-client-key", pki.key(CertificateSet.NODE, PkiDirectory.HEALTH))
-        .add("--metrics-certificate-authority", pki.authority(CertificateSet.NODE))
+        .add("--metrics-certificate-authority", pki.caCertificate(CertificateSet.NODE))
         .add("--metrics-proxy-port", ClusterNetworkDefaults.PROXY_PORT);
     target(arguments, "kube-controller-manager", LOOPBACK, spec.slot().controllersPort());
     target(arguments, "kube-scheduler", LOOPBACK, spec.slot().schedulerPort());

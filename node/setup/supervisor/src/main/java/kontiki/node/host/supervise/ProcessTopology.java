@@ -132,11 +132,11 @@ public final class ProcessTopology {
             .add("--initial-cluster-token", spec.id())
             .add("--cert-file", pki.certificate(CertificateSet.STORE_CLIENT, member))
             .add("--key-file", pki.key(CertificateSet.STORE_CLIENT, member))
-            .add("--trusted-ca-file", pki.authority(CertificateSet.STORE_CLIENT))
+            .add("--trusted-ca-file", pki.caCertificate(CertificateSet.STORE_CLIENT))
             .flag("--client-cert-auth")
             .add("--peer-cert-file", pki.certificate(CertificateSet.STORE_PEER, member))
             .add("--peer-key-file", pki.key(CertificateSet.STORE_PEER, member))
-            .add("--peer-trusted-ca-file", pki.authority(CertificateSet.STORE_PEER))
+            .add("--peer-trusted-ca-file", pki.caCertificate(CertificateSet.STORE_PEER))
             .flag("--peer-client-cert-auth");
     HealthProbe probe = new HealthProbe.Https(kubeconfigs.etcdProbe(local), "/health", "/livez");
     return new ComponentConfig(etcdMemberName(number), JvmOptions.ETCD, arguments, probe);
@@ -146,7 +146,7 @@ public final class ProcessTopology {
     ComponentArgsBuilder arguments =
         new ComponentArgsBuilder("apiserver")
             .add("--etcd-servers", String.join(",", spec.etcdEndpoints()))
-            .add("--etcd-cafile", pki.authority(CertificateSet.STORE_CLIENT))
+            .add("--etcd-cafile", pki.caCertificate(CertificateSet.STORE_CLIENT))
             .add("--etcd-certfile", pki.certificate(CertificateSet.STORE_CLIENT, "apiserver"))
             .add("--etcd-keyfile", pki.key(CertificateSet.STORE_CLIENT, "apiserver"))
             .add("--etcd-compaction-interval", COMPACTION_INTERVAL)
@@ -156,8 +156,8 @@ public final class ProcessTopology {
             .add("--advertise-address", network.address())
             .add("--tls-cert-file", pki.certificate(CertificateSet.API_SERVER, "apiserver"))
             .add("--tls-private-key-file", pki.key(CertificateSet.API_SERVER, "apiserver"))
-            .add("--client-ca-file", pki.authority(CertificateSet.API_SERVER))
-            .add("--node-client-ca-file", pki.authority(CertificateSet.API_SERVER_NODE))
+            .add("--client-ca-file", pki.caCertificate(CertificateSet.API_SERVER))
+            .add("--node-client-ca-file", pki.caCertificate(CertificateSet.API_SERVER_NODE))
             .add("--service-account-key-file", pki.serviceAccountPublicKey())
             .add("--service-account-signing-key-file", pki.serviceAccountKey())
             .add("--service-account-issuer", "https://kubernetes.default.svc." + network.domain())
@@ -167,12 +167,14 @@ public final class ProcessTopology {
                 "--kubelet-client-certificate",
                 pki.certificate(CertificateSet.API_SERVER_NODE, "apiserver"))
             .add("--kubelet-client-key", pki.key(CertificateSet.API_SERVER_NODE, "apiserver"))
-            .add("--kubelet-certificate-authority", pki.authority(CertificateSet.API_SERVER_NODE))
+            .add(
+                "--kubelet-certificate-authority",
+                pki.caCertificate(CertificateSet.API_SERVER_NODE))
             .add(
                 "--proxy-client-cert-file",
                 pki.certificate(CertificateSet.API_SERVER, "front-proxy"))
             .add("--proxy-client-key-file", pki.key(CertificateSet.API_SERVER, "front-proxy"))
-            .add("--requestheader-client-ca-file", pki.authority(CertificateSet.API_SERVER))
+            .add("--requestheader-client-ca-file", pki.caCertificate(CertificateSet.API_SERVER))
             // The same CA signs other clients, which must not be able to act as a front proxy.
             .add("--requestheader-allowed-names", "front-proxy-client")
             .add("--enable-bootstrap-token-auth", network.isHostNode());
@@ -195,7 +197,7 @@ public final class ProcessTopology {
     ComponentArgsBuilder arguments =
         new ComponentArgsBuilder("controllers")
             .add("--kubeconfig", layout.kubeconfig("controllers"))
-            .add("--root-ca-file", pki.authority(CertificateSet.API_SERVER))
+            .add("--root-ca-file", pki.caCertificate(CertificateSet.API_SERVER))
             .add("--service-account-private-key-file", pki.serviceAccountKey())
             .add("--cluster-cidr", network.podCidr())
             .add("--cluster-dns", network.dnsAddress())
@@ -275,7 +277,7 @@ public final class ProcessTopology {
             .add("--port", ClusterNetworkDefaults.KUBELET_PORT)
             .add("--tls-cert-file", pki.certificate(CertificateSet.API_SERVER_NODE, node))
             .add("--tls-private-key-file", pki.key(CertificateSet.API_SERVER_NODE, node))
-            .add("--client-ca-file", pki.authority(CertificateSet.API_SERVER_NODE))
+            .add("--client-ca-file", pki.caCertificate(CertificateSet.API_SERVER_NODE))
             .add("--container-runtime-ca-file", layout.runtimeCertificate(node))
             .add("--cluster-dns", network.dnsAddress())
             .add("--cluster-domain", network.domain())
@@ -307,7 +309,7 @@ public final class ProcessTopology {
             .add("--node-kubeconfig", layout.kubeconfig(node + "-kubelet"))
             .add("--node-cert-file", pki.certificate(CertificateSet.NODE, node))
             .add("--node-key-file", pki.key(CertificateSet.NODE, node))
-            .add("--node-ca-file", pki.authority(CertificateSet.NODE))
+            .add("--node-ca-file", pki.caCertificate(CertificateSet.NODE))
             .add("--cluster-dns", network.dnsAddress())
             .add("--cluster-domain", network.domain())
             .add(

@@ -43,7 +43,7 @@ class HealthProberTest {
             TlsIdentity.load(
                 pki.certificate(CertificateSet.NODE, PkiDirectory.HEALTH),
                 pki.key(CertificateSet.NODE, PkiDirectory.HEALTH),
-                pki.authority(clients)))
+                pki.caCertificate(clients)))
         .http(exchange -> respond(exchange, readyStatus, liveStatus))
         .start();
   }

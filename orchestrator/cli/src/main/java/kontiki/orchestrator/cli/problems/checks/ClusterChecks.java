@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.table.HumanDuration;
-import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CertificateExpiries;
 
 /** Checks nodes, certificates, the control plane and aggregated APIs. */
 final class ClusterChecks {
@@ -70,13 +70,13 @@ final class ClusterChecks {
     if (started && network.exists()) {
       found.add(index.problem("KubeNodeNetworkUnavailable", node, network).critical());
     }
-    CertificateEnds.parse(node.text("metadata", "annotations", CertificateEnds.ANNOTATION))
+    CertificateExpiries.parse(node.text("metadata", "annotations", CertificateExpiries.ANNOTATION))
         .all()
         .forEach(certificate -> checkCertificate(node, certificate));
   }
 
-  private void checkCertificate(ObjectView node, CertificateEnds.End certificate) {
-    Duration left = Duration.between(index.now(), certificate.until());
+  private void checkCertificate(ObjectView node, CertificateExpiries.Expiry certificate) {
+    Duration left = Duration.between(index.now(), certificate.notAfter());
     if (left.compareTo(CERTIFICATE_WARNING) < 0) {
       String when =
           left.isPositive()

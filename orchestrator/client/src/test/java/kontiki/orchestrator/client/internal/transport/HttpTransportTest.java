@@ -94,7 +94,9 @@ class HttpTransportTest {
         .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
         .identity(
             TlsIdentity.load(
-                pki.certificate(SET, "apiserver"), pki.key(SET, "apiserver"), pki.authority(SET)))
+                pki.certificate(SET, "apiserver"),
+                pki.key(SET, "apiserver"),
+                pki.caCertificate(SET)))
         .http(handler)
         .start();
   }
@@ -104,7 +106,7 @@ class HttpTransportTest {
         "test",
         "admin",
         "https://127.0.0.1:" + server.addresses().getFirst().getPort(),
-        Files.readString(pki.authority(SET)),
+        Files.readString(pki.caCertificate(SET)),
         Files.readString(pki.certificate(SET, "admin")),
         Files.readString(pki.key(SET, "admin")));
   }

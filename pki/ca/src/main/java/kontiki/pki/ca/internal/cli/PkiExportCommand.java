@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.Holding;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
@@ -77,7 +77,7 @@ public final class PkiExportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PkiDirectory directory = PkiDirectory.open(dirOption.path());
-    Holding certAndKey = KeyPairLoader.load(source, directory);
+    CertificateKeyPair certAndKey = KeyPairLoader.load(source, directory);
     TrustedCaSets sets = TrustedCaSets.of(directory);
     X509Certificate leaf = certAndKey.chain().getFirst();
     CertificateSet set =
@@ -101,7 +101,8 @@ public final class PkiExportCommand implements Callable<Integer> {
     return 0;
   }
 
-  private String kubeconfig(Holding certAndKey, CertificateSet set, List<X509Certificate> cas) {
+  private String kubeconfig(
+      CertificateKeyPair certAndKey, CertificateSet set, List<X509Certificate> cas) {
     if (server == null || !server.startsWith("https://")) {
       throw new ParameterException(
           spec.commandLine(), "--kubeconfig requires --server https://HOST:PORT");

@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.Holding;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.Renewal;
@@ -80,7 +80,7 @@ public final class PkiImportCommand implements Callable<Integer> {
               + ca.getSubjectX500Principal().getName()
               + (key == null ? "; it is external, so this host cannot sign certificates" : ""));
     } else if (leaf.isPresent() && certificate != null && key != null && caFile == null) {
-      Holding certAndKey = KeyPairLoader.read(certificate, key);
+      CertificateKeyPair certAndKey = KeyPairLoader.read(certificate, key);
       new CertificateSetImporter(PkiDirectory.open(dirOption.path()), leaf.get().set())
           .importCertificate(leaf.get().name(), certAndKey.chain(), certAndKey.key(), now);
       Instant notAfter = certAndKey.chain().getFirst().getNotAfter().toInstant();

@@ -77,7 +77,7 @@ public final class CaRotation {
 
   /** Returns whether the set's signing key is the new CA's. */
   private boolean isNewKeyActive() throws IOException {
-    return Pem.matches(newCa(), Pem.privateKey(directory.authorityKey(set)));
+    return Pem.matches(newCa(), Pem.privateKey(directory.caKey(set)));
   }
 
   /**
@@ -156,7 +156,7 @@ public final class CaRotation {
 
   private void activateNewKey() throws IOException {
     if (!isNewKeyActive()) {
-      PkiFiles.writePrivate(directory.authorityKey(set), TextFiles.readPem(stagedKey));
+      PkiFiles.writePrivate(directory.caKey(set), TextFiles.readPem(stagedKey));
     }
   }
 
@@ -198,7 +198,7 @@ public final class CaRotation {
 
   /** The old CA's CRL is obsolete, because none of its certificates are accepted any more. */
   private void removeOldCrls() throws IOException {
-    Path file = Revocations.beside(directory.authority(set));
+    Path file = Revocations.crlFile(directory.caCertificate(set));
     if (!Files.exists(file)) {
       return;
     }
@@ -223,6 +223,7 @@ public final class CaRotation {
 
   private void writeBundle(List<X509Certificate> bundle) throws IOException {
     PkiFiles.writePublic(
-        directory.authority(set), bundle.stream().map(Pem::encode).collect(Collectors.joining()));
+        directory.caCertificate(set),
+        bundle.stream().map(Pem::encode).collect(Collectors.joining()));
   }
 }

@@ -34,11 +34,11 @@ public final class CaStore {
 
   /** Returns whether the set has an external CA: certificates, but deliberately no CA key. */
   public boolean isExternal(CertificateSet set) {
-    return Files.exists(externalMarker(set)) && !Files.exists(directory.authorityKey(set));
+    return Files.exists(externalMarker(set)) && !Files.exists(directory.caKey(set));
   }
 
   private Path externalMarker(CertificateSet set) {
-    return directory.authority(set).resolveSibling("ca.elsewhere");
+    return directory.caCertificate(set).resolveSibling("ca.elsewhere");
   }
 
   /** Marks the set's CA as external, so that a missing key is not an error. */
@@ -49,7 +49,7 @@ public final class CaStore {
 
   /** Returns all certificates in the set's CA bundle. */
   public List<X509Certificate> bundle(CertificateSet set) throws IOException {
-    return Pem.certificates(directory.authority(set));
+    return Pem.certificates(directory.caCertificate(set));
   }
 
   /**
@@ -61,7 +61,7 @@ public final class CaStore {
       return Optional.empty();
     }
     List<X509Certificate> bundle = bundle(set);
-    Path keyFile = directory.authorityKey(set);
+    Path keyFile = directory.caKey(set);
     if (!Files.exists(keyFile)) {
       return Optional.of(bundle.getFirst());
     }
@@ -72,13 +72,13 @@ public final class CaStore {
   /** Returns the set's CA, creating it if the set has none. */
   public CertificateAuthority getOrCreate(CertificateSet set, Instant now) throws IOException {
     PkiFiles.createDirectories(directory.root().resolve(set.directory()));
-    return Files.exists(directory.authority(set)) ? load(set, now) : create(set, now);
+    return Files.exists(directory.caCertificate(set)) ? load(set, now) : create(set, now);
   }
 
   /** Loads the set's existing CA, or throws a PkiException that says why it cannot sign. */
   public CertificateAuthority load(CertificateSet set, Instant now) throws IOException {
-    Path certificateFile = directory.authority(set);
-    Path keyFile = directory.authorityKey(set);
+    Path certificateFile = directory.caCertificate(set);
+    Path keyFile = directory.caKey(set);
     if (!Files.exists(keyFile)) {
       throw new PkiException(keyFile + ": " + missingKeyReason(set, certificateFile));
     }
@@ -127,14 +127,14 @@ public final class CaStore {
       for (Path leaf : issued) {
         throw new PkiException(
             "%s: is missing but %s exists: restore it, or move %s away to recreate the set"
-                .formatted(directory.authority(set), leaf.getFileName(), setDirectory));
+                .formatted(directory.caCertificate(set), leaf.getFileName(), setDirectory));
       }
     }
     KeyPair keys = CertificateAuthority.newKeys();
-    PkiFiles.writePrivate(directory.authorityKey(set), CertificateAuthority.encode(keys));
+    PkiFiles.writePrivate(directory.caKey(set), CertificateAuthority.encode(keys));
     CertificateAuthority ca =
         CertificateAuthority.selfSigned("kontiki-" + set.directory() + "-ca", keys, now);
-    PkiFiles.writePublic(directory.authority(set), Pem.encode(ca.certificate()));
+    PkiFiles.writePublic(directory.caCertificate(set), Pem.encode(ca.certificate()));
     LOG.info("created CA set={}", set.directory());
     return ca;
   }

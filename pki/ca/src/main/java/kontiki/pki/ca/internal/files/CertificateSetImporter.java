@@ -54,15 +54,15 @@ public final class CertificateSetImporter {
           if (key == null) {
             caStore.markExternal(set);
           } else {
-            PkiFiles.writePrivate(directory.authorityKey(set), Pem.encode(key));
+            PkiFiles.writePrivate(directory.caKey(set), Pem.encode(key));
           }
-          PkiFiles.writePublic(directory.authority(set), Pem.encode(ca));
+          PkiFiles.writePublic(directory.caCertificate(set), Pem.encode(ca));
           return set;
         });
   }
 
   private void requireNoConflict(X509Certificate ca, @Nullable PrivateKey key) throws IOException {
-    Path caFile = directory.authority(set);
+    Path caFile = directory.caCertificate(set);
     if (Files.exists(caFile) && !caStore.bundle(set).contains(ca)) {
       reject(
           "the set already has a different CA: move "
@@ -73,15 +73,15 @@ public final class CertificateSetImporter {
       reject(
           "the set trusts a second CA, which the import would remove: finish the rotation first");
     }
-    if (key == null && Files.exists(directory.authorityKey(set))) {
+    if (key == null && Files.exists(directory.caKey(set))) {
       reject(
           "the CA key is on this host: move "
-              + directory.authorityKey(set)
+              + directory.caKey(set)
               + " to its external location and import the certificate again");
     }
     for (CertificateSet other : CertificateSet.values()) {
       if (other != set
-          && Files.exists(directory.authority(other))
+          && Files.exists(directory.caCertificate(other))
           && caStore.bundle(other).stream()
               .anyMatch(one -> one.getPublicKey().equals(ca.getPublicKey()))) {
         reject(
@@ -108,7 +108,7 @@ public final class CertificateSetImporter {
     PkiDirectoryLock.withLock(
         directory,
         () -> {
-          if (!Files.exists(directory.authority(set))) {
+          if (!Files.exists(directory.caCertificate(set))) {
             reject("the set has no CA yet: import it first with --authority");
           }
           validationError(leaf, chain, key, now)

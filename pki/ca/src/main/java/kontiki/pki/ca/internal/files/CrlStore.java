@@ -44,8 +44,8 @@ public final class CrlStore {
 
   /** Returns the set's CRLs: one for each CA that has revoked a certificate. */
   public List<X509CRL> crls(CertificateSet set) throws IOException {
-    return Files.exists(directory.authority(set))
-        ? Revocations.of(directory.authority(set), caStore.bundle(set))
+    return Files.exists(directory.caCertificate(set))
+        ? Revocations.of(directory.caCertificate(set), caStore.bundle(set))
         : List.of();
   }
 
@@ -72,7 +72,7 @@ public final class CrlStore {
     }
     X509CRL next = ca.revoke(current, notYetRevoked(current, serials), now);
     all.add(next);
-    PkiFiles.writePublic(Revocations.beside(directory.authority(set)), encode(all));
+    PkiFiles.writePublic(Revocations.crlFile(directory.caCertificate(set)), encode(all));
     return next;
   }
 

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import kontiki.pki.ca.Holding;
+import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Renewal;
@@ -20,7 +20,7 @@ public final class KeyPairLoader {
    *
    * @throws PkiException if a file is missing, or the key does not match the certificate
    */
-  public static Holding load(String source, PkiDirectory directory) throws IOException {
+  public static CertificateKeyPair load(String source, PkiDirectory directory) throws IOException {
     Optional<Renewal.Leaf> leaf = CertificateNames.parseLeaf(source);
     Path certificate =
         leaf.map(one -> directory.certificate(one.set(), one.name())).orElse(Path.of(source));
@@ -30,14 +30,14 @@ public final class KeyPairLoader {
     return read(certificate, key);
   }
 
-  public static Holding read(Path certificate, Path key) throws IOException {
+  public static CertificateKeyPair read(Path certificate, Path key) throws IOException {
     for (Path file : List.of(certificate, key)) {
       if (!Files.exists(file)) {
         throw new PkiException(file + ": no such file");
       }
     }
-    Holding pair = Holding.settled(certificate, key);
-    if (!pair.isWhole()) {
+    CertificateKeyPair pair = CertificateKeyPair.readMatching(certificate, key);
+    if (!pair.keyMatches()) {
       throw new PkiException(key + ": does not match " + certificate);
     }
     return pair;

@@ -12,8 +12,8 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.Certificates;
-import kontiki.pki.ca.Holding;
 import kontiki.pki.ca.PkiException;
 import org.bouncycastle.asn1.pkcs.Pfx;
 
@@ -65,7 +65,8 @@ public final class Pkcs12Codec {
   }
 
   /** Encodes the key with its chain up to the CA, and the CAs as trusted certificate entries. */
-  public static byte[] write(Holding certAndKey, List<X509Certificate> cas, char[] passphrase) {
+  public static byte[] write(
+      CertificateKeyPair certAndKey, List<X509Certificate> cas, char[] passphrase) {
     List<X509Certificate> chain = new ArrayList<>(certAndKey.chain());
     cas.stream()
         .filter(one -> Certificates.isSignedBy(chain.getLast(), one) && !chain.contains(one))

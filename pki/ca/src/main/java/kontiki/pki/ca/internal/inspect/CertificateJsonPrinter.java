@@ -4,7 +4,7 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
-import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CertificateExpiries;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
@@ -18,7 +18,7 @@ public final class CertificateJsonPrinter {
    * {@code machine} field.
    */
   public static String format(
-      List<ListedCertificate> all, SortedMap<String, CertificateEnds> others) {
+      List<ListedCertificate> all, SortedMap<String, CertificateExpiries> others) {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = new JsonFactory().createGenerator(ObjectWriteContext.empty(), text)) {
       json.writeStartArray();
@@ -39,12 +39,12 @@ public final class CertificateJsonPrinter {
         json.writeEndObject();
       }
       others.forEach((machine, expiries) -> {
-        for (CertificateEnds.End one : expiries.all()) {
+        for (CertificateExpiries.Expiry one : expiries.all()) {
           json.writeStartObject();
           json.writeStringProperty("machine", machine);
           json.writeStringProperty("set", one.set().directory());
           json.writeStringProperty("name", one.name());
-          json.writeStringProperty("until", one.until().toString());
+          json.writeStringProperty("until", one.notAfter().toString());
           json.writeEndObject();
         }
       });

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import javax.security.auth.x500.X500Principal;
 import kontiki.base.cli.TextColumns;
-import kontiki.pki.ca.CertificateEnds;
+import kontiki.pki.ca.CertificateExpiries;
 import kontiki.pki.ca.CertificateSubject;
 import kontiki.pki.ca.internal.cli.PkiCliFormats;
 import kontiki.pki.ca.internal.inspect.ListedCertificate.Kind;
@@ -19,7 +19,7 @@ public final class CertificateTablePrinter {
 
   public static List<String> format(
       List<ListedCertificate> certificates,
-      SortedMap<String, CertificateEnds> others,
+      SortedMap<String, CertificateExpiries> others,
       Instant now) {
     List<List<String>> leaves = new ArrayList<>();
     List<List<String>> cas = new ArrayList<>();
@@ -55,13 +55,13 @@ public final class CertificateTablePrinter {
   }
 
   private static List<List<String>> hostRows(
-      SortedMap<String, CertificateEnds> others, Instant now) {
+      SortedMap<String, CertificateExpiries> others, Instant now) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("MACHINE", "CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "SET"));
     others.forEach((machine, expiries) -> {
-      for (CertificateEnds.End one : expiries.all()) {
-        String remaining = formatResidualTime(Duration.between(now, one.until()));
-        String notAfter = PkiCliFormats.formatTime(one.until());
+      for (CertificateExpiries.Expiry one : expiries.all()) {
+        String remaining = formatResidualTime(Duration.between(now, one.notAfter()));
+        String notAfter = PkiCliFormats.formatTime(one.notAfter());
         rows.add(List.of(machine, one.name(), notAfter, remaining, one.set().directory()));
       }
     });

@@ -52,7 +52,7 @@ public record ListedCertificate(
         continue;
       }
       List<X509CRL> crls = new CrlStore(directory).crls(set);
-      if (Files.exists(directory.authority(set))) {
+      if (Files.exists(directory.caCertificate(set))) {
         for (X509Certificate one : new CaStore(directory).bundle(set)) {
           all.add(of(set, Kind.AUTHORITY, SubjectIdentity.of(one).name(), one, crls));
         }

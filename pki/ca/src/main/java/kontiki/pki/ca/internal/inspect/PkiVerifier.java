@@ -122,7 +122,7 @@ public final class PkiVerifier {
   }
 
   private List<X509Certificate> checkCa(CertificateSet set) throws IOException {
-    Path file = directory.authority(set);
+    Path file = directory.caCertificate(set);
     List<X509Certificate> bundle = readCertificates(file);
     for (X509Certificate ca : bundle) {
       if (!Certificates.isCa(ca)) {
@@ -130,7 +130,7 @@ public final class PkiVerifier {
       }
       checkValidity(file, ca);
     }
-    Path keyFile = directory.authorityKey(set);
+    Path keyFile = directory.caKey(set);
     if (!bundle.isEmpty() && Files.exists(keyFile)) {
       PrivateKey key = readKey(keyFile);
       if (key != null && bundle.stream().noneMatch(one -> Pem.matches(one, key))) {

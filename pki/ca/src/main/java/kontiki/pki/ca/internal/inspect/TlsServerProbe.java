@@ -96,7 +96,7 @@ public record TlsServerProbe(
                 ? Optional.empty()
                 : Optional.of("it is not a server certificate"))
         .or(() ->
-            HostNames.isGoodFor(leaf, host)
+            HostNames.matches(leaf, host)
                 ? Optional.empty()
                 : Optional.of("it is not valid for " + host));
   }

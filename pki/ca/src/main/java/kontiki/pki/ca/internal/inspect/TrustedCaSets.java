@@ -29,7 +29,7 @@ public record TrustedCaSets(Map<CertificateSet, CaBundle> sets) {
   public static TrustedCaSets of(PkiDirectory directory) throws IOException {
     Map<CertificateSet, CaBundle> sets = new EnumMap<>(CertificateSet.class);
     for (CertificateSet set : CertificateSet.values()) {
-      if (Files.exists(directory.authority(set))) {
+      if (Files.exists(directory.caCertificate(set))) {
         List<X509Certificate> cas = new CaStore(directory).bundle(set);
         sets.put(set, new CaBundle(cas, new CrlStore(directory).crls(set)));
       }

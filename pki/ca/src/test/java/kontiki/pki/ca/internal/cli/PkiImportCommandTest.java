@@ -76,7 +76,7 @@ class PkiImportCommandTest {
     PkiDirectory there = elsewhere.directory();
     CertificateSet set = CertificateSet.STORE_PEER;
     PkiCliRunner cli = new PkiCliRunner(tempDir.resolve("pki"));
-    assertThat(cli.run("import", "store-peer", "--authority", there.authority(set)).out())
+    assertThat(cli.run("import", "store-peer", "--authority", there.caCertificate(set)).out())
         .contains("it is external");
     Outcome refused = init(cli);
     assertThat(refused.code()).isOne();
@@ -118,8 +118,8 @@ class PkiImportCommandTest {
     Path leaf = there.certificate(CertificateSet.NODE, "n1");
     assertThat(cli.run("import", "node", "--authority", leaf).out())
         .contains("cannot be used as a CA: it is not allowed to sign certificates");
-    Path ca = there.authority(CertificateSet.NODE);
-    Path other = there.authorityKey(CertificateSet.STORE_PEER);
+    Path ca = there.caCertificate(CertificateSet.NODE);
+    Path other = there.caKey(CertificateSet.STORE_PEER);
     assertThat(cli.run("import", "node", "--authority", ca, "--key", other).out())
         .contains("the key does not match CN=kontiki-node-ca");
     assertThat(cli.run("import", "node").code()).isEqualTo(2);

@@ -43,7 +43,7 @@ class PkiIssueCommandTest {
   @Test
   void issuesUserCertificateThatOpensslVerifies() throws Exception {
     Path alice = issue("apiserver", "alice", "--group", "dev,ops", "--life", "30d");
-    Path ca = cli.directory().authority(CertificateSet.API_SERVER);
+    Path ca = cli.directory().caCertificate(CertificateSet.API_SERVER);
     assertThat(
             PkiCliRunner.openssl(
                 "verify", "-x509_strict", "-purpose", "sslclient", "-CAfile", ca, alice))
@@ -189,7 +189,7 @@ class PkiIssueCommandTest {
     assertThat(cli.run("inspect", der).out()).contains("subject    old\n");
     Path seven = tempDir.resolve("chain.p7b");
     Path admin = cli.directory().certificate(CertificateSet.API_SERVER, "admin");
-    Path ca = cli.directory().authority(CertificateSet.API_SERVER);
+    Path ca = cli.directory().caCertificate(CertificateSet.API_SERVER);
     PkiCliRunner.openssl("crl2pkcs7", "-nocrl", "-certfile", admin, "-certfile", ca, "-out", seven);
     assertThat(cli.run("inspect", seven).out())
         .contains("certificate 1 of 2", "system:masters", "apiserver (this is its CA)");

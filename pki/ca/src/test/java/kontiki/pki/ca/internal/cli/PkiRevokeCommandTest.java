@@ -33,7 +33,7 @@ class PkiRevokeCommandTest {
   @BeforeEach
   void init() {
     cli = PkiCliRunner.init(tempDir.resolve("pki"));
-    crlFile = Revocations.beside(cli.directory().authority(SET));
+    crlFile = Revocations.crlFile(cli.directory().caCertificate(SET));
   }
 
   private Path issue(String name) {
@@ -43,7 +43,7 @@ class PkiRevokeCommandTest {
   }
 
   private Outcome verifyWithOpenssl(Path certificate) throws Exception {
-    Path ca = cli.directory().authority(SET);
+    Path ca = cli.directory().caCertificate(SET);
     return PkiCliRunner.openssl(
         "verify", "-crl_check", "-x509_strict", "-CAfile", ca, "-CRLfile", crlFile, certificate);
   }
@@ -109,8 +109,8 @@ class PkiRevokeCommandTest {
   void rejectsInvalidTargets() throws Exception {
     Path eve = issue("eve");
     assertThat(cli.run("revoke", "store-client/nobody").out()).contains("not issued by any CA");
-    assertThat(cli.run("revoke", cli.directory().authority(SET)).out()).contains("is a CA");
-    Files.delete(cli.directory().authorityKey(SET));
+    assertThat(cli.run("revoke", cli.directory().caCertificate(SET)).out()).contains("is a CA");
+    Files.delete(cli.directory().caKey(SET));
     assertThat(cli.run("revoke", eve).out()).contains("the CA key is missing");
     assertThat(crlFile).doesNotExist();
   }
@@ -121,11 +121,11 @@ class PkiRevokeCommandTest {
     Path eve = issue("eve");
     assertThat(cli.run("revoke", "store-client/eve").code()).isZero();
     String good = Files.readString(crlFile);
-    Path bundle = cli.directory().authority(SET);
+    Path bundle = cli.directory().caCertificate(SET);
     List<X509Certificate> cas = List.of(read(bundle));
     PkiCliRunner other = PkiCliRunner.init(tempDir.resolve("other"));
     assertThat(other.run("revoke", "store-client", "--serial", "1").code()).isZero();
-    String foreign = Files.readString(Revocations.beside(other.directory().authority(SET)));
+    String foreign = Files.readString(Revocations.crlFile(other.directory().caCertificate(SET)));
     for (String bad : List.of("", "nonsense", good.substring(0, good.length() / 2), foreign)) {
       Files.writeString(crlFile, bad);
       assertThatThrownBy(() -> Revocations.of(bundle, cas))

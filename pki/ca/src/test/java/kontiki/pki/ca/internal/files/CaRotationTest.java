@@ -65,8 +65,8 @@ class CaRotationTest {
       }
       assertConsistent(pki);
       assertThat(ca(pki)).as("after step %d", crash).isNotEqualTo(old);
-      assertThat(pki.authority(SET).resolveSibling("next")).doesNotExist();
-      assertThat(Revocations.beside(pki.authority(SET))).doesNotExist();
+      assertThat(pki.caCertificate(SET).resolveSibling("next")).doesNotExist();
+      assertThat(Revocations.crlFile(pki.caCertificate(SET))).doesNotExist();
     }
   }
 

@@ -52,7 +52,7 @@ public record PeerCertificateCheck(
               + commonNames);
     }
     if (!hostnames.isEmpty()
-        && hostnames.stream().noneMatch(host -> HostNames.isGoodFor(leaf, host))) {
+        && hostnames.stream().noneMatch(host -> HostNames.matches(leaf, host))) {
       throw new CertificateException(
           DiagnosticTrustManager.describe(leaf)
               + " is not allowed: it is not valid for any of "

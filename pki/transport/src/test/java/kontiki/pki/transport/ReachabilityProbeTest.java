@@ -9,8 +9,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import kontiki.pki.transport.Reach.Obstacle;
-import kontiki.pki.transport.Reach.UnreachedException;
+import kontiki.pki.transport.ReachabilityProbe.FailureReason;
+import kontiki.pki.transport.ReachabilityProbe.UnreachableException;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,16 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Probes loopback servers that respond, and servers that do not. */
 @Timeout(60)
-class ReachTest {
+class ReachabilityProbeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   @TempDir Path tempDir;
 
-  private static void assertObstacle(
-      TlsIdentity identity, InetSocketAddress server, Duration timeout, Obstacle expected) {
-    assertThatThrownBy(() -> Reach.ask(identity, server, "/livez", timeout))
-        .asInstanceOf(InstanceOfAssertFactories.type(UnreachedException.class))
-        .extracting(UnreachedException::obstacle)
+  private static void assertFailure(
+      TlsIdentity identity, InetSocketAddress server, Duration timeout, FailureReason expected) {
+    assertThatThrownBy(() -> ReachabilityProbe.get(identity, server, "/livez", timeout))
+        .asInstanceOf(InstanceOfAssertFactories.type(UnreachableException.class))
+        .extracting(UnreachableException::reason)
         .isEqualTo(expected);
   }
 
@@ -35,8 +35,8 @@ class ReachTest {
   void returnsResponseAndRoundTripTime() throws IOException {
     TestPki pki = TestPki.create(tempDir);
     try (TlsServer server = server(pki)) {
-      Reach.Answer response =
-          Reach.ask(pki.admin(), server.addresses().getFirst(), "/a/path", TIMEOUT);
+      ReachabilityProbe.Response response =
+          ReachabilityProbe.get(pki.admin(), server.addresses().getFirst(), "/a/path", TIMEOUT);
       assertThat(response.status()).isEqualTo(200);
       assertThat(response.body()).isEqualTo("you asked for /a/path");
       assertThat(response.roundTrip()).isPositive().isLessThan(TIMEOUT);
@@ -47,7 +47,8 @@ class ReachTest {
   void rejectsCertificateOfAnotherSet() throws IOException {
     TestPki pki = TestPki.create(tempDir);
     try (TlsServer server = server(pki)) {
-      assertObstacle(pki.untrusted(), server.addresses().getFirst(), TIMEOUT, Obstacle.CERTIFICATE);
+      assertFailure(
+          pki.untrusted(), server.addresses().getFirst(), TIMEOUT, FailureReason.CERTIFICATE);
     }
   }
 
@@ -58,7 +59,7 @@ class ReachTest {
     try (TlsServer server = server(pki)) {
       left = server.addresses().getFirst();
     }
-    assertObstacle(pki.admin(), left, TIMEOUT, Obstacle.REFUSED);
+    assertFailure(pki.admin(), left, TIMEOUT, FailureReason.REFUSED);
   }
 
   @Test
@@ -66,7 +67,7 @@ class ReachTest {
     TestPki pki = TestPki.create(tempDir);
     try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       InetSocketAddress address = (InetSocketAddress) mute.getLocalSocketAddress();
-      assertObstacle(pki.admin(), address, Duration.ofMillis(200), Obstacle.SILENT);
+      assertFailure(pki.admin(), address, Duration.ofMillis(200), FailureReason.TIMEOUT);
     }
   }
 

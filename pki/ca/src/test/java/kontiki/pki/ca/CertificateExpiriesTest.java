@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Publishing certificate expiry times between hosts, and the warnings about them. */
-class CertificateEndsTest {
+class CertificateExpiriesTest {
   @TempDir Path tempDir;
   private Path root;
 
@@ -28,24 +28,25 @@ class CertificateEndsTest {
   }
 
   /** A cluster with a host named beta, or an unreachable cluster. */
-  private record FakeCluster(@Nullable CertificateEnds betaExpiries) implements Followers {
+  private record FakeCluster(@Nullable CertificateExpiries betaExpiries) implements CaConsumers {
     @Override
     public void await(PkiDirectory directory, CertificateSet set, Consumer<String> progress) {}
 
     @Override
-    public SortedMap<String, CertificateEnds> ends(PkiDirectory directory) throws IOException {
-      SortedMap<String, CertificateEnds> ends = new TreeMap<>();
+    public SortedMap<String, CertificateExpiries> expiries(PkiDirectory directory)
+        throws IOException {
+      SortedMap<String, CertificateExpiries> expiries = new TreeMap<>();
       if (betaExpiries == null) {
         throw new IOException("no API server responds");
       }
-      ends.put("beta", betaExpiries);
-      return ends;
+      expiries.put("beta", betaExpiries);
+      return expiries;
     }
   }
 
-  private PkiCliRunner.Outcome list(Followers followers, String... more) {
+  private PkiCliRunner.Outcome list(CaConsumers consumers, String... more) {
     StringWriter out = new StringWriter();
-    CommandLine line = new CommandLine(new PkiCommand(followers));
+    CommandLine line = new CommandLine(new PkiCommand(consumers));
     line.setOut(new PrintWriter(out));
     line.setErr(new PrintWriter(out));
     String[] words = {"list", "--dir", root.toString(), more[0], more[1]};
@@ -54,27 +55,28 @@ class CertificateEndsTest {
 
   @Test
   void roundTripsThroughText() throws IOException {
-    CertificateEnds ends = CertificateEnds.of(PkiDirectory.open(root));
-    assertThat(ends.all()).hasSizeGreaterThan(10);
-    assertThat(ends.text()).contains("store-peer/m1=", "node/kontiki-node-ca=");
-    assertThat(CertificateEnds.parse(ends.text())).isEqualTo(ends);
+    CertificateExpiries expiries = CertificateExpiries.of(PkiDirectory.open(root));
+    assertThat(expiries.all()).hasSizeGreaterThan(10);
+    assertThat(expiries.text()).contains("store-peer/m1=", "node/kontiki-node-ca=");
+    assertThat(CertificateExpiries.parse(expiries.text())).isEqualTo(expiries);
   }
 
   /** A later release may publish more fields, and a compromised host may publish anything. */
   @Test
   void skipsMalformedEntries() {
-    assertThat(CertificateEnds.parse("").all()).isEmpty();
+    assertThat(CertificateExpiries.parse("").all()).isEmpty();
     assertThat(
-            CertificateEnds.parse("later/a=1,node/b,node/c=x,node/d=9223372036854775807,e").all())
+            CertificateExpiries.parse("later/a=1,node/b,node/c=x,node/d=9223372036854775807,e")
+                .all())
         .isEmpty();
-    assertThat(CertificateEnds.parse("node/a\"} 1\nb=5").text()).isEqualTo("node/a___1_b=5");
+    assertThat(CertificateExpiries.parse("node/a\"} 1\nb=5").text()).isEqualTo("node/a___1_b=5");
   }
 
   @Test
   void listsAndWarnsAboutCertificatesOfOtherHosts() {
     Instant soon = Instant.now().plus(Duration.ofDays(20));
-    Followers cluster =
-        new FakeCluster(CertificateEnds.parse("node/beta=" + soon.getEpochSecond()));
+    CaConsumers cluster =
+        new FakeCluster(CertificateExpiries.parse("node/beta=" + soon.getEpochSecond()));
     PkiCliRunner.Outcome calm = list(cluster, "--warn", "10d");
     assertThat(calm.code()).isZero();
     assertThat(calm.out())

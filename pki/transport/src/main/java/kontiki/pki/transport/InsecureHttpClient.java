@@ -1,0 +1,62 @@
+package kontiki.pki.transport;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import kontiki.base.tls.InsecureTrustManager;
+import kontiki.pki.ca.PkiException;
+
+/**
+ * An HTTP/1.1 client for servers that cannot be authenticated, such as those in pods. It uses
+ * plaintext, or TLS without verification, and presents no client certificate. Never send secrets
+ * with it. Thread-safe.
+ */
+public class InsecureHttpClient implements HttpRequester, AutoCloseable {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+  private final SSLContext tls = insecureContext();
+  private final HttpClient client =
+      HttpClient.newBuilder()
+          .sslContext(tls)
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(CONNECT_TIMEOUT)
+          .followRedirects(HttpClient.Redirect.NEVER)
+          .proxy(HttpClient.Builder.NO_PROXY)
+          .build();
+
+  private static SSLContext insecureContext() {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, new TrustManager[] {new InsecureTrustManager()}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new PkiException("cannot create a TLS context", e);
+    }
+  }
+
+  @Override
+  public HttpResponse<InputStream> send(HttpRequest request)
+      throws IOException, InterruptedException {
+    return client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+  }
+
+  @Override
+  public UpgradedConnection upgrade(UpgradedConnection.Request request) throws IOException {
+    boolean useTls = "https".equals(request.uri().getScheme());
+    Socket socket = useTls ? tls.getSocketFactory().createSocket() : new Socket();
+    return UpgradedConnection.open(socket, CONNECT_TIMEOUT, request);
+  }
+
+  /** Aborts all requests in progress. */
+  @Override
+  public void close() {
+    client.shutdownNow();
+  }
+}
