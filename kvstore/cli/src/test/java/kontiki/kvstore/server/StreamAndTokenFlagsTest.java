@@ -31,7 +31,7 @@ class StreamAndTokenFlagsTest {
   @Test
   void streamsRangeThatIsTooLargeForOneResponse() throws IOException, InterruptedException {
     try (TestCluster cluster =
-        new TestCluster(directory, 1).with(EtcdConfig.Limits.DEFAULT.withMaxRange(500_000))) {
+        new TestCluster(directory, 1).with(TestLimits.withMaxRange(500_000))) {
       cluster.startAll();
       String value = "v".repeat(200_000);
       try (KvClient client = cluster.client(1)) {

@@ -119,6 +119,7 @@ final class EmbeddedMember implements AutoCloseable {
         ProposerLimits.DEFAULT,
         WatchLimits.DEFAULT,
         AuthSettings.DEFAULT,
-        CorruptionCheck.Settings.NONE);
+        CorruptionCheck.Settings.NONE,
+        EtcdConfig.HttpSettings.DEFAULT);
   }
 }

@@ -46,46 +46,6 @@ public record EtcdConfig(
     AuthSettings auth,
     CorruptionCheck.Settings corruption,
     HttpSettings http) {
-  /** Creates a configuration that serves all client traffic on {@code listenClient}. */
-  public EtcdConfig(
-      String name,
-      Path dataDirectory,
-      InitialCluster cluster,
-      boolean existing,
-      MembershipSettings membership,
-      List<String> listenClient,
-      String listenPeer,
-      List<String> advertiseClient,
-      @Nullable Certificates client,
-      Certificates peer,
-      Limits limits,
-      RaftSettings raft,
-      RocksSettings rocks,
-      ProposerLimits proposer,
-      WatchLimits watch,
-      AuthSettings auth,
-      CorruptionCheck.Settings corruption) {
-    this(
-        name,
-        dataDirectory,
-        cluster,
-        existing,
-        membership,
-        listenClient,
-        listenPeer,
-        advertiseClient,
-        client,
-        peer,
-        limits,
-        raft,
-        rocks,
-        proposer,
-        watch,
-        auth,
-        corruption,
-        new HttpSettings(List.of(), List.of(), HttpAccessPolicy.DEFAULT));
-  }
-
   /**
    * The settings for HTTP requests other than gRPC.
    *
@@ -93,8 +53,11 @@ public record EtcdConfig(
    *     gRPC
    * @param metricsUrls for metrics and health, which the other URLs also serve
    */
-  public record HttpSettings(
-      List<String> urls, List<String> metricsUrls, HttpAccessPolicy access) {}
+  public record HttpSettings(List<String> urls, List<String> metricsUrls, HttpAccessPolicy access) {
+    /** Serves all client traffic on the client URLs. */
+    public static final HttpSettings DEFAULT =
+        new HttpSettings(List.of(), List.of(), HttpAccessPolicy.DEFAULT);
+  }
 
   /**
    * The PEM files for one listener.
@@ -201,45 +164,6 @@ public record EtcdConfig(
     /** Returns the gRPC message limit: the request limit plus 512 KiB of overhead, as in etcd. */
     public int messageBytes() {
       return maxRequestBytes + (1 << 19);
-    }
-
-    Limits withRetention(CompactionRetention other) {
-      return new Limits(
-          maxRequestBytes,
-          maxTxnOps,
-          quotaBytes,
-          compactionRecords,
-          compactionPause,
-          slowRequest,
-          other,
-          maxRangeBytes,
-          maxStreams);
-    }
-
-    Limits withMaxRange(long bytes) {
-      return new Limits(
-          maxRequestBytes,
-          maxTxnOps,
-          quotaBytes,
-          compactionRecords,
-          compactionPause,
-          slowRequest,
-          retention,
-          bytes,
-          maxStreams);
-    }
-
-    Limits withQuota(long bytes) {
-      return new Limits(
-          maxRequestBytes,
-          maxTxnOps,
-          bytes,
-          compactionRecords,
-          compactionPause,
-          slowRequest,
-          retention,
-          maxRangeBytes,
-          maxStreams);
     }
   }
 

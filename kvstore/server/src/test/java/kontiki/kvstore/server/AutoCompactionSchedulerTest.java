@@ -84,10 +84,10 @@ class AutoCompactionSchedulerTest {
 
   @Test
   void storeCompactsAutomatically() throws IOException, InterruptedException {
-    EtcdConfig.Limits usual = EtcdConfig.Limits.DEFAULT;
     try (TestCluster cluster =
         new TestCluster(directory, 1)
-            .with(usual.withRetention(new CompactionRetention.Period(Duration.ofSeconds(2))))) {
+            .with(
+                TestLimits.withRetention(new CompactionRetention.Period(Duration.ofSeconds(2))))) {
       cluster.startAll();
       try (KvClient client = cluster.client(1)) {
         ByteString key = ByteString.copyFromUtf8("k");

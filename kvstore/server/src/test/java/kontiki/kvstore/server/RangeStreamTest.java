@@ -41,7 +41,7 @@ class RangeStreamTest {
 
   @Test
   void streamsLargeRangeAtOneRevision() throws Exception {
-    EtcdConfig.Limits small = EtcdConfig.Limits.DEFAULT.withMaxRange(KEYS * VALUE_BYTES / 2);
+    EtcdConfig.Limits small = TestLimits.withMaxRange(KEYS * VALUE_BYTES / 2);
     try (TestCluster cluster = new TestCluster(directory, 1).with(small)) {
       cluster.startAll();
       try (KvClient client = cluster.client(1)) {

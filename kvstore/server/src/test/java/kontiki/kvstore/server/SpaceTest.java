@@ -41,8 +41,7 @@ class SpaceTest {
   @Tag("long")
   void exceededQuotaBlocksPutsOnAllMembersUntilSpaceIsFreed()
       throws IOException, InterruptedException {
-    try (TestCluster cluster =
-        new TestCluster(directory, 3).with(EtcdConfig.Limits.DEFAULT.withQuota(4 << 20))) {
+    try (TestCluster cluster = new TestCluster(directory, 3).with(TestLimits.withQuota(4 << 20))) {
       cluster.startAll();
       try (KvClient one = cluster.client(1);
           KvClient two = cluster.client(2)) {
@@ -90,7 +89,7 @@ class SpaceTest {
   void tinyQuotaStillAcceptsSmallWrites() throws IOException, InterruptedException {
     ByteString page = ByteString.copyFrom(LARGE.toByteArray(), 0, 4096);
     try (TestCluster cluster =
-        new TestCluster(directory, 1).with(EtcdConfig.Limits.DEFAULT.withQuota(13 * 4096))) {
+        new TestCluster(directory, 1).with(TestLimits.withQuota(13 * 4096))) {
       cluster.startAll();
       try (KvClient client = cluster.client(1)) {
         TestCluster.await(

@@ -277,7 +277,8 @@ public final class TestCluster implements AutoCloseable {
         ProposerLimits.DEFAULT,
         watch,
         auth,
-        corruption);
+        corruption,
+        EtcdConfig.HttpSettings.DEFAULT);
   }
 
   String initialCluster() {

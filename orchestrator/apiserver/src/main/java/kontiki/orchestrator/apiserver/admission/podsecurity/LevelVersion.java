@@ -4,8 +4,6 @@ package kontiki.orchestrator.apiserver.admission.podsecurity;
 record LevelVersion(PodSecurityLevel level, int minor) {
   static final int LATEST = Integer.MAX_VALUE;
 
-  static final LevelVersion UNRESTRICTED = new LevelVersion(PodSecurityLevel.PRIVILEGED, LATEST);
-
   boolean isUnrestricted() {
     return level == PodSecurityLevel.PRIVILEGED;
   }
