@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import kontiki.base.text.GoDurationParser;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.options.AdmissionOptions;
 import kontiki.orchestrator.apiserver.options.AggregatorClientCertOptions;
@@ -219,7 +220,7 @@ public final class ApiServerCommand implements Callable<Integer> {
         authorization.authorizers(),
         new AuthnAuditLimitSettings(
             concurrencyLimit,
-            ApiServerFlagParser.duration("--request-timeout", requestTimeout),
+            GoDurationParser.parseUnsigned("--request-timeout", requestTimeout),
             settings,
             audit.audit()),
         admission.settings(),

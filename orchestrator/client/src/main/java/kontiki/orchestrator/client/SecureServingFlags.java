@@ -24,6 +24,7 @@ import kontiki.pki.transport.TlsServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -43,18 +44,7 @@ public final class SecureServingFlags {
               + " Default: keep it in memory.")
   private @Nullable Path certificateDirectory;
 
-  @Option(
-      names = "--tls-min-version",
-      paramLabel = "VERSION",
-      description = KubernetesTlsFlags.MIN_VERSION_HELP)
-  private String tlsMinVersion = "";
-
-  @Option(
-      names = "--tls-cipher-suites",
-      split = ",",
-      paramLabel = "NAME",
-      description = KubernetesTlsFlags.CIPHER_SUITES_HELP)
-  private List<String> cipherSuites = List.of();
+  @Mixin private KubernetesTlsFlags tlsFlags = new KubernetesTlsFlags();
 
   @Option(
       names = "--authentication-kubeconfig",
@@ -110,7 +100,7 @@ public final class SecureServingFlags {
       int kubernetesPort,
       Map<String, HttpHandler> extraHandlers)
       throws IOException {
-    TlsParameters parameters = KubernetesTlsFlags.parse(tlsMinVersion, cipherSuites);
+    TlsParameters parameters = tlsFlags.parameters();
     if (openPaths != null && !openPaths.containsAll(HEALTH_PATHS)) {
       throw new IllegalArgumentException(
           "--authorization-always-allow-paths must include "

@@ -33,6 +33,16 @@ public final class GoDurationParser {
     return Duration.ofNanos(nanos);
   }
 
+  /** Like {@link #parseUnsigned(String)}, with the name of a flag or field in the error message. */
+  public static Duration parseUnsigned(String name, String text) {
+    try {
+      return parseUnsigned(text);
+    } catch (IllegalArgumentException invalid) {
+      throw new IllegalArgumentException(
+          name + ": \"" + text + "\" is not a valid duration: use for example 30s or 5m");
+    }
+  }
+
   /** Parses a duration into nanoseconds. Returns null if it is invalid or overflows 64 bits. */
   public static @Nullable Long parseNanos(String text) {
     int at = text.startsWith("-") || text.startsWith("+") ? 1 : 0;

@@ -4,23 +4,32 @@ import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Option;
 
-/** Interprets Kubernetes' {@code --tls-min-version} and {@code --tls-cipher-suites}. Stateless. */
+/** Kubernetes' {@code --tls-min-version} and {@code --tls-cipher-suites}, as a picocli mixin. */
 public final class KubernetesTlsFlags {
-  public static final String MIN_VERSION_HELP = "VersionTLS12 (default) or VersionTLS13.";
-  public static final String CIPHER_SUITES_HELP =
-      "Cipher suites to allow with TLS 1.2. Default: ECDHE with AES-GCM or ChaCha20-Poly1305.";
-
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesTlsFlags.class);
 
-  private KubernetesTlsFlags() {}
+  @Option(
+      names = "--tls-min-version",
+      paramLabel = "VERSION",
+      description = "VersionTLS12 (default) or VersionTLS13.")
+  private String minVersion = "";
+
+  @Option(
+      names = "--tls-cipher-suites",
+      split = ",",
+      paramLabel = "NAME",
+      description =
+          "Cipher suites to allow with TLS 1.2. Default: ECDHE with AES-GCM or ChaCha20-Poly1305.")
+  private List<String> cipherSuites = List.of();
 
   /**
    * Returns parameters that never allow more than the flags do. An empty value means the default.
    *
    * @throws IllegalArgumentException if a value is invalid, naming the flag
    */
-  public static TlsParameters parse(String minVersion, List<String> cipherSuites) {
+  public TlsParameters parameters() {
     boolean allowsTls12 = allowsTls12(minVersion);
     List<String> suites = suites(cipherSuites.stream().filter(name -> !name.isEmpty()).toList());
     if (allowsTls12 && !suites.isEmpty()) {

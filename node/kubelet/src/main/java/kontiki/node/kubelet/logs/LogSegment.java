@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.kubelet.files.PathHandle;
 import org.jspecify.annotations.Nullable;
 
@@ -111,18 +112,12 @@ record LogSegment(long number, Path file, long bytes, @Nullable TimeRange times)
           in.transferTo(out);
         }
       }
-      sync(temporary);
+      DurableFiles.sync(temporary);
       Path copy = Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-      sync(directory);
+      DurableFiles.sync(directory);
       return new LogSegment(number, copy, sizeOf(copy), range);
     } finally {
       Files.deleteIfExists(temporary);
-    }
-  }
-
-  static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.orchestrator.client.Json;
@@ -150,7 +151,7 @@ final class PodLogFiles {
 
   void syncMetadata() throws IOException {
     save(metadata);
-    LogSegment.sync(archive.resolve(METADATA_FILE));
-    LogSegment.sync(archive);
+    DurableFiles.sync(archive.resolve(METADATA_FILE));
+    DurableFiles.sync(archive);
   }
 }

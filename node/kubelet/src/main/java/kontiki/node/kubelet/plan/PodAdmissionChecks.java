@@ -13,9 +13,9 @@ import io.fabric8.kubernetes.api.model.Sysctl;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import kontiki.base.SafeSysctls;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.value.AppArmorAnnotation;
@@ -30,22 +30,6 @@ import org.jspecify.annotations.Nullable;
  * the node cannot provide is rejected, with the same reasons as in the upstream kubelet.
  */
 public final class PodAdmissionChecks {
-  /** Sysctls with no effect outside the pod (docs: "Using sysctls in a Kubernetes Cluster"). */
-  private static final Set<String> SAFE_SYSCTLS =
-      Set.of(
-          "kernel.shm_rmid_forced",
-          "net.ipv4.ip_local_port_range",
-          "net.ipv4.ip_local_reserved_ports",
-          "net.ipv4.ip_unprivileged_port_start",
-          "net.ipv4.ping_group_range",
-          "net.ipv4.tcp_fin_timeout",
-          "net.ipv4.tcp_keepalive_intvl",
-          "net.ipv4.tcp_keepalive_probes",
-          "net.ipv4.tcp_keepalive_time",
-          "net.ipv4.tcp_rmem",
-          "net.ipv4.tcp_syncookies",
-          "net.ipv4.tcp_wmem");
-
   private static final Quantity ZERO = Quantity.parse("0");
 
   private final PodSpec spec;
@@ -179,7 +163,7 @@ public final class PodAdmissionChecks {
         ? Optional.empty()
         : context.getSysctls().stream()
             .map(Sysctl::getName)
-            .filter(name -> !SAFE_SYSCTLS.contains(name.replace('/', '.')))
+            .filter(name -> !SafeSysctls.NAMES.contains(name.replace('/', '.')))
             .findFirst()
             .map(name ->
                 new StatusReason(

@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import kontiki.base.text.GoDurationParser;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.value.GoDuration;
 
 /**
  * The kubelet's node-pressure eviction settings.
@@ -63,7 +63,7 @@ public record EvictionSettings(
           new EvictionThreshold(
               signal,
               amount("evictionSoft", minAvailable),
-              duration("evictionSoftGracePeriod", gracePeriod),
+              GoDurationParser.parseUnsigned("evictionSoftGracePeriod", gracePeriod),
               amount("evictionMinimumReclaim", reclaim.getOrDefault(signal, "0"))));
     });
     Object transitionPeriod = fields.remove("evictionPressureTransitionPeriod");
@@ -72,7 +72,8 @@ public record EvictionSettings(
         thresholds,
         transitionPeriod == null
             ? Duration.ofMinutes(5)
-            : duration("evictionPressureTransitionPeriod", transitionPeriod.toString()),
+            : GoDurationParser.parseUnsigned(
+                "evictionPressureTransitionPeriod", transitionPeriod.toString()),
         grace instanceof Number seconds ? seconds.longValue() : 0);
   }
 
@@ -107,14 +108,6 @@ public record EvictionSettings(
     } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(field + ": " + invalid.getMessage(), invalid);
     }
-  }
-
-  private static Duration duration(String field, String text) {
-    Long nanos = GoDuration.parse(text);
-    if (nanos == null || nanos < 0) {
-      throw new IllegalArgumentException(field + ": \"" + text + "\" is not a valid duration");
-    }
-    return Duration.ofNanos(nanos);
   }
 
   /** Returns the amount of a resource that must stay available to avoid a hard eviction. */

@@ -2,8 +2,8 @@ package kontiki.node.kubelet.settings;
 
 import java.time.Duration;
 import java.util.Objects;
+import kontiki.base.text.GoDurationParser;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.api.value.Quantity;
 
 /**
@@ -46,7 +46,7 @@ public record PidLogImageLimits(
         number(fields, "containerLogMaxFiles", 5, 2, Integer.MAX_VALUE),
         new LogArchiveSettings(
             size(fields, "containerLogArchiveMaxSize", "1Gi", 0),
-            duration(fields, "containerLogArchiveMaxAge", "168h", "168h")),
+            duration(fields, "containerLogArchiveMaxAge", "168h")),
         high,
         low,
         imageMinimumGcAge(fields));
@@ -83,18 +83,11 @@ public record PidLogImageLimits(
 
   /** kubeadm writes {@code 0s} to mean the default. */
   private static Duration imageMinimumGcAge(JsonObject fields) {
-    Duration age = duration(fields, "imageMinimumGCAge", "0s", "2m");
+    Duration age = duration(fields, "imageMinimumGCAge", "0s");
     return age.isZero() ? Duration.ofMinutes(2) : age;
   }
 
-  private static Duration duration(
-      JsonObject fields, String name, String defaultValue, String example) {
-    String text = take(fields, name, defaultValue);
-    Long nanos = GoDuration.parse(text);
-    if (nanos == null || nanos < 0) {
-      throw new IllegalArgumentException(
-          name + ": must be a duration such as " + example + ", got \"" + text + "\"");
-    }
-    return Duration.ofNanos(nanos);
+  private static Duration duration(JsonObject fields, String name, String defaultValue) {
+    return GoDurationParser.parseUnsigned(name, take(fields, name, defaultValue));
   }
 }

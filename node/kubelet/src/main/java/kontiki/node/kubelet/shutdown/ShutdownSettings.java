@@ -7,9 +7,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.base.text.GoDurationParser;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.value.GoDuration;
 
 /**
  * The grace periods for graceful node shutdown.
@@ -61,11 +61,7 @@ public record ShutdownSettings(List<PriorityGroup> groups) {
 
   private static Duration duration(JsonObject fields, String name) {
     Object value = fields.remove(name);
-    Long nanos = value == null ? Long.valueOf(0) : GoDuration.parse(value.toString());
-    if (nanos == null || nanos < 0) {
-      throw new IllegalArgumentException(name + ": \"" + value + "\" is not a valid duration");
-    }
-    return Duration.ofNanos(nanos);
+    return value == null ? Duration.ZERO : GoDurationParser.parseUnsigned(name, value.toString());
   }
 
   /** Assigns pods to groups. Pods below the lowest priority go into the lowest group. */

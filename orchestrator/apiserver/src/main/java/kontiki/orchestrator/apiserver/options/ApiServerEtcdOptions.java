@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.options;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import kontiki.base.text.GoDurationParser;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.Store;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.StoreTls;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,7 @@ public final class ApiServerEtcdOptions {
     return new Store(
         endpoints,
         tls(endpoints),
-        ApiServerFlagParser.duration("--etcd-compaction-interval", compactionInterval));
+        GoDurationParser.parseUnsigned("--etcd-compaction-interval", compactionInterval));
   }
 
   private @Nullable StoreTls tls(List<URI> endpoints) {

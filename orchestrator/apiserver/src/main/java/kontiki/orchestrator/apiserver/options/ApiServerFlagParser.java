@@ -7,10 +7,8 @@ import java.net.URISyntaxException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import kontiki.orchestrator.api.value.GoDuration;
 import org.jspecify.annotations.Nullable;
 
 /** Parses flag values. An invalid value causes a one-line error that names the flag. */
@@ -66,15 +64,6 @@ public final class ApiServerFlagParser {
     } catch (IOException e) {
       throw new IllegalArgumentException(flag + ": " + file + " cannot be read: " + e, e);
     }
-  }
-
-  public static Duration duration(String flag, String text) {
-    Long nanos = GoDuration.parse(text);
-    if (nanos == null || nanos < 0) {
-      throw new IllegalArgumentException(
-          flag + ": \"" + text + "\" is not a duration such as 30s or 5m");
-    }
-    return Duration.ofNanos(nanos);
   }
 
   /** Validates the API version of the reviews sent to a webhook. */

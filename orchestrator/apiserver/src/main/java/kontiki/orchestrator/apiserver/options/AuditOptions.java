@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.options;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import kontiki.base.text.GoDurationParser;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration.File;
 import kontiki.orchestrator.apiserver.audit.AuditConfiguration.Mode;
@@ -113,6 +114,6 @@ public final class AuditOptions {
     return new Webhook(
         ApiServerFlagParser.parseOrFail(
             "--audit-webhook-config-file", kubeconfig, WebhookKubeconfig::read),
-        ApiServerFlagParser.duration("--audit-webhook-batch-max-wait", batchMaxWait));
+        GoDurationParser.parseUnsigned("--audit-webhook-batch-max-wait", batchMaxWait));
   }
 }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import kontiki.base.text.GoDurationParser;
 import kontiki.orchestrator.apiserver.authentication.AnonymousAccess;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings.Issuer;
@@ -228,7 +229,8 @@ public final class AuthenticationOptions {
         ApiServerFlagParser.parseOrFail(
             "--authentication-token-webhook-config-file", kubeconfig, WebhookKubeconfig::read),
         ApiServerFlagParser.reviewVersion("--authentication-token-webhook-version", webhookVersion),
-        ApiServerFlagParser.duration("--authentication-token-webhook-cache-ttl", webhookCacheTtl));
+        GoDurationParser.parseUnsigned(
+            "--authentication-token-webhook-cache-ttl", webhookCacheTtl));
   }
 
   private @Nullable Proxy proxy() {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import kontiki.base.text.GoDurationParser;
 import kontiki.orchestrator.api.cel.Expression;
 import kontiki.orchestrator.api.cel.IdentityExpressions;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -185,6 +186,6 @@ final class AuthorizationConfigFile {
   private static Duration duration(
       JsonObject object, String key, String path, Duration defaultValue) {
     String text = object.string(key, "");
-    return text.isEmpty() ? defaultValue : ApiServerFlagParser.duration(path + "." + key, text);
+    return text.isEmpty() ? defaultValue : GoDurationParser.parseUnsigned(path + "." + key, text);
   }
 }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.text.GoDurationParser;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationMode;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizationWebhook;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration.AuthorizerConfig;
@@ -114,9 +115,9 @@ public final class AuthorizationOptions {
             false,
             new Timeouts(
                 WEBHOOK_TIMEOUT,
-                ApiServerFlagParser.duration(
+                GoDurationParser.parseUnsigned(
                     "--authorization-webhook-cache-authorized-ttl", authorizedTtl),
-                ApiServerFlagParser.duration(
+                GoDurationParser.parseUnsigned(
                     "--authorization-webhook-cache-unauthorized-ttl", unauthorizedTtl))));
   }
 }

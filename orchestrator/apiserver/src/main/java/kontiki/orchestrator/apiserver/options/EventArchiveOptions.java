@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.options;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import kontiki.base.text.GoDurationParser;
 import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.apiserver.events.EventArchiveSettings;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ public final class EventArchiveOptions {
     if (bytes != 0 && bytes < MIN_BYTES) {
       throw new IllegalArgumentException("--event-archive-max-size: must be 0, or at least 1Mi");
     }
-    Duration age = ApiServerFlagParser.duration("--event-archive-max-age", maxAge);
+    Duration age = GoDurationParser.parseUnsigned("--event-archive-max-age", maxAge);
     if (age.compareTo(Duration.ofHours(1)) < 0) {
       throw new IllegalArgumentException(
           "--event-archive-max-age: must be at least 1h, the lifetime of a live event");

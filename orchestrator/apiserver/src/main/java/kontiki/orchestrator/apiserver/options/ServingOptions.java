@@ -25,6 +25,7 @@ import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.KubernetesTlsFlags;
 import kontiki.pki.transport.TlsParameters;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Flags for the listen addresses, the serving certificate and the client CAs. */
@@ -79,18 +80,7 @@ public final class ServingOptions {
               + " self-signed pair is generated if both are missing.")
   private @Nullable Path certificateDirectory;
 
-  @Option(
-      names = "--tls-min-version",
-      paramLabel = "VERSION",
-      description = KubernetesTlsFlags.MIN_VERSION_HELP)
-  private String tlsMinVersion = "";
-
-  @Option(
-      names = "--tls-cipher-suites",
-      split = ",",
-      paramLabel = "NAME",
-      description = KubernetesTlsFlags.CIPHER_SUITES_HELP)
-  private List<String> cipherSuites = List.of();
+  @Mixin private KubernetesTlsFlags tlsFlags = new KubernetesTlsFlags();
 
   @Option(
       names = "--client-ca-file",
@@ -213,7 +203,7 @@ public final class ServingOptions {
   }
 
   public TlsParameters tlsParameters() {
-    return KubernetesTlsFlags.parse(tlsMinVersion, cipherSuites);
+    return tlsFlags.parameters();
   }
 
   private void generate(Path chain, Path key) {

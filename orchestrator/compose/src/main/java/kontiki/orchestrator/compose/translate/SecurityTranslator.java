@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import kontiki.base.SafeSysctls;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
@@ -15,22 +15,6 @@ final class SecurityTranslator {
   private static final Map<String, String> DEFAULT_SYSCTLS =
       Map.of(
           "net.ipv4.ip_unprivileged_port_start", "0", "net.ipv4.ping_group_range", "0 2147483647");
-
-  /** The sysctls that every kubelet allows. */
-  private static final Set<String> SAFE_SYSCTLS =
-      Set.of(
-          "kernel.shm_rmid_forced",
-          "net.ipv4.ip_local_port_range",
-          "net.ipv4.ip_local_reserved_ports",
-          "net.ipv4.ip_unprivileged_port_start",
-          "net.ipv4.ping_group_range",
-          "net.ipv4.tcp_fin_timeout",
-          "net.ipv4.tcp_keepalive_intvl",
-          "net.ipv4.tcp_keepalive_probes",
-          "net.ipv4.tcp_keepalive_time",
-          "net.ipv4.tcp_rmem",
-          "net.ipv4.tcp_syncookies",
-          "net.ipv4.tcp_wmem");
 
   private SecurityTranslator() {}
 
@@ -72,7 +56,7 @@ final class SecurityTranslator {
         .entries()
         .forEach((name, value) -> {
           podContext.ensureList("sysctls").add(JsonObject.of("name", name, "value", value.text()));
-          if (!SAFE_SYSCTLS.contains(name)) {
+          if (!SafeSysctls.NAMES.contains(name)) {
             service
                 .diagnostics()
                 .warn(
