@@ -10,8 +10,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
   <dependencies>
-    <!-- The executable brings in every component and the logging configuration. -->
-    <dependency><groupId>kontiki</groupId><artifactId>node-host</artifactId><scope>test</scope></dependency>
+    <!-- The scenarios run the command line, so they need no module of Kontiki. They read objects into these types. -->
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-api</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -138,6 +138,7 @@ final class ModuleGraph {
               Stream.of(
                   module("tests/ci", ""),
                   module("tests/conformance", ALL),
+                  module("tests/e2e", ""),
                   module("tests/integration", ALL)))
           .toList();
 
