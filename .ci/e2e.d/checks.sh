@@ -19,7 +19,7 @@ check() {
 keep_logs() { # keep_logs NAME: copies the logs of a failed check, before they are deleted with the cluster
   local kept log
   kept="$root/target/e2e/$(date +%F.%H%M%S) ${1//\//-}"
-  for log in data/log upstream-log laptop/disk/log laptop/kontiki/log laptop/kontiki-clusters/east/log alpha/kontiki/log beta/kontiki/log gamma/kontiki/log delta/kontiki/log epsilon/kontiki/log; do
+  for log in data/log upstream-log laptop/disk/log laptop/kontiki/log laptop/kontiki-clusters/east/log alpha/kontiki/log beta/kontiki/log gamma/kontiki/log; do
     [ -d "$work/$log" ] || continue
     mkdir -p "$kept"
     (cd "$work" && cp -r --parents "$log" "$kept")
@@ -53,23 +53,27 @@ says() {
 fails() {
   local pattern=$1 out
   shift
+  [ ${#pattern} -gt 1 ] || { echo "the pattern '$pattern' would match any error"; return 1; }
   if out=$("$@" 2>&1); then printf 'succeeded:\n%s\n' "$out"; return 1; fi
   grep -qE -- "$pattern" <<<"$out" || { printf 'no "%s" in:\n%s\n' "$pattern" "$out"; return 1; }
 }
 
-# Lists what a cluster could leave behind: links, namespaces, mounts, cgroups, sockets, rules, routes and processes.
-census() {
-  ip -br link | awk '{ print "link", $1 }'
-  ip netns list 2>/dev/null | awk '{ print "netns", $1 }'
-  awk '{ print "mount", $5 }' /proc/self/mountinfo | grep -vE '^mount /proc' | sort
-  find /sys/fs/cgroup -type d -name '*kontiki*' 2>/dev/null | sed 's/^/cgroup /'
-  find /sys/fs/cgroup -type d -name '*kubepods*' 2>/dev/null | sed 's/^/cgroup /'
-  find /run/containerd/s -type s 2>/dev/null | sed 's/^/shim /'
-  nft list tables 2>/dev/null | sed 's/^/nft /'
-  ip route | sed 's/^/route /'
-  ip rule | sed 's/^/rule /'
-  pgrep -f "$data" | sed 's/^/process /'
-  find /var/lib/cni -type f 2>/dev/null | sed 's/^/cni /'
+# lacks PATTERN COMMAND...: the command succeeds and no line of its stdout matches. Use it instead of "! COMMAND | grep",
+# which also passes if the command fails.
+lacks() {
+  local pattern=$1 out
+  shift
+  out=$("$@") || { printf '%s\n' "$out"; return 1; }
+  grep -E -- "$pattern" <<<"$out"
+  [ $? = 1 ]
 }
 
-host_is_clean() { diff "$work/before" <(census | sort -u); }
+# unchanged FILE COMMAND...: the command succeeds and prints the file's content, which is not empty.
+unchanged() {
+  [ -s "$1" ] || { echo "nothing was recorded in $1"; return 1; }
+  "${@:2}" | diff "$1" -
+}
+
+exited() { ! kill -0 "${1:?}" 2>/dev/null; } # exited PID
+
+host_state() { DATA_DIR=$data "$resources/host-state"; }

@@ -1,36 +1,47 @@
-# Starts a two-node cluster, uses it with the oldest and the newest kubectl, kills its components, and removes it.
+# Parts that each start a cluster with two nodes, three datastore members and a gateway.
 
-cluster() {
-  local one classes component hanging
+start_cluster() {
   check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --members 3 --gateway --data-dir "$data"
-  "$kontiki" status --data-dir "$data"
+  check 'every node is ready' within 30 "$kubectl" wait --for=condition=Ready node/kn1 node/kn2
+}
+stop_cluster() { check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"; }
+
+part_kubectl() {
+  local one
+  start_cluster
   check 'the context kontiki is in the kubeconfig' says kontiki "${kubectls[0]}" config get-contexts
-  check 'every node is ready' within 30 says 'kn2 +Ready' "${kubectls[-1]}" get nodes
   check 'kontiki ctl shows the nodes' says 'kn2 +Ready' "$kontiki" ctl get nodes
   check 'a request without credentials is rejected' anonymous_is_refused
   check 'the datastore holds the cluster state' says '^/registry/' "$kontiki" kv get --prefix --keys-only --limit=1 /registry --data-dir "$data"
   check 'a key may have the name of a command' "$kontiki" kv get bench check --data-dir "$data"
-  another_cluster
-  wrong_certificates
   for one in "${kubectls[@]}"; do session "$one"; done
-  kubectl=${kubectls[-1]}
-  check 'an image is pulled from a registry' from_registry
   check 'a namespace enforces its quota and its Pod Security level' namespace_limits
-  check 'every port accepts only the documented certificates' "$root/.ci/ports" "$data"
-  # After the port check, because some conformance tests open ports on the nodes.
-  read -ra classes <<<"${CONFORMANCE:-ContainersTest SubPathTest ReplicasTest}"
-  check "node conformance tests: ${classes[*]}" "$root/.ci/conformance" --kubeconfig "$data/admin.kubeconfig" "${classes[@]}"
   extensions
-  workloads
+  ctl_verbs
+  stop_cluster
+  check 'the context is removed' fails 'no context exists' "$kubectl" config use-context kontiki
+}
+
+part_workloads() {
+  start_cluster
+  check 'an image is pulled from a registry' from_registry
+  workload_controllers
   storage
   ingress_and_load_balancer
-  compose_stack
-  ctl_verbs
   log_search
+  # The image checks compare containerd's snapshots, which a pod changes while it stops.
+  check 'the pods of earlier checks are gone' within 120 no_pods --all-namespaces
   images_and_registries
+  stop_cluster
+}
+
+part_restarts() {
+  local component hanging
+  start_cluster
+  another_cluster
+  wrong_certificates
+  check 'every port accepts only the documented certificates' "$root/.ci/ports" "$data"
   component_flags
-  # After the checks that compare snapshots or cgroups, which a crash loop keeps changing.
-  dashboard_faults
   hanging=$(pid_of kn2/proxy)
   kill -STOP "$hanging"
   check 'the control plane is one process, and so is each node' processes_are_shared
@@ -38,13 +49,11 @@ cluster() {
     check "$component is restarted after a kill" survives "$component"
   done
   check 'kn2/proxy is restarted after it hangs' within 90 restarted kn2/proxy "$hanging"
-  check 'the cluster still accepts a Deployment' says created "$kubectl" create deployment after --image=kontiki/kubia
+  check 'the cluster still accepts a Deployment' within 30 says created "$kubectl" create deployment after --image=kontiki/kubia
   check 'the Deployment rolls out' says 'successfully rolled out' timeout 180 "$kubectl" rollout status deployment/after
-  dashboard
   check 'a pod restarts after its shim is killed' shim_killed
   check 'a new supervisor adopts the processes of a killed one' supervisor_killed
-  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
-  check 'the context is removed' fails 'no context|context' "$kubectl" config use-context kontiki
+  stop_cluster
 }
 
 # Runs a pod from an image that exists only in a registry on the node's loopback interface. The original image is

@@ -32,7 +32,7 @@ docker_daemon_start() { # starts the daemon in $work/docker
 
 docker_daemon_stop() {
   local pid
-  pid=$(<"$work/docker/pid") && rm "$work/docker/pid" && within 60 fails '' kill -0 "$pid"
+  pid=$(<"$work/docker/pid") && rm "$work/docker/pid" && within 60 exited "$pid"
 }
 
 private_docker() { DOCKER_CONFIG=$work/docker/config docker --host "unix://$work/docker/socket" "$@"; }

@@ -1,7 +1,7 @@
 # Runs the projects in compose/docker under Docker Compose and under 'kontiki compose', and compares what they observe.
 # compose/docker/behaviours lists the observations. The variable "side" is docker or kontiki.
 
-compose_docker() {
+part_compose_docker() {
   local name names
   check 'DOCKER_COMPOSE is the Docker Compose program' "${DOCKER_COMPOSE:-false}" version
   check 'a private Docker daemon starts' docker_daemon_start
@@ -13,7 +13,7 @@ compose_docker() {
   mapfile -t names < <(behaviours | cut -d '|' -f 1)
   for name in "${names[@]}"; do check "Compose: $name" compare_behaviour "$name"; done
   check 'the manual has these results' diff <(grep '^| [a-z]' "$root/docs/compose-docker.md") <(behaviour_table)
-  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
+  stop_cluster
 }
 
 observer_images() {
@@ -140,9 +140,10 @@ after_exit() { # after_exit PROJECT/SERVICE SCRIPT: makes the container exit, an
   if within 20 side_exec "$1" "[ \$($started) != $before ]" >/dev/null; then side_exec "$1" "$2"; else echo exited; fi
 }
 
+sick_port_is_closed() { ! side_curl main 8081 /; }
 unhealthy_port() {
   side_exec main/sick 'touch /tmp/sick' || return 1
-  if within 8 fails '' side_curl main 8081 / >/dev/null; then echo closed; else echo open; fi
+  if within 8 sick_port_is_closed >/dev/null; then echo closed; else echo open; fi
   side_exec main/sick 'rm /tmp/sick'
 }
 

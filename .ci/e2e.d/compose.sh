@@ -1,12 +1,14 @@
 # Runs the projects in the directory "compose" with 'kontiki compose'.
 
-compose_stack() { # runs in the part "cluster"
+part_compose_stack() {
+  start_cluster
   check 'kontiki compose starts a Swarm stack' says 'agent +2/2' compose stack up --strict --wait-timeout 120
   check 'the stack is updated under load with no failed request' stack_is_updated
   check 'kontiki compose removes the stack' compose stack down
+  stop_cluster
 }
 
-compose_applications() {
+part_compose_applications() {
   check 'an image is made from nginx, PHP, PostgreSQL and Redis' compose_image
   check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --data-dir "$data"
   check 'the nodes load the image' "$kontiki" image load --data-dir "$data" "$work/compose.tar"
@@ -23,7 +25,7 @@ compose_applications() {
   check 'a pod that the kubelet rejects fails up, and is not created again' rejected_pod_stops
   check 'a full quota prevents only the image check' image_check_needs_quota
   check 'the Marathon example of the manual serves from two nodes' marathon_example
-  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
+  stop_cluster
 }
 
 compose() { "$kontiki" compose --project-directory "$root/.ci/e2e.d/compose/$1" "${@:2}"; } # compose PROJECT ARGUMENT...

@@ -54,7 +54,7 @@ ctl_forwards_until_restart() { # through the Service's port, until a rollout rep
     within 20 all_hit "$port" "$pod" &&
     says "^\[pod/$pod/kubia\] " ctl_in logs -l app=web --prefix --since 5m &&
     ctl_in rollout restart deployment/web && ctl_in wait --for=delete "pod/$pod" --timeout 60s &&
-    within 20 ended "$forward" && grep 'lost connection to pod' "$work/ctl-forward"
+    within 20 exited "$forward" && grep 'lost connection to pod' "$work/ctl-forward"
   code=$?
   kill "$forward" 2>/dev/null
   wait "$forward" 2>/dev/null

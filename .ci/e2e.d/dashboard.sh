@@ -1,11 +1,11 @@
-# The dashboard's browser tests, on the running cluster in "$data".
+# The dashboard's browser tests.
 
-# Runs before other checks, because the dashboard reports some faults only after 30 seconds.
-dashboard_faults() { check 'workloads with faults are created' "$kubectl" apply -f "$root/.ci/e2e.d/dashboard.yaml"; }
-
-dashboard() {
+part_dashboard() {
+  start_cluster
+  check 'workloads with faults are created' "$kubectl" apply -f "$root/.ci/e2e.d/dashboard.yaml"
   check 'the dashboard passes its browser tests' browser_tests
   check 'the workloads with faults are deleted' "$kubectl" delete namespace shop --timeout=180s
+  stop_cluster
 }
 
 browser_tests() { # one of them kills the API server

@@ -1,6 +1,6 @@
 # Data that a database has written survives whatever happens to its pods.
 
-databases() {
+part_databases() {
   check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --data-dir "$data"
   check 'the nodes import an image with PostgreSQL and PHP' blog_image
   check 'the blog stores posts in its database and pictures on its volume' blog
@@ -15,7 +15,7 @@ databases() {
   [ ! -e "$work/figures" ] || sed 's/^/      /' "$work/figures"
   check 'a node reports why it cannot mount an NFS volume' nfs_error_is_reported
   check 'a deleted PV and its directory are removed once the PVC is deleted' pv_deletion_waits
-  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
+  stop_cluster
 }
 
 blog_image() {
@@ -178,5 +178,5 @@ pv_deletion_waits() {
   "$kubectl" delete pv "$volume" --wait=false && within 10 says Terminating "$kubectl" get pv "$volume" &&
     blog_shows 4 && says . ls -d "$data"/nodes/*/kubelet/disks/"$volume" && "$kubectl" delete deployment web &&
     within 30 pods_ready 0 app=web && "$kubectl" delete pvc pictures &&
-    within 30 fails 'not found' "$kubectl" get pv "$volume" && fails . ls -d "$data"/nodes/*/kubelet/disks/"$volume"
+    within 30 fails 'not found' "$kubectl" get pv "$volume" && fails 'No such file' ls -d "$data"/nodes/*/kubelet/disks/"$volume"
 }

@@ -1,7 +1,7 @@
 # Dual-stack pods and Services. The checks also work for other clusters: the variable 'families' lists the cluster's
 # IP families, primary first.
 
-dual_stack() {
+part_dual_stack() {
   local families='IPv4 IPv6'
   check 'an unknown IP family is rejected' fails 'use ipv4, ipv6 or dual, or ipv6,ipv4' "$kontiki" up --isolated --ip-family both --data-dir "$data"
   check 'a proxy mode without IPv6 support is rejected' fails 'iptables does not support IPv6' \
@@ -22,8 +22,8 @@ dual_stack_cluster() { # dual_stack_cluster VALUE: the value of --ip-family
   check 'a LoadBalancer gets an IP of each family' within 30 load_balancer_responds '10\.200\.[0-9.]+' 'fd00:10:200:[0-9a-f:]+' curl -s -m 3
   check 'a NetworkPolicy blocks both families, and allows the selected pods' policy_blocks_all_families
   check 'the IP families are kept across a restart' families_survive_restart
-  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
-  check 'no IPv6 route is left' fails 'no route' has_route
+  stop_cluster
+  check 'no IPv6 route is left' lacks fd00:10: ip -6 route
 }
 
 per_family() { # per_family IPV4 IPV6: prints the argument for each of the cluster's families, in order
@@ -76,26 +76,33 @@ pods_have_ips() { # pods_have_ips IPV4 IPV6: the arguments are patterns for the 
     says "^${pods/ /,}\$" in_a_pod sh -c 'echo $ADDRESSES'
 }
 in_url() { case $1 in *:*) echo "[$1]" ;; *) echo "$1" ;; esac; }
+pod_ips() { # fails unless both pods have an IP of each family
+  local addresses
+  addresses=$("$kubectl" get pods -l app=kubia -o 'jsonpath={.items[*].status.podIPs[*].ip}')
+  [ "$(wc -w <<<"$addresses")" = "$(pod_ip_count)" ] || { echo "the pod IPs are: $addresses" >&2; return 1; }
+  echo "$addresses"
+}
 each_pod_responds() { # each_pod_responds COMMAND...: the command takes a URL
   local address addresses
-  addresses=$("$kubectl" get pods -l app=kubia -o 'jsonpath={.items[*].status.podIPs[*].ip}')
-  [ "$(wc -w <<<"$addresses")" = "$(pod_ip_count)" ] || { echo "$addresses"; return 1; }
+  addresses=$(pod_ips) || return 1
   for address in $addresses; do
     within 20 says "You've hit" "$@" "http://$(in_url "$address"):8080/" || { echo "at $address"; return 1; }
   done
 }
-cluster_ips() { "$kubectl" get service kubia -o 'jsonpath={.spec.clusterIPs[*]}'; }
+cluster_ips() { "$kubectl" get service kubia -o 'jsonpath={.spec.clusterIPs[*]}' | grep .; } # fails if there is none
 each_cluster_ip_responds() { # each_cluster_ip_responds COMMAND...: both pods respond at each cluster IP
-  local address answers
-  for address in $(cluster_ips); do
+  local address addresses answers
+  addresses=$(cluster_ips) || return 1
+  for address in $addresses; do
     answers=$(for _ in $(seq 20); do "$@" "http://$(in_url "$address")/" || echo failed; done | sort | uniq -c)
     printf '%s\n' "$address" "$answers"
     ! grep -q failed <<<"$answers" && [ "$(grep -c "You've hit" <<<"$answers")" = 2 ] || return 1
   done
 }
 service_dns_works() {
-  local address
-  for address in $(cluster_ips); do
+  local address addresses
+  addresses=$(cluster_ips) || return 1
+  for address in $addresses; do
     says "$address" in_a_pod nslookup kubia.default.svc.cluster.local &&
       says 'name = kubia\.default\.svc\.cluster\.local' in_a_pod nslookup "$address" || return 1
   done
@@ -118,30 +125,29 @@ load_balancer_responds() { # load_balancer_responds IPV4 IPV6 COMMAND...: patter
   grep -E "^$pattern\$" <<<"$addresses" || { echo "$addresses"; return 1; }
   for address in $addresses; do says "You've hit" "$@" "http://$(in_url "$address")/" || return 1; done
 }
-reachable_ips_are() { # reachable_ips_are COUNT: the number of pod IPs that a pod with another label can reach
-  local address count=0
-  for address in $("$kubectl" get pods -l app=kubia -o 'jsonpath={.items[*].status.podIPs[*].ip}'); do
-    if "$kubectl" exec stranger -- timeout 2 wget -qO- "http://$(in_url "$address"):8080/"; then count=$((count + 1)); fi
+from_stranger() { # from_stranger ASSERTION...: a pod with another label requests each pod IP
+  local address addresses
+  addresses=$(pod_ips) || return 1
+  for address in $addresses; do
+    "$@" "$kubectl" exec stranger -- timeout 2 wget -qO- "http://$(in_url "$address"):8080/" || return 1
   done
-  [ $count = "$1" ]
 }
 policy_blocks_all_families() {
   "$kubectl" run stranger --image=kontiki/kubia --image-pull-policy=IfNotPresent &&
-    "$kubectl" wait --for=condition=Ready pod/stranger --timeout=60s && within 20 reachable_ips_are "$(pod_ip_count)" &&
+    "$kubectl" wait --for=condition=Ready pod/stranger --timeout=60s && within 20 from_stranger says "You've hit" &&
     sed 's/^  //' <<'YAML' | "$kubectl" apply -f - || return 1
   apiVersion: networking.k8s.io/v1
   kind: NetworkPolicy
   metadata: {name: shut}
   spec: {podSelector: {matchLabels: {app: kubia}}, policyTypes: [Ingress]}
 YAML
-  within 30 reachable_ips_are 0 || return 1
+  within 30 from_stranger fails 'terminated with exit code' || return 1
   "$kubectl" patch networkpolicy shut --type=merge \
     -p '{"spec": {"ingress": [{"from": [{"podSelector": {"matchLabels": {"run": "stranger"}}}]}]}}' &&
-    within 30 reachable_ips_are "$(pod_ip_count)" && "$kubectl" delete networkpolicy shut
+    within 30 from_stranger says "You've hit" && "$kubectl" delete networkpolicy shut
 }
 families_survive_restart() {
   fails 'another --ip-family' "$kontiki" up --isolated --ip-family ipv4 --data-dir "$data" &&
     "$kontiki" down --keep-data --data-dir "$data" && "$kontiki" up --isolated --yes --data-dir "$data" &&
     within 90 pods_ready 2 app=kubia && each_pod_responds curl -s -m 3
 }
-has_route() { ip -6 route | grep fd00:10: || { echo 'no route'; return 1; }; }

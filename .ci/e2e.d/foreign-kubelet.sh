@@ -1,6 +1,6 @@
 # The upstream kubelet joins with a bootstrap token, as docs/multi-node.md describes. Needs KUBELET=/path/to/kubelet.
 
-foreign_kubelet() {
+part_foreign_kubelet() {
   check 'KUBELET is an upstream kubelet' says '^Kubernetes v' "${KUBELET:-false}" --version
   [ -x "${KUBELET:-}" ] || return
   new_switch
@@ -22,16 +22,32 @@ foreign_kubelet() {
   stop_machines
 }
 
+pods_and_service_reachable() {
+  local node other address
+  for node in alpha beta; do
+    kubectl_on_alpha run on-$node --image=kontiki/kubia --image-pull-policy=IfNotPresent --labels=app=both \
+      --overrides="{\"spec\":{\"nodeName\":\"$node\",\"containers\":[{\"name\":\"on-$node\",\"image\":\"kontiki/kubia\",\"imagePullPolicy\":\"Never\",\"ports\":[{\"containerPort\":8080,\"hostPort\":8088}]}]}}" || return 1
+  done
+  kubectl_on_alpha expose pod on-alpha --name both --selector app=both --port 80 --target-port 8080 &&
+    kubectl_on_alpha wait --for=condition=Ready pod/on-alpha pod/on-beta --timeout=60s || return 1
+  for node in alpha beta; do
+    other=$([ $node = alpha ] && echo beta || echo alpha)
+    address=$(kubectl_on_alpha get pod on-$other -o 'jsonpath={.status.podIP}')
+    within 20 says "hit on-$other" kubectl_on_alpha exec on-$node -- timeout 3 wget -qO- "http://$address:8080/" &&
+      within 20 says "hit on-" kubectl_on_alpha exec on-$node -- timeout 3 wget -qO- http://both.default.svc.cluster.local/ &&
+      within 20 says "hit on-$other" in_machine $node curl -s -m 3 "http://10.201.0.$([ $other = alpha ] && echo 1 || echo 2):8088/" || return 1
+  done
+}
+
 compare_pod_startup() { # three interleaved runs; alpha has Kontiki's kubelet
   local node
   for node in beta alpha alpha beta beta alpha; do
     printf '%s: ' $node
     in_machine alpha "$kontiki" ctl bench run --kubeconfig /var/lib/kontiki/admin.kubeconfig --node $node --pods "$PODS" \
       --rate 10 --idle 1 --yes 2>&1 | grep -E 'startup in ms|^error' || return 1
-    within 120 no_benchmark_pods || return 1
+    within 120 lacks kontiki-bench kubectl_on_alpha get pods -A || return 1
   done
 }
-no_benchmark_pods() { [[ $(kubectl_on_alpha get pods -A) != *kontiki-bench* ]]; }
 
 run_on_machine() { # run_on_machine MACHINE LOG COMMAND...: runs in the background until the machine stops
   mkdir -p "$work/upstream-log"

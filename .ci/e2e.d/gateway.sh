@@ -7,15 +7,16 @@ at_gateway() { # at_gateway HOST PATH [CURL FLAG...]
 }
 # Sends requests continuously during a rolling restart. None may fail.
 rollout_loses_no_request() {
-  local code lost=0 rollout
+  local code sent=0 lost=0 rollout
   "$kubectl" rollout restart deployment/way || return 1
   timeout 120 "$kubectl" rollout status deployment/way >"$work/rollout" &
   rollout=$!
   while kill -0 "$rollout" 2>/dev/null; do
     code=$(at_gateway way.example http://way.example/ -o /dev/null -w '%{http_code}')
+    sent=$((sent + 1))
     [ "$code" = 200 ] || { lost=$((lost + 1)); echo "got HTTP status $code"; }
   done
-  wait "$rollout" && [ $lost = 0 ]
+  wait "$rollout" && [ $sent -gt 0 ] && [ $lost = 0 ]
 }
 with_tls() { # serves the host's certificate over HTTP/2, and picks up a renewed one without a restart
   local round

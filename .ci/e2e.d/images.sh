@@ -62,13 +62,13 @@ images_credentials_and_proxy() {
     images_pod by-proxy behind-proxy.invalid/library/mirrored:1 kn1 &&
     images_pulls by-login "$images_private/library/mirrored:1" && images_event by-proxy 'Successfully pulled' &&
     says "credentials +$images_private" echo "$shown" &&
-    ! grep -e w0rd -e proxy-secret - "$data"/log/* "$data/run/state.json" <<<"$shown"
+    lacks 'w0rd|proxy-secret' cat - "$data"/log/* "$data/run/state.json" <<<"$shown"
 }
 images_settings_removed() {
   says '^No registry settings' images_cli registry remove --proxy --registry-mirror "http://$images_plain" \
     --insecure-registry "$images_plain" --insecure-registry behind-proxy.invalid \
     --registry-ca "$images_private" --registry-credentials "$images_private" &&
-    ! find "$data"/nodes/kn?/certs.d -mindepth 1 | grep .
+    lacks . find "$data"/nodes/kn?/certs.d -mindepth 1
 }
 
 images_archive() { # images_archive FILE TEXT [ARCHITECTURE [FILTER]]: local/app:latest, as `docker save` writes it
@@ -87,8 +87,7 @@ images_loads() { # the second version replaces the first, which is not left behi
     says '^Loaded docker.io/local/app:latest' images_cli image load "$images/first.tar" &&
     gzip <"$images/second.tar" | images_cli image load - &&
     images_pod loaded local/app && within 30 says '^second' "$kubectl" logs loaded &&
-    images_cli image ls | tee "$images/list" && ! grep '<none>' "$images/list" &&
-    grep -E '^docker.io/local/app:latest .* loaded +kn1,kn2$' "$images/list"
+    lacks '<none>' images_cli image ls && says '^docker.io/local/app:latest .* loaded +kn1,kn2$' images_cli image ls
 }
 images_bad_archives() { # the last one passes every check, and fails while containerd unpacks it
   local before
@@ -105,7 +104,7 @@ images_removes() {
   fails 'in use by pod default/loaded' images_cli image rm local/app &&
     fails "' ' is not a valid image name" images_cli image rm --force local/app ' ' &&
     says 'Removed local/app from kn1, kn2' images_cli image rm --force local/app local/app:latest &&
-    ! images_cli image ls | grep -e local/app -e '<none>'
+    lacks 'local/app|<none>' images_cli image ls
 }
 images_load_over_pulled() { # the same image was pulled under this name; now no registry is configured
   images_cli image load "$data/images/kubia.tar" --name mirrored:1 &&

@@ -1,6 +1,6 @@
 # An IPv6-only cluster, and multi-node clusters with IPv6. The checks for pods and Services are in dual-stack.sh.
 
-ipv6_only() {
+part_ipv6_only() {
   local families=IPv6
   check 'an IPv6-only cluster starts' "$kontiki" up --isolated --yes --nodes 2 --ip-family ipv6 --gateway --data-dir "$data"
   check 'the nodes have no IPv4 address' nodes_have_no_ipv4
@@ -19,13 +19,13 @@ ipv6_only() {
   check 'a NetworkPolicy blocks traffic, and allows the selected pods' policy_blocks_all_families
   check 'kubectl top shows the nodes' within 60 says 'kn2 +[0-9]+m' "$kubectl" top nodes
   check 'the IP family is kept across a restart' families_survive_restart
-  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
-  check 'no IPv6 route is left' fails 'no route' has_route
+  stop_cluster
+  check 'no IPv6 route is left' lacks fd00:10: ip -6 route
 }
 nodes_have_no_ipv4() {
-  local node
+  local node addresses
   for node in kn1 kn2; do
-    [ -z "$(ip -n $node -4 -o addr | grep -v ' lo ')" ] || { ip -n $node -4 addr; return 1; }
+    addresses=$(ip -n $node -4 -o addr) && ! grep -v ' lo ' <<<"$addresses" || return 1
   done
 }
 api_server_from_a_pod() {
@@ -39,14 +39,14 @@ ingress_at() { # ingress_at ADDRESS COMMAND...: the command takes a URL
     within 20 says "$address" "$kubectl" get ingress kubia
 }
 
-ipv6_first() {
+part_ipv6_first() {
   local families='IPv6 IPv4'
   dual_stack_cluster ipv6,ipv4
 }
 
-dual_machines() { two_machines 'IPv4 IPv6'; }
-ipv6_machines() { two_machines IPv6; }
-ipv6_first_machines() { two_machines 'IPv6 IPv4'; }
+part_dual_machines() { two_machines 'IPv4 IPv6'; }
+part_ipv6_machines() { two_machines IPv6; }
+part_ipv6_first_machines() { two_machines 'IPv6 IPv4'; }
 
 two_machines() { # two_machines FAMILIES
   local machine join address families=$1 kubectl=$kubectl
@@ -60,7 +60,7 @@ two_machines() { # two_machines FAMILIES
   for machine in alpha beta; do
     in_machine $machine ip route add default via fd00:10:201::254
     [[ $families = *IPv4* ]] || in_machine $machine ip -4 addr flush dev eth0
-    in_machine $machine census | sort -u >"$work/$machine.before"
+    machine_state $machine >"$work/$machine.before"
     ipv6_settings $machine >"$work/$machine.ipv6"
   done
   check 'CIDRs of different IP families are rejected' fails 'need CIDRs of the same IP families' \
@@ -96,7 +96,7 @@ two_machines() { # two_machines FAMILIES
   for machine in beta alpha; do
     check "reset $machine" in_machine $machine "$kontiki" reset --yes
     check "nothing is left on $machine" within 10 machine_is_clean $machine
-    check 'the IPv6 settings are restored' diff "$work/$machine.ipv6" <(ipv6_settings $machine)
+    check 'the IPv6 settings are restored' unchanged "$work/$machine.ipv6" ipv6_settings $machine
   done
   stop_machines
 }
@@ -118,8 +118,9 @@ ipv6_settings() { # ipv6_settings MACHINE: its IPv6 routes, addresses, rules and
 }
 outside() { nsenter --net --target "$switch" "$@"; } # runs a command on the switch, which acts as an external client
 logs_of_all_pods() {
-  local pod
-  for pod in $("$kubectl" get pods -l app=kubia -o name); do says 'Kubia server starting' "$kubectl" logs "$pod" || return 1; done
+  local pod pods
+  pods=$(kubia_pods) || return 1
+  for pod in $pods; do says 'Kubia server starting' "$kubectl" logs "$pod" || return 1; done
 }
 api_server_at_each_ip() {
   local address

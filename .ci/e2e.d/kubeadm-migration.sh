@@ -1,7 +1,7 @@
 # Follows docs/migrate-kubeadm.md. KUBERNETES_PATH lists the directories with Helm and the programs of Kubernetes.
 # OBJECTS='5000 50000' measures the migration of clusters of these sizes instead.
 
-kubeadm_migration() {
+part_kubeadm_migration() {
   local PATH=${KUBERNETES_PATH:+$KUBERNETES_PATH:}$PATH failed_before=$failed count
   check 'KUBERNETES_PATH has Kubernetes and Helm' hash kubeadm kubelet kubectl kube-{apiserver,controller-manager,scheduler,proxy} helm
   [ "$failed" = "$failed_before" ] || return
@@ -44,7 +44,7 @@ migration_take_over() {
 
 migration_roll_back() {
   check 'reset removes Kontiki' migration_cli reset --yes
-  check "etcd's and kubeadm's files are unchanged" diff "$work/source.before" <(migration_source_digest)
+  check "etcd's and kubeadm's files are unchanged" unchanged "$work/source.before" migration_source_digest
   check 'the old control plane starts again' migration_restart_kubernetes
   check 'helm upgrade works on Kubernetes again' migration_helm third
   migration_check_workloads

@@ -1,10 +1,11 @@
 # Everyday kubectl commands on a running two-node cluster.
 
 pods_ready() { # pods_ready COUNT SELECTOR
-  local count
-  count=$("$kubectl" get pods -l "$2" -o 'jsonpath={range .items[*]}{.metadata.deletionTimestamp}{"/"}{.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}' | grep -c '^/True$')
-  [ "$count" = "$1" ] || { "$kubectl" get pods -l "$2" -o wide; return 1; }
+  local states
+  states=$("$kubectl" get pods -l "$2" -o 'jsonpath={range .items[*]}{.metadata.deletionTimestamp}{"/"}{.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}') || return 1
+  [ "$(grep -c '^/True$' <<<"$states")" = "$1" ] || { "$kubectl" get pods -l "$2" -o wide; return 1; }
 }
+kubia_pods() { "$kubectl" get pods -l app=kubia -o 'jsonpath={.items[*].metadata.name}' | grep .; } # fails if there is none
 hits() { # hits COUNT URL: exactly COUNT pods respond at URL, and no request fails
   local answers
   answers=$(for _ in $(seq 40); do curl -s -m 3 "$2" || echo failed; done | sort | uniq -c)
@@ -74,7 +75,7 @@ YAML
   check 'apply' says 'created' "$kubectl" apply -f "$work/configmap.yaml"
   check 'apply again changes nothing' says 'unchanged' "$kubectl" apply -f "$work/configmap.yaml"
   check 'an unknown field is rejected' fails 'unknown field "spec.replica"' "$kubectl" create -f "$work/unknown.yaml"
-  check 'invalid YAML is rejected' fails 'error' "$kubectl" create -f "$work/broken.yaml"
+  check 'invalid YAML is rejected' fails 'error converting YAML' "$kubectl" create -f "$work/broken.yaml"
   check 'create deployment' says 'created' "$kubectl" create deployment web --image=kontiki/kubia --replicas=2
   check 'rollout status' says 'successfully rolled out' timeout 180 "$kubectl" rollout status deployment/web
   check 'rollout restart' says 'restarted' "$kubectl" rollout restart deployment/web
@@ -118,7 +119,7 @@ pod_is_replaced() {
   victim=$("$kubectl" get pods -l app=kubia -o 'jsonpath={.items[0].metadata.name}')
   "$kubectl" delete pod "$victim" || return 1
   within 120 pods_ready 3 app=kubia || return 1
-  ! "$kubectl" get pod "$victim"
+  fails NotFound "$kubectl" get pod "$victim"
 }
 watch_streams() {
   local out=$work/watch watcher
@@ -161,7 +162,7 @@ YAML
     says 'deleted' "$kubectl" delete --timeout=30s crd/rafts.example.org &&
     fails "doesn't have a resource type|could not find the requested resource" "$kubectl" get rafts
 }
-no_pods() { [ -z "$("$kubectl" get pods -o name)" ]; }
+no_pods() { lacks . "$kubectl" get pods -o name "$@"; }
 
 write_manifests() {
   cat >"$work/policy.yaml" <<'YAML'

@@ -1,14 +1,13 @@
 # A real OpenSearch receives every line exactly once. LOG_LINES sets how many a pod writes, in five equal steps.
 
-log_export() {
+part_log_export() {
   local log_lines=$((${LOG_LINES:-50000} / 5 * 5)) opensearch_program opensearch_host
   local export_timeout=$((120 + log_lines / 2000))
   # The tests have their own HOME, but the download belongs in the user's cache.
   opensearch_program=$(HOME=$(getent passwd "$(id -u)" | cut -d: -f6) "$root/.ci/conda-program" opensearch opensearch)
   check 'kontiki up' "$kontiki" up --isolated --yes --nodes 1 --data-dir "$data" \
     --kubelet-arg container-log-max-size=100Ki --kubelet-arg container-log-max-files=100
-  opensearch_host=$("$kubectl" --context kontiki get node kn1 -o 'jsonpath={.status.addresses[?(@.type=="InternalIP")].address}') ||
-    { check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"; return 1; }
+  opensearch_host=$("$kubectl" --context kontiki get node kn1 -o 'jsonpath={.status.addresses[?(@.type=="InternalIP")].address}')
   check 'OpenSearch starts' start_opensearch
   check 'a mistake in the Secret is reported in an Event' export_mistake_is_reported
   check 'the corrected Secret takes effect, and lines reach a Service' export_starts
@@ -22,7 +21,7 @@ log_export() {
   check 'no line is missing, and none is there twice' every_line_once
   check 'lines are found by their metadata, and have times in nanoseconds' lines_have_metadata
   kill_opensearch
-  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
+  stop_cluster
 }
 
 # Runs in the node's network namespace. OpenSearch refuses to run as root, so a user namespace gives it another ID.

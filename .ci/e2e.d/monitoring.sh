@@ -3,7 +3,7 @@
 
 prometheus_address=127.0.0.1:19090
 
-monitoring() {
+part_monitoring() {
   prometheus_dir=$work/prometheus
   mkdir -p "$prometheus_dir"
   check "Kontiki's alert rules pass their unit tests" alert_rules_pass_tests
@@ -24,7 +24,7 @@ monitoring() {
   if [ -n "${RULES:-}" ]; then standard_alerts; else echo "skip  the alerts of kubernetes-mixin: RULES is not set"; fi
   check 'all rules evaluate without an error' no_series 'prometheus_rule_evaluation_failures_total > 0'
   stop_prometheus
-  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
+  stop_cluster
 }
 
 standard_alerts() {

@@ -1,6 +1,6 @@
 # Two named clusters on a test machine share a Service. "east" is also the hub.
 
-multicluster_services() {
+part_multicluster_services() {
   start_cluster_set
   check 'west has a pod and a Service' start_named_server kontiki-west
   check 'east has a pod and a Service' start_named_server kontiki-east

@@ -1,11 +1,11 @@
 # The default cluster and named ones side by side, on a test machine whose firewall drops forwarded packets.
 
-named_clusters() {
+part_named_clusters() {
   local context
   new_switch
   new_machine laptop 10.201.0.1
   check 'the machine has a kubeconfig, and a route in the first pod CIDR' prepare_for_named_clusters
-  on_laptop host_settings >"$work/laptop.before"
+  laptop_settings >"$work/laptop.before"
   check 'an invalid name is rejected' fails 'lowercase letters' laptop_kontiki up --name ../east
   check 'up' laptop_kontiki up --yes --isolated
   check 'up --name skips the CIDR that is in use' says 'pods 10.246.0.0/16,fd00:10:246::/56, services 10.98.0.0/16' \
@@ -87,12 +87,12 @@ named_cluster_outbound() {
 
 # Lists the processes of a cluster's components and the containers of its pods.
 cluster_instances() { # cluster_instances CONTEXT [FLAG...]
-  laptop_kontiki status "${@:2}" | awk '$2 == "running" { print $1, $3 }'
-  in_context "$1" get pod "$1" -o 'jsonpath={.status.containerStatuses[*].containerID}'
+  laptop_kontiki status "${@:2}" | awk '$2 == "running" { print $1, $3 }' &&
+    in_context "$1" get pod "$1" -o 'jsonpath={.status.containerStatuses[*].containerID}'
 }
 cluster_is_untouched() { # cluster_is_untouched CONTEXT [FLAG...]
-  diff "$work/instances" <(cluster_instances "$@") && reaches_own_server "$1" && pod_pings "$1" 10.201.0.254 &&
-    ! grep 'restored NAT rules' "$work"/laptop/kontiki{,-clusters/east}/log/supervisor.log
+  unchanged "$work/instances" cluster_instances "$@" && reaches_own_server "$1" && pod_pings "$1" 10.201.0.254 &&
+    lacks 'restored NAT rules' cat "$work"/laptop/kontiki{,-clusters/east}/log/supervisor.log
 }
 
 named_cluster_teardown() {

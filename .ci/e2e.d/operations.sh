@@ -2,9 +2,7 @@
 
 # fails_cleanly PATTERN COMMAND...: like 'fails', and the host must be unchanged.
 fails_cleanly() {
-  census | sort -u >"$work/here"
-  fails "$@" || return 1
-  diff "$work/here" <(census | sort -u)
+  host_state >"$work/here" && fails "$@" && unchanged "$work/here" host_state
 }
 port_in_use() { # port_in_use PORT: the error names the process that listens there
   local holder code
@@ -45,7 +43,7 @@ missing_package() { # hides a program in a mount namespace
     rm /usr/sbin/conntrack
     '$kontiki' up --data-dir '$data' </dev/null"
 }
-bad_input() {
+part_bad_input() {
   check 'a user who is not root gets an error' fails_cleanly 'not root' \
     setpriv --reuid=nobody --regid=nogroup --clear-groups "$kontiki" up --isolated --yes --data-dir "$work/nobody"
   check 'an API server port in use is reported with its process' port_in_use 6443
@@ -109,13 +107,12 @@ separate_processes() { # one process per component: one is killed alone, and a r
     "$kontiki" down --keep-data --data-dir "$data" &&
     "$kontiki" up --isolated --yes --processes shared --data-dir "$data" &&
     within 60 says '^2$' starts_of_writer &&
-    [ "$(pid_of store-m1)" = "$(pid_of scheduler)" ] && "$kontiki" down --grace-period 0 --data-dir "$data"
+    says "^scheduler $(pid_of store-m1)\$" component_pids && "$kontiki" down --grace-period 0 --data-dir "$data"
 }
 api_server_restarts_alone() { # the controllers and the scheduler keep running when the API server is killed
-  local before
-  before=$(component_pids | grep -E '^(controllers|scheduler) ')
-  survives apiserver && diff <(echo "$before") <(component_pids | grep -E '^(controllers|scheduler) ')
+  controller_pids >"$work/pids" && survives apiserver && unchanged "$work/pids" controller_pids
 }
+controller_pids() { component_pids | grep -E '^(controllers|scheduler) '; }
 shim_killed() { # containerd forgets the sandbox and leaves its socket, which 'down' must remove
   local sandbox
   "$kubectl" run orphan --image=kontiki/kubia --overrides='{"spec":{"nodeName":"kn1","terminationGracePeriodSeconds":1}}' &&
@@ -129,14 +126,14 @@ shim_killed() { # containerd forgets the sandbox and leaves its socket, which 'd
 supervisor_killed() {
   local parts pods
   parts=$(component_pids) pods=$(pod_processes)
-  [ -n "$pods" ] || { echo 'no pod runs'; return 1; }
+  [ -n "$parts" ] && [ -n "$pods" ] || { echo 'no component or no pod runs'; return 1; }
   kill -9 "$(pid_of supervisor)"
   within 10 fails "supervisor: not running: './kontiki up' restarts it" "$kontiki" status --data-dir "$data" &&
     "$kontiki" up --isolated --yes --data-dir "$data" && within 20 "$kontiki" status --data-dir "$data" &&
     diff <(echo "$parts") <(component_pids) && diff <(echo "$pods") <(pod_processes) && survives kn1/proxy
 }
 
-process_failures() {
+part_process_failures() {
   check 'with --processes separate, each component is a process' separate_processes
   check 'a cluster stays consistent while its components are killed' chaos_run_is_valid
 }

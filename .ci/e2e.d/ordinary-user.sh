@@ -2,7 +2,7 @@
 # the only JDK 25, Maven and Maven settings, has no locale, and has a KUBECONFIG for another cluster. /tmp is noexec.
 # All of that exists only on the test machine, which has its own /etc. Needs a Maven repository that can build Kontiki.
 
-ordinary_user() {
+part_ordinary_user() {
   local home=/var/lib/home/ada
   check 'sudo and a second user database are installed' "$root/.ci/packages" sudo=sudo libnss-extrausers=/usr/share/doc/libnss-extrausers
   check 'an image of nginx is built from Debian packages' nginx_image
@@ -16,7 +16,7 @@ ordinary_user() {
   check "the README's quick start, word for word" says 'Welcome to nginx' quick_start_as_user 1
   check 'the background recording is stopped' stop_recording
   check 'the other cluster received no request, and its kubeconfig is unchanged' other_cluster_is_untouched
-  check 'nothing in the home directory belongs to root' diff /dev/null <(find "$work/laptop/home/ada" -user root)
+  check 'nothing in the home directory belongs to root' lacks . find "$work/laptop/home/ada" -user root
   check 'a Secret keeps its bytes' says '^Z3LDvG4=$' as_user 'unset KUBECONFIG
     ./kontiki ctl create secret generic db --from-literal password=grün && ./kontiki ctl get secret db -o jsonpath={.data.password}'
   check 'image ls loads its native library' says nginx as_user 'sudo ./kontiki image ls'
@@ -83,7 +83,7 @@ server = socket.create_server(("127.0.0.1", 7443))
 print("listening", flush=True)
 while True: print("connection", server.accept()[0].close(), flush=True)' >>"$work/other-cluster.log" 2>&1 &&
     within 10 grep listening "$work/other-cluster.log" &&
-    fails . as_user 'curl -sS https://127.0.0.1:7443/' && within 10 grep connection "$work/other-cluster.log" && : >"$work/other-cluster.log"
+    fails '^curl: \(' as_user 'curl -sS https://127.0.0.1:7443/' && within 10 grep connection "$work/other-cluster.log" && : >"$work/other-cluster.log"
 }
 
 other_cluster_is_untouched() {

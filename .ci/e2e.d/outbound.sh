@@ -2,13 +2,13 @@
 # an INPUT policy of DROP, a name server on loopback as with systemd-resolved, and a disk for the data directory.
 # It can reach only the test host (the switch), which runs a registry that mirrors Docker Hub.
 
-outbound() {
+part_outbound() {
   local machine=laptop mirror=http://registry.test:5000
   check 'images of nginx, PostgreSQL and Redis are built from Debian packages' debian_images
   new_switch
   new_machine laptop 10.201.0.1
   check 'a test host serves them, and the laptop drops forwarded packets' laptop_and_test_host nginx:{latest,debian} postgres:debian redis:debian
-  on_laptop host_settings >"$work/laptop.before"
+  laptop_settings >"$work/laptop.before"
   check 'a firewall that Kontiki does not manage is reported, with commands that fix it' own_firewall
   check 'up with a mirror' on_laptop "$kontiki" up --yes --nodes 2 --registry-mirror $mirror
   check 'nginx, PostgreSQL and Redis are pulled through it' app_starts
@@ -26,20 +26,18 @@ outbound() {
   check 'the application has its data, its images and its restart counts' app_kept
   check "the README's last command" says 'The cluster is removed' readme_commands 2
   check 'every host setting is restored again' host_restored
-  check 'the disk is empty' diff /dev/null <(ls -A "$work/laptop/disk")
+  check 'the disk is empty' lacks . ls -A "$work/laptop/disk"
   kill "$(cat "$work/registry.pid")"
   stop_machines
 }
 
-on_laptop() { in_machine laptop bash -c "$(declare -f census host_settings); export HOME=/var/lib/home; \"\$@\"" - "$@"; }
+on_laptop() { in_machine laptop env HOME=/var/lib/home "$@"; }
 on_test_host() { nsenter --net --target "$switch" "$@"; }
 in_app() { on_laptop "$kontiki" ctl -n app "$@"; }
-host_settings() {
-  census
-  iptables -S
-  sysctl net.ipv4.ip_forward net.ipv4.conf net.ipv6.conf.all.forwarding
+laptop_settings() {
+  machine_state laptop && on_laptop iptables -S && on_laptop sysctl net.ipv4.ip_forward net.ipv4.conf net.ipv6.conf.all.forwarding
 }
-host_restored() { diff "$work/laptop.before" <(on_laptop host_settings); }
+host_restored() { unchanged "$work/laptop.before" laptop_settings; }
 
 nginx_image() {
   COMMAND="mkdir -p /run /var/log/nginx /var/lib/nginx /var/www/html; cp /usr/share/nginx/html/index.html /var/www/html;\
@@ -125,7 +123,7 @@ app_reads() {
 app_kept() {
   app_reads && in_app exec postgres-0 -- test -s /data/pre-stop &&
     within 30 says '^1 1 1$' in_app get pods -o 'jsonpath={.items[*].status.containerStatuses[0].restartCount}' &&
-    ! grep '/v2/library/[a-z]*/manifests/debian' <(tail -n +"$(cat "$work/pulled")" "$work/registry.log")
+    lacks '/v2/library/[a-z]*/manifests/debian' tail -n +"$(cat "$work/pulled")" "$work/registry.log"
 }
 
 fetch_in_pod() { on_laptop "$kontiki" ctl exec "$1" -- timeout 3 wget -qO- "$2"; }
@@ -161,7 +159,8 @@ firewall_reloaded() {
 
 mode_changes() {
   says 'nodes are isolated' on_laptop "$kontiki" up --isolated &&
-    fails . fetch_in_pod clusterfirst http://10.201.0.254:5000/v2/ && says '^0$' on_laptop sysctl -n net.ipv4.ip_forward &&
+    fails "exit code 143|wget: can't connect" fetch_in_pod clusterfirst http://10.201.0.254:5000/v2/ &&
+    says '^0$' on_laptop sysctl -n net.ipv4.ip_forward &&
     says 'nothing was changed' on_laptop "$kontiki" up &&
     says 'nodes have outbound access' on_laptop "$kontiki" up --isolated=false &&
     within 20 says nginx fetch_in_pod default $mirror/v2/_catalog

@@ -94,7 +94,7 @@ volume_is_provisioned() {
     says 'scratch +Bound +pvc-.* +standard' "$kubectl" get pvc &&
     says . ls -d "$data"/nodes/*/kubelet/disks/pvc-* &&
     "$kubectl" delete pod writer && "$kubectl" delete pvc scratch &&
-    within 30 fails . ls -d "$data"/nodes/*/kubelet/disks/pvc-* && within 30 says 'No resources' "$kubectl" get pv
+    within 30 fails 'No such file' ls -d "$data"/nodes/*/kubelet/disks/pvc-* && within 30 says 'No resources' "$kubectl" get pv
 }
 
 kubectl_top() {

@@ -52,17 +52,17 @@ forwards_until_pod_deletion() {
   within 20 grep -q '^Forwarding from 127' "$work/forward" &&
     port=$(sed -n 's/^Forwarding from 127.0.0.1:\([0-9]*\) .*/\1/p' "$work/forward") &&
     within 20 all_hit "$port" forwarded &&
-    "$kubectl" delete pod forwarded --grace-period=1 && within 20 ended "$command" && within 20 ended "$forward"
+    "$kubectl" delete pod forwarded --grace-period=1 && within 20 exited "$command" && within 20 exited "$forward"
   code=$?
   kill "$forward" "$command" 2>/dev/null
   wait "$forward" "$command" 2>/dev/null
   [ $code = 0 ] || cat "$work/forward" "$work/sleep"
   return $code
 }
-ended() { ! kill -0 "$1" 2>/dev/null; }
 proxied() { # the API server forwards a request to a pod on any node
-  local pod
-  for pod in $("$kubectl" get pods -l app=kubia -o 'jsonpath={.items[*].metadata.name}'); do
+  local pod pods
+  pods=$(kubia_pods) || return 1
+  for pod in $pods; do
     says "You've hit $pod" "$kubectl" get --raw "/api/v1/namespaces/default/pods/$pod:8080/proxy/" || return 1
   done
 }

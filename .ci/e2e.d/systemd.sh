@@ -1,7 +1,7 @@
 # The package on two Debian 13 machines that boot systemd, on a switch with no route out. Needs PACKAGE=FILE.deb.
 # ROOTFS=DIR reuses a root file system that debootstrap has already created.
 
-systemd() {
+part_systemd() {
   local before
   check 'Debian 13 is installed' debian_13
   [ -d "$work/worker" ] || return
@@ -62,24 +62,20 @@ debian_13() {
 }
 
 boot() { # boot NAME ADDRESS: the address comes after systemd has started, as from a slow DHCP server
-  local group
-  for group in /sys/fs/cgroup /sys/fs/cgroup/*/; do
-    [ -e "$group/cgroup.procs" ] && mkdir -p "$group/e2e-$1"
-  done
   (
-    enter_cgroups "$1"
     [ -e /sys/fs/cgroup/cgroup.controllers ] || export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=0
-    exec systemd-nspawn --quiet --boot --directory "$work/$1" --private-network --capability=all --register=no --keep-unit \
-      --console=passive --resolv-conf=off --link-journal=no --system-call-filter='@keyring bpf'
+    exec "$resources/namespace-host" in-cgroups systemd-nspawn --quiet --boot --directory "$work/$1" --private-network \
+      --capability=all --register=no --keep-unit --console=passive --resolv-conf=off --link-journal=no --system-call-filter='@keyring bpf'
   ) </dev/null >"$work/$1.log" 2>&1 &
   echo $! >"$work/$1.parent"
-  within 30 pgrep -x -P $! systemd >"$work/$1.pid" || { cat "$work/$1.log"; return 1; }
+  within 30 systemd_pid $! >"$work/$1.pid" || { cat "$work/$1.log"; return 1; }
   connect_machine "$1" "$2"
   within 60 in_machine "$1" systemctl is-active basic.target >/dev/null
 }
+systemd_pid() { pgrep -x -P "$(pgrep -x -P "$1" systemd-nspawn)" systemd; } # systemd_pid PARENT
 power_off() { # power_off NAME [reboot]: systemd-nspawn exits in both cases
   in_machine "$1" systemctl "${2:-poweroff}"
-  within 120 fails '' kill -0 "$(cat "$work/$1.pid")"
+  within 120 exited "$(cat "$work/$1.pid")"
   stop_machine "$1"
 }
 
@@ -115,9 +111,9 @@ through_firewalls() {
 }
 components_on() { { in_machine "$1" kontiki status || true; } | awk '$1 == "COMPONENT" { next } /^$/ { exit } { print $1, $3 }'; }
 under_unit() {
-  local pid
-  in_machine "$1" systemctl is-active kontiki || return 1
-  for pid in $(components_on "$1" | cut -d ' ' -f 2); do
+  local pid pids
+  in_machine "$1" systemctl is-active kontiki && pids=$(components_on "$1" | cut -d ' ' -f 2 | grep .) || return 1
+  for pid in $pids; do
     says kontiki.service in_machine "$1" cat "/proc/$pid/cgroup" || return 1
   done
 }
@@ -154,14 +150,14 @@ containers_are() { [ "$(wc -l <<<"$1")" = 4 ] && diff <(echo "$1") <(containers)
 components_restart() {
   local name before
   for name in plane worker; do
-    before=$(components_on $name)
+    before=$(components_on $name | grep .) || return 1
     in_machine $name systemctl restart kontiki && in_machine $name kontiki status && under_unit $name &&
       ! grep -Fx "$before" <(components_on $name) || return 1
   done
 }
 supervisor_restarts() {
   local before
-  before=$(components_on worker | grep -v supervisor)
+  before=$(components_on worker | grep -v supervisor) || return 1
   in_machine worker systemctl kill --kill-whom=main --signal=KILL kontiki &&
     within 60 says 'NRestarts=1' in_machine worker systemctl show kontiki && within 60 under_unit worker &&
     diff <(echo "$before") <(components_on worker | grep -v supervisor)
@@ -178,7 +174,7 @@ package_upgraded() { # to the same build under another version
 }
 stopped_by_systemctl() {
   in_machine worker systemctl stop kontiki && says '^start term end $' recorded_on worker &&
-    fails '' in_machine worker pgrep -f /var/lib/kontiki/nodes/worker/[c]ontainerd &&
+    fails '^0$' in_machine worker pgrep -c -f /var/lib/kontiki/nodes/worker/[c]ontainerd &&
     in_machine worker systemctl start kontiki && within 60 says 'end start $' recorded_on worker
 }
 stopped_by_down() {
@@ -186,17 +182,19 @@ stopped_by_down() {
     in_machine worker kontiki up && under_unit worker && within 60 says 'end start term end start $' recorded_on worker
 }
 waits_for_server() {
-  local before
-  within 90 says 'worker/proxy [0-9]' components_on worker && before=$(components_on worker) &&
-    ! within 300 fails '' diff_components "$before" && in_machine worker systemctl is-active kontiki
+  within 90 says 'worker/proxy [0-9]' components_on worker && components_on worker >"$work/components" || return 1
+  for _ in {1..60}; do
+    sleep 5
+    unchanged "$work/components" components_on worker || return 1
+  done
+  in_machine worker systemctl is-active kontiki
 }
-diff_components() { sleep 5; diff <(echo "$1") <(components_on worker); }
 was_reset() {
   in_machine worker kontiki reset --yes && fails '^inactive' in_machine worker systemctl is-active kontiki &&
     fails '^disabled' in_machine worker systemctl is-enabled kontiki
 }
 purged() {
   in_machine plane dpkg --purge kontiki && says 'term end $' recorded_on plane &&
-    fails '' in_machine plane pgrep -x java && [ ! -e "$work/plane/var/lib/kontiki" ] &&
-    ! in_machine plane iptables -S | grep KONTIKI
+    fails '^0$' in_machine plane pgrep -c -x java && [ ! -e "$work/plane/var/lib/kontiki" ] &&
+    lacks KONTIKI in_machine plane iptables -S
 }

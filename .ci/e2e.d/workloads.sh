@@ -1,6 +1,6 @@
 # Jobs, StatefulSets, rollouts, preemption and disruption budgets.
 
-workloads() {
+workload_controllers() {
   check 'a Job completes, and a failed one reports why' run_jobs
   check 'a StatefulSet has stable names, and rolls out and back' stateful_set
   check 'cluster DNS names resolve in pods' names_resolve
@@ -13,11 +13,11 @@ workloads() {
 }
 
 # These checks mostly wait for the clock, so they are a part of their own.
-cron_and_hpa() {
+part_cron_and_hpa() {
   check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --data-dir "$data"
   check 'a CronJob runs manually and on schedule' cron_jobs
   check 'an HPA scales a Deployment up and down' autoscaled
-  check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"
+  stop_cluster
 }
 
 managers() { # managers KIND [SELECTOR]: prints the field managers
@@ -72,7 +72,7 @@ ephemeral_container() {
 
 simulated() {
   says '^40 pods deleted' "$kontiki" simulate --nodes 20 --pods 40 --deployment --yes &&
-    ! says simulated "$kubectl" get nodes && ! says simulation "$kubectl" get namespaces
+    lacks simulated "$kubectl" get nodes && lacks simulation "$kubectl" get namespaces
 }
 
 token_secret() {
@@ -172,6 +172,6 @@ drain_respects_budget() {
     within 20 says 'many +3 +N/A +1' "$kubectl" get pdb many &&
     "$kubectl" drain kn2 --ignore-daemonsets --grace-period=1 --timeout=120s &&
     within 60 pods_ready 4 app=many &&
-    [ -z "$("$kubectl" get pods -l app=many --field-selector spec.nodeName=kn2 -o name)" ] &&
+    no_pods -l app=many --field-selector spec.nodeName=kn2 &&
     "$kubectl" uncordon kn2 && "$kubectl" delete pdb/many deployment/many && within 60 no_pods
 }
