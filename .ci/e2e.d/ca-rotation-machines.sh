@@ -1,13 +1,12 @@
 # Every CA is rotated on three control planes and a worker, under the load of ca-rotation.sh. Then machines lose power
 # during a rotation.
 
-ca_rotation_machines() {
+part_ca_rotation_machines() {
   local set machine number=0 ip users streams before key join
   new_switch
   for machine in alpha beta gamma delta; do
     number=$((number + 1))
     new_machine $machine 10.201.0.$number
-    in_machine $machine census | sort -u >"$work/$machine.before"
   done
   check 'init starts a control plane' in_machine alpha "$kontiki" init --yes --upload-certs
   key=$(in_machine alpha "$kontiki" init phase upload-certs | tail -n 1)
@@ -85,4 +84,8 @@ lists_all() {
     in_machine alpha "$kontiki" pki list --warn 30d &&
     fails 'warning: apiserver-node/delta of delta expires on' in_machine alpha "$kontiki" pki list --warn 2y &&
     says 'end_timestamp_seconds.machine="delta",name="delta",set="apiserver-node"' kubectl_on_alpha get --raw /metrics
+}
+
+power_on() { # power_on MACHINE ADDRESS: boots the machine again from its files
+  within 10 fails 'does not exist' nsenter --net --target "$switch" ip link show "$1" && new_machine "$1" "$2" && in_machine "$1" "$kontiki" up --yes
 }

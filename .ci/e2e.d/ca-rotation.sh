@@ -76,7 +76,7 @@ only_cas_unchanged() { # only the five CA certificates are unchanged
   [ "$(comm -12 <(echo "$1") <(serials) | wc -l)" = 5 ]
 }
 
-ca_rotation() {
+part_ca_rotation() {
   local set before ip users streams
   check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --members 3 --data-dir "$data"
   check 'create a Deployment, a Service, a ConfigMap and a key' create_client_targets

@@ -1,14 +1,14 @@
 # Three control planes and two workers. A control plane fails under load while requests continue. It is then replaced,
 # upgraded and removed. Finally, the cluster is restored from a backup. With PACKAGE=FILE the machines run that package.
 
-high_availability() {
+part_high_availability() {
   local machine number=0 key join kontiki=$kontiki installed=
   unpack_package
   new_switch
   for machine in alpha beta gamma delta epsilon; do
     number=$((number + 1))
     new_machine $machine 10.201.0.$number
-    in_machine $machine census | sort -u >"$work/$machine.before"
+    machine_state $machine >"$work/$machine.before"
   done
   check 'init prints the join command for control planes' says '--control-plane --certificate-key [0-9a-f]{64}$' \
     in_machine alpha "$kontiki" init --yes --upload-certs --apiserver-arg service-node-port-range=20000-32767
@@ -208,8 +208,8 @@ local_api_server_fails() {
 machine_fails() { stop_machine alpha >/dev/null; requests_continue kubectl && requests_continue service; }
 new_alpha() {
   rm -rf "$work/alpha" "$work"/alpha.p*
-  within 10 fails . nsenter --net --target "$switch" ip link show alpha && new_machine alpha 10.201.0.1 || return 1
-  in_machine alpha census | sort -u >"$work/alpha.before"
+  within 10 fails 'does not exist' nsenter --net --target "$switch" ip link show alpha && new_machine alpha 10.201.0.1 || return 1
+  machine_state alpha >"$work/alpha.before"
 }
 replace_control_plane() {
   local key
@@ -266,7 +266,7 @@ create_backup() {
     in_machine alpha "$kontiki" pki revoke apiserver/eve || return 1
   kubectl_on alpha create configmap precious --from-literal=a=b &&
     says 'is saved in' in_machine alpha "$kontiki" backup create /var/lib/saved --passphrase-file /var/lib/phrase &&
-    ! grep -qa precious "$work/alpha/saved" &&
+    fails '^0$' grep -ac precious "$work/alpha/saved" &&
     fails 'there is a cluster in' in_machine alpha "$kontiki" backup restore /var/lib/saved --passphrase-file /var/lib/phrase &&
     fails 'cannot be written to .*No space left on device; the partial file was removed' backup_to_full_disk
 }
@@ -297,11 +297,62 @@ as_eve() {
   in_machine alpha curl -sS -m 10 --cacert /var/lib/kontiki/pki/apiserver/ca.crt --cert "$work/eve.crt" --key "$work/eve.key" \
     https://10.201.0.1:6443/api/v1/pods
 }
-still_revoked() { fails . as_eve && within 10 grep -rh 'CN=eve was revoked' "$work/alpha/kontiki/log"; }
+still_revoked() { fails '^curl: \(' as_eve && within 10 grep -rh 'CN=eve was revoked' "$work/alpha/kontiki/log"; }
 workers_reconnect() { # the backup lists them as Ready, so check that they run new pods
   local pod
   ledger_kept && kubectl_on alpha delete pod ledger-0 ledger-1 --timeout=180s || return 1
   for pod in ledger-0 ledger-1; do
     within 180 says '^started started $' kubectl_on alpha exec $pod -- cat /data/starts || return 1
   done
+}
+
+# Writes a join command as a kubeadm JoinConfiguration to /var/lib/join.yaml on the machine.
+write_join_config() { # write_join_config MACHINE ADDRESS join SERVER --token TOKEN --discovery-token-ca-cert-hash HASH [--control-plane --certificate-key KEY]
+  cat >"$work/$1/join.yaml" <<YAML
+apiVersion: kubeadm.k8s.io/v1beta3
+kind: JoinConfiguration
+caCertPath: /etc/kubernetes/pki/ca.crt
+discovery:
+  bootstrapToken:
+    apiServerEndpoint: $4
+    token: $6
+    caCertHashes:
+    - $8
+    unsafeSkipCAVerification: false
+  timeout: 5m0s
+  tlsBootstrapToken: $6
+nodeRegistration:
+  criSocket: unix:///var/run/containerd/containerd.sock
+  imagePullPolicy: IfNotPresent
+  kubeletExtraArgs:
+    node-ip: $2
+  name: $1
+  taints: null
+YAML
+  [ $# -lt 11 ] || cat >>"$work/$1/join.yaml" <<YAML
+controlPlane:
+  certificateKey: "${11}"
+  localAPIEndpoint:
+    advertiseAddress: $2
+    bindPort: 6443
+YAML
+}
+
+# With PACKAGE=FILE, a .deb or .tar.gz from .ci/package, new machines have that package installed. The caller declares
+# the variables 'installed' and 'kontiki'.
+unpack_package() {
+  [ -n "${PACKAGE:-}" ] || return 0
+  installed=$work/package kontiki=/usr/bin/kontiki
+  mkdir -p "$installed"
+  case $PACKAGE in
+    *.deb) check 'the package is unpacked' dpkg-deb --extract "$PACKAGE" "$installed" ;;
+    *) check 'the package is unpacked' tar -xzf "$PACKAGE" -C "$installed" ;;
+  esac
+}
+
+metrics_are_relayed() { # metrics_are_relayed JOB/INSTANCE: that target is listed, and all targets respond
+  local paths path
+  paths=$(kubectl_on_alpha get --raw /metrics/targets | grep -o '/metrics/targets/[^"]*')
+  grep -F "/$1/" <<<"$paths" || return 1
+  for path in $paths; do kubectl_on_alpha get --raw "$path" >/dev/null || return 1; done
 }

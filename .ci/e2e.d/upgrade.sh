@@ -1,7 +1,7 @@
 # Upgrades a cluster from the first release to this one, while clients use its datastore, its API and a Service.
 # EARLIER=/path/to/kontiki reuses a build of that release, which saves a few minutes.
 
-upgrade_first_release() {
+part_upgrade_first_release() {
   local earlier=${EARLIER:-$work/earlier/kontiki} ip before chaos
   [ -n "${EARLIER:-}" ] || check 'the first release is built from the Git history' build_first_release
   check 'it starts a cluster with three datastore members' "$earlier" up --yes --members 3 --data-dir "$data"
