@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs the Service contract in ipvs mode. If the host's kernel lacks IPVS, {@code
- * .ci/debian-kernel} runs it on one that has it.
+ * .ci/guest-kernel-tests} runs it on one that has it.
  */
 class IpvsPacketTest extends ServiceProxyContract {
   IpvsPacketTest() {
