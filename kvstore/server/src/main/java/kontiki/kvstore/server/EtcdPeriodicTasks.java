@@ -20,7 +20,6 @@ import kontiki.kvstore.server.membership.LearnerPromoter;
 import kontiki.kvstore.server.membership.MembershipReconciler;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftStatus;
-import kontiki.kvstore.server.raft.RatisPauseMonitor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,7 +119,6 @@ final class EtcdPeriodicTasks implements AutoCloseable {
   }
 
   private void run() {
-    RatisPauseMonitor pauseMonitor = node.pauseMonitor();
     IdleGcTrigger idleGc = IdleGcTrigger.create();
     AutoCompactionScheduler compaction =
         new AutoCompactionScheduler(
@@ -132,7 +130,6 @@ final class EtcdPeriodicTasks implements AutoCloseable {
       try {
         leaderMonitor.tick();
         membership.tick();
-        pauseMonitor.setEnabled(!membership.isAlone());
         if (config.membership().promoteLearners()) {
           promotion.tick();
         }

@@ -23,13 +23,8 @@ import java.util.concurrent.TimeUnit;
  * daemon threads, started on demand. Uses epoll where available.
  */
 public final class EventLoops {
-  /** A process that does most of its work on other threads gets larger batches with fewer loops. */
-  private static final int CPUS_PER_LOOP =
-      Math.max(1, Integer.getInteger("kontiki.cpusPerEventLoop", 1));
-
   /** More loops than CPUs only add context switches. */
-  static final int MAX_THREADS =
-      Math.clamp(Runtime.getRuntime().availableProcessors() / CPUS_PER_LOOP, 1, 8);
+  static final int MAX_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 1, 8);
 
   private static final long SHUTDOWN_TIMEOUT_MILLIS = 2_000;
 

@@ -171,10 +171,6 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     proposer.start();
   }
 
-  public RatisPauseMonitor pauseMonitor() {
-    return new RatisPauseMonitor(server);
-  }
-
   public Proposer proposer() {
     return proposer;
   }

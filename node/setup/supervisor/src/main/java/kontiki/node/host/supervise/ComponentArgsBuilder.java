@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ComponentArguments;
-import kontiki.node.host.cluster.ProcessMode;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
@@ -24,20 +23,12 @@ record ComponentArgsBuilder(List<String> args) {
   /**
    * Adds the leader election flags. The supervisor never runs two instances of a component, so the
    * identity is fixed and a restarted instance regains its lease immediately. The lease is long
-   * enough to survive an API server restart on a busy host. In a cluster created by {@code up} with
-   * shared processes, no standby waits for the lease and its holder exits only together with the
-   * API server, so the lease is longer and is renewed less often.
+   * enough to survive an API server restart on a busy host.
    */
   ComponentArgsBuilder leaderElection(ClusterSpec spec) {
-    // The user's timing may be valid only together with the shorter one.
-    boolean hasUserTiming =
-        spec.arguments().of(args.getFirst()).stream()
-            .anyMatch(flag -> flag.matches("leader[-_]elect.*"));
-    boolean isLong =
-        !spec.network().isHostNode() && spec.processes() == ProcessMode.SHARED && !hasUserTiming;
     return add("--leader-elect-identity", spec.id())
-        .add("--leader-elect-lease-duration", isLong ? "4m" : "60s")
-        .add("--leader-elect-renew-deadline", isLong ? "3m" : "45s")
+        .add("--leader-elect-lease-duration", "60s")
+        .add("--leader-elect-renew-deadline", "45s")
         .add("--leader-elect-retry-period", "1s");
   }
 

@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ComponentArguments;
-import kontiki.node.host.cluster.ExternalTrafficSettings;
-import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.orchestrator.client.LeaderElectionFlags;
 import kontiki.orchestrator.client.LeaderElector;
@@ -17,19 +15,6 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class ComponentArgsBuilderTest {
-  private static ClusterSpec spec(ProcessMode processes, NetworkSpec network) {
-    return new ClusterSpec(
-        "i",
-        "m",
-        Path.of("/data"),
-        1,
-        1,
-        processes,
-        Optional.empty(),
-        network,
-        ExternalTrafficSettings.NONE);
-  }
-
   /** Parses the flags as the scheduler does, which rejects an inconsistent timing. */
   private static LeaderElector.Timing timing(ClusterSpec spec) {
     List<String> words =
@@ -41,26 +26,9 @@ class ComponentArgsBuilderTest {
   }
 
   @Test
-  void leaseIsLongOnlyWhereNothingWaitsForItToExpire() {
-    NetworkSpec host =
-        new NetworkSpec(
-            "a",
-            "192.0.2.1",
-            "192.0.2.1:6443",
-            List.of(),
-            "10.244.0.0/16",
-            "10.96.0.0/16",
-            "cluster.local");
-
-    assertThat(timing(spec(ProcessMode.SHARED, NetworkSpec.DEVELOPMENT)).lease()).hasMinutes(4);
-    assertThat(timing(spec(ProcessMode.SEPARATE, NetworkSpec.DEVELOPMENT)).lease()).hasSeconds(60);
-    assertThat(timing(spec(ProcessMode.SHARED, host)).lease()).hasSeconds(60);
-  }
-
-  @Test
-  void userLeaseDurationGetsTheShortRenewDeadline() {
+  void userLeaseDurationKeepsTheOtherTimings() {
     ClusterSpec spec =
-        spec(ProcessMode.SHARED, NetworkSpec.DEVELOPMENT)
+        new ClusterSpec("i", "m", Path.of("/data"), 1, 1, ProcessMode.SHARED, Optional.empty())
             .withArguments(
                 ComponentArguments.NONE.with(
                     "scheduler", List.of("leader-elect-lease-duration=50s")));
