@@ -17,6 +17,8 @@ part_systemd() {
   check 'a pod that records SIGTERM runs on each' recorders
   check 'each reaches the other pod, DNS and the API server through both firewalls' through_firewalls
   before=$(containers)
+  check "up raises the heap of the worker's node and supervisor" \
+    in_machine worker kontiki up --jvm-options node=-Xmx500m --jvm-options supervisor=-Xmx100m
   check 'systemctl restart restarts every component' components_restart
   check 'container PIDs and restart counts are unchanged' containers_are "$before"
   check 'systemd restarts a killed supervisor, and nothing else' supervisor_restarts
@@ -29,6 +31,8 @@ part_systemd() {
   check 'a reboot gives the pod SIGTERM and its grace period' says '^start term end start term end start term end $' recorded_on worker
   boot worker 10.201.0.2
   check 'the worker waits five minutes for the API server, and no component restarts' waits_for_server
+  check 'the node keeps its heap after the reboot' says 'Xmx500m .*kubelet' in_machine worker pgrep -ax java
+  check 'the supervisor keeps its heap' says 'Xmx100m .*supervise' in_machine worker pgrep -ax java
   boot plane 10.201.0.1
   check 'its pod then runs again, and the restart count continues' within 180 says '^3 true$' \
     kube get pod on-worker -o 'jsonpath={.status.containerStatuses[0].restartCount} {.status.containerStatuses[0].ready}'

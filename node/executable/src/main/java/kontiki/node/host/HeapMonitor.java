@@ -3,7 +3,9 @@ package kontiki.node.host;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import kontiki.node.host.supervise.ComponentLauncher;
 import kontiki.orchestrator.apiserver.registry.HeapGuard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,9 +102,17 @@ final class HeapMonitor {
     return shouldWarn
         ? Optional.of(
             ("event=heap-nearly-full used=%dMB limit=%dMB: the API server will soon reject new"
-                    + " objects, and a process exits when its heap is full; add memory to the host,"
-                    + " set a larger -Xmx in KONTIKI_JVM_OPTIONS, or delete objects")
-                .formatted(used / MB, max / MB))
+                    + " objects, and a process exits when its heap is full; delete objects, or %s")
+                .formatted(used / MB, max / MB, advice(System.getenv(), 2 * max / MB)))
         : Optional.empty();
+  }
+
+  /** Returns how to give this process a larger heap, which depends on what started it. */
+  static String advice(Map<String, String> environment, long megabytes) {
+    String command = environment.get(ComponentLauncher.JVM_COMMAND_VARIABLE);
+    return command == null
+        ? "restart this process with KONTIKI_JVM_OPTIONS=-Xmx%dm".formatted(megabytes)
+        : "run '%s=-Xmx%dm' on this host, which restarts this process with a larger heap"
+            .formatted(command, megabytes);
   }
 }

@@ -2,6 +2,7 @@ package kontiki.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -13,6 +14,14 @@ class HeapMonitorTest {
     assertThat(HeapMonitor.shouldCollect(65 * mb, 0)).isTrue();
     assertThat(HeapMonitor.shouldCollect(750 * mb, 500 * mb)).isFalse();
     assertThat(HeapMonitor.shouldCollect(751 * mb, 500 * mb)).isTrue();
+  }
+
+  @Test
+  void adviceDependsOnWhatStartedTheProcess() {
+    assertThat(HeapMonitor.advice(Map.of(), 700)).contains("KONTIKI_JVM_OPTIONS=-Xmx700m");
+    assertThat(
+            HeapMonitor.advice(Map.of("KONTIKI_JVM_COMMAND", "kontiki up --jvm-options node"), 700))
+        .contains("'kontiki up --jvm-options node=-Xmx700m'");
   }
 
   @Test

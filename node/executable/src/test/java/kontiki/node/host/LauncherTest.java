@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,15 +46,24 @@ class LauncherTest {
         .isEqualTo(expectedPath + "\n");
   }
 
+  /** Copies the launcher script and its files of JVM options. */
+  static void copyLauncher(Path installation) throws IOException {
+    Path root = Path.of(System.getProperty("kontiki.root"));
+    Files.copy(root.resolve("kontiki"), installation.resolve("kontiki"));
+    Path jvm = Files.createDirectory(installation.resolve("jvm"));
+    try (Stream<Path> files = Files.list(root.resolve("node/executable/jvm"))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, jvm.resolve(file.getFileName()));
+      }
+    }
+  }
+
   private void install(String java) throws IOException {
-    Files.copy(
-        Path.of(System.getProperty("kontiki.root"), "kontiki"), installation.resolve("kontiki"));
+    copyLauncher(installation);
     Path run = Files.createDirectory(installation.resolve("run"));
     Files.writeString(run.resolve("java"), java + "\n");
     Files.writeString(
-        run.resolve("args"),
-        "--enable-native-access=ALL-UNNAMED -cp \"%s\""
-            .formatted(System.getProperty("java.class.path")));
+        run.resolve("args"), "-cp \"%s\"".formatted(System.getProperty("java.class.path")));
   }
 
   private String run(String script, String argument) throws IOException, InterruptedException {

@@ -11,13 +11,17 @@ import kontiki.base.process.CommandRunner;
 import org.junit.jupiter.api.Test;
 
 class YoungGenerationSizerTest {
-  private static final String CONTROL_PLANE_HEAP =
-      "-Xms40m -Xmx1g -XX:NewSize=8m -XX:MaxNewSize=64m -XX:NewRatio=3 -XX:MinHeapFreeRatio=15"
-          + " -XX:MaxHeapFreeRatio=30 -XX:-ShrinkHeapInSteps";
+  private static final Path OPTIONS =
+      Path.of(System.getProperty("kontiki.root"), "node/executable/jvm");
 
   @Test
   void growsUnderLoadAndShrinksAfterwards() throws IOException {
-    List<Long> edenMegabytes = run("-XX:+UseSerialGC " + CONTROL_PLANE_HEAP);
+    List<Long> edenMegabytes =
+        run(
+            "@" + OPTIONS.resolve("common.options"),
+            "@" + OPTIONS.resolve("server.options"),
+            "@" + OPTIONS.resolve("control-plane.options"),
+            "-Xmx1g");
 
     assertThat(edenMegabytes).hasSize(2);
     assertThat(edenMegabytes.getFirst()).isGreaterThan(45);
@@ -26,12 +30,12 @@ class YoungGenerationSizerTest {
 
   @Test
   void leavesOtherCollectorsAndFixedSizesAlone() throws IOException {
-    assertThat(run("-XX:+UseG1GC -Xms40m -Xmx1g")).isEmpty();
-    assertThat(run("-XX:+UseSerialGC -Xms96m -Xmn48m -Xmx384m")).isEmpty();
+    assertThat(run("-XX:+UseG1GC", "-Xms40m", "-Xmx1g")).isEmpty();
+    assertThat(run("-XX:+UseSerialGC", "-Xms96m", "-Xmn48m", "-Xmx384m")).isEmpty();
   }
 
-  private static List<Long> run(String options) throws IOException {
-    List<String> command = new ArrayList<>(List.of(options.split(" ")));
+  private static List<Long> run(String... options) throws IOException {
+    List<String> command = new ArrayList<>(List.of(options));
     command.addFirst(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Load.class.getName()));
     return CommandRunner.run(command.toArray(String[]::new)).lines().map(Long::valueOf).toList();

@@ -19,6 +19,7 @@ import kontiki.node.host.machine.SystemPackages;
 import kontiki.node.host.machine.SystemdUnit;
 import kontiki.node.host.service.SystemdServiceControl;
 import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.node.host.supervise.JvmRole;
 import kontiki.node.host.supervise.SupervisorProcess;
 
 /** Starts a cluster from its spec. Shared by all commands that start components. */
@@ -84,6 +85,9 @@ public final class ClusterStarter {
     if (hasNewRegistries && ClusterReconfigurer.isSupported(existing)
         || !changed.equals(existing)) {
       new ClusterReconfigurer(printer).run(existing, changed);
+      if (!JvmRole.SUPERVISOR.options(changed).equals(JvmRole.SUPERVISOR.options(existing))) {
+        SupervisorProcess.replace(changed);
+      }
       ContainerdSetup.refresh(changed);
       RuntimeRestartWaiter.await(changed);
       out.println(

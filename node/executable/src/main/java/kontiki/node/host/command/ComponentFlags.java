@@ -7,6 +7,7 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.host.configuration.ComponentFlagValidator;
 import kontiki.node.host.configuration.ConfigurableComponent;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -55,6 +56,8 @@ public final class ComponentFlags {
   @Option(names = "--etcd-arg", paramLabel = LABEL, description = "Like --apiserver-arg, for etcd.")
   private List<String> etcd = new ArrayList<>();
 
+  @Mixin private JvmOptionsFlag jvmOptions = new JvmOptionsFlag();
+
   private List<String> flagsFor(ConfigurableComponent component) {
     return switch (component) {
       case ETCD -> etcd;
@@ -98,6 +101,13 @@ public final class ComponentFlags {
             spec.commandLine(), component.flag() + ": " + invalid.getMessage(), invalid);
       }
     }
-    return cluster.withArguments(arguments);
+    try {
+      return cluster.withArguments(
+          jvmOptions.applyTo(
+              cluster.withArguments(arguments), isNew && spec.name().equals("join")));
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(
+          spec.commandLine(), JvmOptionsFlag.NAME + ": " + invalid.getMessage(), invalid);
+    }
   }
 }

@@ -111,7 +111,7 @@ public final class EnvtestCommand implements Callable<Integer> {
       text.append(reply("--version", "Kubernetes " + ServerVersion.GIT_VERSION));
     }
     text.append("exec");
-    ComponentLauncher.executable(List.of()).forEach(word -> text.append(' ').append(quote(word)));
+    ComponentLauncher.command("", List.of()).forEach(word -> text.append(' ').append(quote(word)));
     return text + " " + script.command() + " \"$@\"\n";
   }
 

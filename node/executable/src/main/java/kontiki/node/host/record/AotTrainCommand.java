@@ -142,10 +142,7 @@ public final class AotTrainCommand implements Callable<Integer> {
   private ProcessSpec withRecording(ProcessSpec process) {
     String cache = process.name().substring(process.name().indexOf('/') + 1) + ".aot";
     SortedMap<String, String> environment = new TreeMap<>(process.environment());
-    environment.merge(
-        ComponentLauncher.JVM_OPTIONS_VARIABLE,
-        aotCacheOption(cache),
-        (options, more) -> options + " " + more);
+    environment.put(ComponentLauncher.JVM_OPTIONS_VARIABLE, aotCacheOption(cache));
     return new ProcessSpec(
         process.name(),
         Optional.empty(),
@@ -201,8 +198,7 @@ public final class AotTrainCommand implements Callable<Integer> {
     command.command().addAll(List.of(arguments));
     Map<String, String> environment = command.environment();
     environment.put(
-        ComponentLauncher.JVM_OPTIONS_VARIABLE,
-        aotCacheOption(cache) + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m");
+        ComponentLauncher.JVM_OPTIONS_VARIABLE, aotCacheOption(cache) + " -XX:TieredStopAtLevel=1");
     int code =
         command
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -87,12 +87,10 @@ final class EtcdAotTraining {
             "--peer-key-file=" + pki.key(CertificateSet.STORE_PEER, member),
             "--peer-trusted-ca-file=" + pki.caCertificate(CertificateSet.STORE_PEER),
             "--peer-client-cert-auth");
-    String options = ComponentLauncher.etcdJvmOptions(directory);
+    command.environment().put(ComponentLauncher.TEMP_DIRECTORY_VARIABLE, directory.toString());
     command
         .environment()
-        .put(
-            ComponentLauncher.JVM_OPTIONS_VARIABLE,
-            number == 1 ? options + " " + aotCacheOption : options);
+        .put(ComponentLauncher.JVM_OPTIONS_VARIABLE, number == 1 ? aotCacheOption : "");
     File log = directory.resolve(name + ".log").toFile();
     return command.redirectErrorStream(true).redirectOutput(log).start();
   }

@@ -212,8 +212,9 @@ public final class ApiErrors {
         "InsufficientStorage",
         "the API server has no memory for more objects: %d of %d MB of its heap are in use; delete"
                 .formatted(usedMegabytes, limitMegabytes)
-            + " objects, or give the machine more memory, or the server a larger -Xmx in"
-            + " KONTIKI_JVM_OPTIONS");
+            + " objects, or run 'kontiki up --jvm-options control-plane=-XmxSIZE' on its host,"
+            + " which restarts it with a larger heap (if you start it yourself, set"
+            + " KONTIKI_JVM_OPTIONS=-XmxSIZE)");
   }
 
   /** Status 500 without a reason, which Kubernetes also returns for some invalid requests. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.Release;
 
@@ -26,33 +25,30 @@ public final class ComponentLauncher {
   /** The environment variable with the path of the launcher script. */
   public static final String SCRIPT_VARIABLE = "KONTIKI_LAUNCHER";
 
-  /** The environment variable with the JVM options of a process that the launcher script starts. */
+  /** The environment variable with JVM options that the launcher script appends to its own. */
   public static final String JVM_OPTIONS_VARIABLE = "KONTIKI_JVM_OPTIONS";
+
+  /** The environment variable with the command that sets a process's JVM options, without them. */
+  public static final String JVM_COMMAND_VARIABLE = "KONTIKI_JVM_COMMAND";
+
+  /** The environment variable with the directory for a JVM's temporary files and crash logs. */
+  public static final String TEMP_DIRECTORY_VARIABLE = "KONTIKI_TMPDIR";
 
   private ComponentLauncher() {}
 
-  /** Returns the command line that runs this executable with {@code arguments}. */
-  static List<String> command(
-      JvmOptions options, ClusterDataDirLayout layout, List<String> arguments) {
-    List<String> command =
-        new ArrayList<>(executable(List.of(options.text(layout.temporary()).split(" "))));
-    command.addAll(arguments);
-    return command;
-  }
-
   /**
-   * Returns the command line that starts this executable.
+   * Returns the command line that runs this executable with {@code arguments}.
    *
-   * @param jvmOptions used only if there is no launcher script
+   * @param jvmOptions separated by spaces; used only if there is no launcher script
    */
-  public static List<String> executable(List<String> jvmOptions) {
+  public static List<String> command(String jvmOptions, List<String> arguments) {
     List<String> command = new ArrayList<>();
     String script = System.getenv(SCRIPT_VARIABLE);
     if (script != null && !script.isEmpty()) {
       command.add(script);
     } else {
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      command.addAll(jvmOptions);
+      command.addAll(jvmOptions.isEmpty() ? List.of() : List.of(jvmOptions.split(" ")));
       command.addAll(
           List.of(
               "--enable-native-access=ALL-UNNAMED",
@@ -61,15 +57,20 @@ public final class ComponentLauncher {
               System.getProperty("java.class.path"),
               "kontiki.node.host.Main"));
     }
+    command.addAll(arguments);
     return command;
   }
 
-  /** Returns a component's environment: the cluster ID, component name, release and JVM options. */
-  static SortedMap<String, String> environment(
-      ClusterSpec spec, String component, JvmOptions options) {
+  /** Returns a process's environment: the cluster ID, its name, the release and JVM settings. */
+  static SortedMap<String, String> environment(ClusterSpec spec, String component, JvmRole role) {
     SortedMap<String, String> environment = identityVariables(spec, component);
     environment.put(Release.VARIABLE, Release.current().toString());
-    environment.put(JVM_OPTIONS_VARIABLE, options.text(spec.layout().temporary()));
+    // Also set if empty: the process must not inherit the options of the one that starts it, and
+    // the launcher of an older release then uses its defaults.
+    environment.put(JVM_OPTIONS_VARIABLE, role.options(spec));
+    environment.put(
+        JVM_COMMAND_VARIABLE, spec.slot().command("up") + " --jvm-options " + role.flagValue());
+    environment.put(TEMP_DIRECTORY_VARIABLE, spec.layout().temporary().toString());
     return environment;
   }
 
@@ -80,11 +81,6 @@ public final class ComponentLauncher {
         ProcessSpec.SETTINGS_VARIABLE,
         UUID.nameUUIDFromBytes(settings.toString().getBytes(StandardCharsets.UTF_8)).toString());
     return environment;
-  }
-
-  /** Returns the JVM options of an etcd member that runs in its own process. */
-  public static String etcdJvmOptions(Path tempDirectory) {
-    return JvmOptions.ETCD.text(tempDirectory);
   }
 
   static SortedMap<String, String> identityVariables(ClusterSpec spec, String component) {

@@ -42,9 +42,7 @@ public final class ProcessTopology {
   private static final String CONTROL_PLANE = "control-plane";
   private static final String NODE_SUFFIX = "/node";
 
-  /** A component, with the JVM options that it uses when it has its own process. */
-  private record ComponentConfig(
-      String name, JvmOptions options, ComponentArgsBuilder arguments, HealthProbe probe) {}
+  private record ComponentConfig(String name, ComponentArgsBuilder arguments, HealthProbe probe) {}
 
   private final ClusterSpec spec;
   private final ClusterDataDirLayout layout;
@@ -77,30 +75,29 @@ public final class ProcessTopology {
     List<ComponentConfig> etcdMembers = spec.memberNumbers().map(this::etcdMember).toList();
     List<ComponentConfig> controlPlane =
         new ArrayList<>(List.of(apiServer(), controllers(), scheduler()));
-    if (isShared() && etcdMembers.size() == 1 && spec.joined().isEmpty()) {
+    if (isEtcdShared(spec)) {
       controlPlane.addFirst(etcdMembers.getFirst());
     } else {
       // With several members, each gets its own process so that the cluster survives losing one. A
       // joined member is separate too, so it keeps running when the local API server switches to
       // it.
-      etcdMembers.forEach(store -> processes.add(dedicatedProcess(store)));
+      etcdMembers.forEach(store -> processes.add(dedicatedProcess(store, JvmRole.ETCD)));
     }
-    processes.addAll(processesFor(CONTROL_PLANE, controlPlane, JvmOptions.CONTROL_PLANE));
+    processes.addAll(processesFor(CONTROL_PLANE, controlPlane, JvmRole.CONTROL_PLANE));
   }
 
-  private boolean isShared() {
-    return spec.processes() == ProcessMode.SHARED;
+  /** Returns whether the host's etcd member runs in the process of the control plane. */
+  public static boolean isEtcdShared(ClusterSpec spec) {
+    return spec.processes() == ProcessMode.SHARED && spec.members() == 1 && spec.joined().isEmpty();
   }
 
   private void addNode(LocalNode place, List<ProcessSpec> processes) {
     processes.add(runtimeProcess(place.name()));
     List<ComponentConfig> components = new ArrayList<>(List.of(kubelet(place), proxy(place)));
-    boolean hasGateway = spec.ingress().gateway() && place.equals(spec.localNodes().getFirst());
-    if (hasGateway) {
+    if (spec.ingress().gateway() && place.equals(spec.localNodes().getFirst())) {
       components.add(gateway(place));
     }
-    JvmOptions options = hasGateway ? JvmOptions.NODE_WITH_GATEWAY : JvmOptions.NODE;
-    processes.addAll(processesFor(place.name() + NODE_SUFFIX, components, options));
+    processes.addAll(processesFor(place.name() + NODE_SUFFIX, components, JvmRole.NODE));
   }
 
   public static String etcdMemberName(int member) {
@@ -139,7 +136,7 @@ public final class ProcessTopology {
             .add("--peer-trusted-ca-file", pki.caCertificate(CertificateSet.STORE_PEER))
             .flag("--peer-client-cert-auth");
     HealthProbe probe = new HealthProbe.Https(kubeconfigs.etcdProbe(local), "/health", "/livez");
-    return new ComponentConfig(etcdMemberName(number), JvmOptions.ETCD, arguments, probe);
+    return new ComponentConfig(etcdMemberName(number), arguments, probe);
   }
 
   private ComponentConfig apiServer() {
@@ -190,7 +187,7 @@ public final class ProcessTopology {
           .flag("--encryption-provider-config-automatic-reload");
     }
     HealthProbe probe = new HealthProbe.Https(kubeconfigs.client("admin"), "/readyz", "/livez");
-    return new ComponentConfig(API_SERVER, JvmOptions.APISERVER, arguments, probe);
+    return new ComponentConfig(API_SERVER, arguments, probe);
   }
 
   private ComponentConfig controllers() {
@@ -218,7 +215,7 @@ public final class ProcessTopology {
     }
     MetricsTargetFlags.addDelegation(arguments, spec, "controllers");
     HealthProbe probe = healthProbe(LOOPBACK, spec.slot().controllersPort());
-    return new ComponentConfig("controllers", JvmOptions.CONTROLLERS, arguments, probe);
+    return new ComponentConfig("controllers", arguments, probe);
   }
 
   private ComponentConfig scheduler() {
@@ -229,7 +226,7 @@ public final class ProcessTopology {
             .healthEndpoint(LOOPBACK, spec.slot().schedulerPort(), PkiDirectory.HEALTH, pki);
     MetricsTargetFlags.addDelegation(arguments, spec, "scheduler");
     HealthProbe probe = healthProbe(LOOPBACK, spec.slot().schedulerPort());
-    return new ComponentConfig("scheduler", JvmOptions.SCHEDULER, arguments, probe);
+    return new ComponentConfig("scheduler", arguments, probe);
   }
 
   private static String url(String address, int port) {
@@ -290,7 +287,7 @@ public final class ProcessTopology {
             ? kubeconfigs.kubeletProbe(server)
             : kubeconfigs.selfProbe(server, node);
     HealthProbe probe = new HealthProbe.Https(probeKubeconfig, "/healthz", "/healthz");
-    return new ComponentConfig(node + "/kubelet", JvmOptions.KUBELET, arguments, probe);
+    return new ComponentConfig(node + "/kubelet", arguments, probe);
   }
 
   private ComponentConfig proxy(LocalNode place) {
@@ -331,7 +328,7 @@ public final class ProcessTopology {
                 ? kubeconfigs.peerProbe(server, node)
                 : kubeconfigs.selfProbe(server, node);
     HealthProbe probe = new HealthProbe.Https(probeKubeconfig, "/readyz", "/livez");
-    return new ComponentConfig(node + "/proxy", JvmOptions.PROXY, arguments, probe);
+    return new ComponentConfig(node + "/proxy", arguments, probe);
   }
 
   /** The gateway listens on the node's ports, so it publishes the node's addresses. */
@@ -349,23 +346,23 @@ public final class ProcessTopology {
       arguments.add("--node", place.name() + "=" + place.address());
     }
     HealthProbe probe = healthProbe(place.address(), ClusterNetworkDefaults.GATEWAY_PORT);
-    return new ComponentConfig(place.name() + "/gateway", JvmOptions.GATEWAY, arguments, probe);
+    return new ComponentConfig(place.name() + "/gateway", arguments, probe);
   }
 
   /** Returns a process that runs one component. */
-  private ProcessSpec dedicatedProcess(ComponentConfig component) {
+  private ProcessSpec dedicatedProcess(ComponentConfig component, JvmRole role) {
     return process(
         component.name(),
         List.of(component),
-        component.options(),
+        role,
         component.arguments().withOverrides(spec.arguments()));
   }
 
-  /** Returns one process with this name and options in shared mode, or else one per component. */
+  /** Returns one process with this name in shared mode, or else one per component. */
   private List<ProcessSpec> processesFor(
-      String name, List<ComponentConfig> components, JvmOptions options) {
-    if (!isShared()) {
-      return components.stream().map(this::dedicatedProcess).toList();
+      String name, List<ComponentConfig> components, JvmRole role) {
+    if (spec.processes() != ProcessMode.SHARED) {
+      return components.stream().map(component -> dedicatedProcess(component, role)).toList();
     }
     List<String> args = new ArrayList<>(List.of(ComponentLauncher.TOGETHER));
     for (ComponentConfig component : components) {
@@ -374,17 +371,17 @@ public final class ProcessTopology {
       }
       args.addAll(component.arguments().withOverrides(spec.arguments()));
     }
-    return List.of(process(name, components, options, args));
+    return List.of(process(name, components, role, args));
   }
 
   private ProcessSpec process(
-      String name, List<ComponentConfig> components, JvmOptions options, List<String> arguments) {
+      String name, List<ComponentConfig> components, JvmRole role, List<String> arguments) {
     return new ProcessSpec(
         name,
         namespace(name),
-        ComponentLauncher.command(options, layout, arguments),
+        ComponentLauncher.command(role.options(spec), arguments),
         ComponentLauncher.withSettingsHash(
-            ComponentLauncher.environment(spec, name, options), arguments),
+            ComponentLauncher.environment(spec, name, role), arguments + role.options(spec)),
         layout.log(name),
         components.stream()
             .map(component -> new SupervisedComponent(component.name(), component.probe()))

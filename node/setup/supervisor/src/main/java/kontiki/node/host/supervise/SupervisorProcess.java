@@ -51,14 +51,13 @@ public final class SupervisorProcess implements AutoCloseable {
     List<String> command = new ArrayList<>(List.of("setsid"));
     command.addAll(
         ComponentLauncher.command(
-            JvmOptions.SUPERVISE,
-            layout,
+            JvmRole.SUPERVISOR.options(spec),
             List.of("supervise", "--data-dir", spec.dataDirectory().toString())));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder
         .environment()
         .putAll(
-            ComponentLauncher.environment(spec, ProcessTopology.SUPERVISOR, JvmOptions.SUPERVISE));
+            ComponentLauncher.environment(spec, ProcessTopology.SUPERVISOR, JvmRole.SUPERVISOR));
     builder.directory(new File("/"));
     builder.redirectErrorStream(true);
     builder.redirectOutput(
