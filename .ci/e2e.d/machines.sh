@@ -9,7 +9,7 @@ new_switch() {
 new_machine() { # new_machine NAME ADDRESS
   mkdir -p "$work/$1"
   rm -f "$work/$1.pid"
-  "$resources/namespace-host" boot "$1" "$work/$1" "${installed:-}" sleep infinity >"$work/$1.log" 2>&1 &
+  "$resources/namespace-host" boot "$1" "$work/$1" '' sleep infinity >"$work/$1.log" 2>&1 &
   echo $! >"$work/$1.parent"
   within 10 test -s "$work/$1.pid" || { cat "$work/$1.log"; return 1; }
   connect_machine "$1" "$2"
