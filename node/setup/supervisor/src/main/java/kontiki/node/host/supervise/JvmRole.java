@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.proxy.program.CommandRunner;
 
 /**
  * The kinds of process to which a user can add JVM options. The launcher script appends those to
