@@ -1,5 +1,7 @@
 package kontiki.node.kubelet;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -92,6 +94,7 @@ public final class KubeletUnderTest implements AutoCloseable {
       KubeletSettings settings,
       InstantSource clock)
       throws IOException {
+    assumeTrue("root".equals(System.getProperty("user.name")), "only root can create cgroups");
     CertificateSet set = CertificateSet.API_SERVER_NODE;
     config =
         new KubeletConfig(
