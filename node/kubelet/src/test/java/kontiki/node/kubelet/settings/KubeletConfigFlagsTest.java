@@ -145,7 +145,7 @@ class KubeletConfigFlagsTest {
     "--container-log-max-size=10MB, containerLogMaxSize: must be a size",
     "--container-log-max-files=1, containerLogMaxFiles: must be a number from 2",
     "--image-gc-high-threshold=70, 80 must be less than imageGCHighThresholdPercent",
-    "--minimum-image-ttl-duration=-1s, imageMinimumGCAge: must be a duration"
+    "--minimum-image-ttl-duration=-1s, imageMinimumGCAge: \"-1s\" is not a valid duration"
   })
   void errorNamesInvalidLimit(String flag, String words) {
     assertThatThrownBy(() -> read(flag)).hasMessageContaining(words);
