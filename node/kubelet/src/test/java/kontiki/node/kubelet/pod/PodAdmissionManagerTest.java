@@ -18,9 +18,14 @@ import kontiki.orchestrator.client.Resource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests admission of pods that set nodeName and so bypass the scheduler. */
+@EnabledIfSystemProperty(
+    named = "user.name",
+    matches = "root",
+    disabledReason = "only root can create cgroups")
 class PodAdmissionManagerTest {
   private static final String DONGLE = "example.com/dongle";
 

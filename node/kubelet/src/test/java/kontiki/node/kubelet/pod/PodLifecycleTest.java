@@ -31,9 +31,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests hooks, stops and deletions by blocking container runtime calls at chosen points. */
+@EnabledIfSystemProperty(
+    named = "user.name",
+    matches = "root",
+    disabledReason = "only root can create cgroups")
 class PodLifecycleTest {
   private static final String STOP = "stopContainer";
   private static final String EXEC = "execSync";

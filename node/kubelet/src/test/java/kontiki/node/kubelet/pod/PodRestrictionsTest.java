@@ -30,6 +30,7 @@ import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Tests that a pod runs only with the restrictions that it requests and within the node's limits.
  */
+@EnabledIfSystemProperty(
+    named = "user.name",
+    matches = "root",
+    disabledReason = "only root can create cgroups")
 class PodRestrictionsTest {
   private static final String APP_ARMOR = "container.apparmor.security.beta.kubernetes.io/";
 
