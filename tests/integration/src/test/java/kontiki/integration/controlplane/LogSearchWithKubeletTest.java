@@ -34,11 +34,16 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Log search through a real API server and a real kubelet, whose container runtime is in memory.
  */
+@EnabledIfSystemProperty(
+    named = "user.name",
+    matches = "root",
+    disabledReason = "only root can create cgroups")
 class LogSearchWithKubeletTest {
   private static final String IMAGE = "docker.io/kontiki/kubia:latest";
   private static final String PODS = "/api/v1/namespaces/default/pods";

@@ -20,6 +20,7 @@ import kontiki.integration.ctl.CommandLineGenerator.Line;
 import kontiki.integration.ctl.ComparedCluster.Outcome;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.EtcdProcess;
+import kontiki.orchestrator.apiserver.KubectlRunner;
 import kontiki.orchestrator.cli.CtlCommand;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
@@ -86,6 +87,7 @@ class KubectlDifferentialTest {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void generatedCommandLinesHaveOnlyDocumentedDifferences() throws Exception {
+    KubectlRunner.all(); // skips the test if there is no kubectl, which another thread cannot do
     long seed = Long.getLong("seed", 1);
     int lines = Integer.getInteger("ctl.lines", 150);
     System.out.println("KubectlDifferentialTest: -Dseed=" + seed + " -Dctl.lines=" + lines);
