@@ -15,7 +15,8 @@ import java.util.zip.ZipFile;
  * Kontiki's own jars need none, but the dashboard's holds those of xterm.js.
  */
 class Licences {
-  private static final Pattern OURS = Pattern.compile("(kvstore|pki|orchestrator|node)-.*|chaos");
+  private static final Pattern OURS =
+      Pattern.compile("(kvstore|pki|orchestrator|node)-.*|bench|chaos");
 
   private static final Pattern TEXT =
       Pattern.compile("META-INF/.*(LICEN[SC]E|NOTICE|COPYING)[^/]*", Pattern.CASE_INSENSITIVE);
