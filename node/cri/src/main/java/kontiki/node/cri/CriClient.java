@@ -14,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import kontiki.node.cri.pb.*;
+import kontiki.node.cri.pb.RuntimeConfigRequest;
+import kontiki.node.cri.pb.RuntimeConfigResponse;
 
 /**
  * A {@link CriRuntime} client over a Unix socket. It uses one connection and reconnects
@@ -98,6 +100,13 @@ public final class CriClient implements CriRuntime, AutoCloseable {
     return runtime(
         QUERY_TIMEOUT_SECONDS,
         stub -> stub.status(StatusRequest.newBuilder().setVerbose(verbose).build()));
+  }
+
+  @Override
+  public RuntimeConfigResponse runtimeConfig() {
+    return runtime(
+        QUERY_TIMEOUT_SECONDS,
+        stub -> stub.runtimeConfig(RuntimeConfigRequest.getDefaultInstance()));
   }
 
   @Override

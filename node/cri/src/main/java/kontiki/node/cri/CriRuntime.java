@@ -23,6 +23,7 @@ import kontiki.node.cri.pb.PodSandboxFilter;
 import kontiki.node.cri.pb.PodSandboxStats;
 import kontiki.node.cri.pb.PodSandboxStatsFilter;
 import kontiki.node.cri.pb.PodSandboxStatus;
+import kontiki.node.cri.pb.RuntimeConfigResponse;
 import kontiki.node.cri.pb.StatusResponse;
 import kontiki.node.cri.pb.VersionResponse;
 
@@ -39,6 +40,13 @@ public interface CriRuntime {
   VersionResponse version();
 
   StatusResponse status(boolean verbose);
+
+  /** Returns the runtime's cgroup driver. Older runtimes fail with {@code UNIMPLEMENTED}. */
+  default RuntimeConfigResponse runtimeConfig() {
+    throw new CriException(
+        CriException.Reason.UNIMPLEMENTED,
+        "the container runtime does not report its configuration");
+  }
 
   /**
    * Creates the pod's namespaces and network, and starts its sandbox. If the call fails, a

@@ -41,9 +41,9 @@ import kontiki.node.kubelet.pod.PodWorkerDependencies;
 import kontiki.node.kubelet.pod.PodWorkers;
 import kontiki.node.kubelet.pod.PullSecretCredentials;
 import kontiki.node.kubelet.pressure.EvictionManager;
+import kontiki.node.kubelet.runtime.CgroupDriverDetector;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.node.kubelet.server.ContainerLogsHandler;
 import kontiki.node.kubelet.server.KubeletAuthorizer;
 import kontiki.node.kubelet.server.KubeletServer;
@@ -76,6 +76,7 @@ import org.slf4j.LoggerFactory;
 public final class Kubelet implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Kubelet.class);
 
+  private final NodeCgroupManager cgroups;
   private final PodWorkers pods;
   private final PodStatusManager statuses;
   private final MirrorPodManager mirrors;
@@ -133,15 +134,20 @@ public final class Kubelet implements AutoCloseable {
     }
   }
 
-  private Kubelet(KubeletConfig config, Dependencies given) throws IOException {
+  private Kubelet(KubeletConfig configured, Dependencies given) throws IOException {
     Dependencies deps = given.instrumented(metrics);
     InstantSource clock = deps.clock();
     ApiClient client = deps.client();
+    VersionResponse version = RuntimeStartup.await(deps.runtime(), clock);
+    KubeletConfig config =
+        CgroupDriverDetector.detect(given.runtime())
+            .map(configured::withCgroupDriver)
+            .orElse(configured);
+    cgroups = new NodeCgroupManager(config, deps.cgroups(), given.runtime());
     PodPaths paths = new PodPaths(config.rootDir(), config.logDir());
     Files.createDirectories(paths.pods());
-    VersionResponse version = RuntimeStartup.await(deps.runtime(), clock);
     MachineInfo machineInfo = MachineInfo.read(config, version);
-    limitPods(deps.cgroups(), SandboxConfigBuilder.kubepodsCgroup(config), machineInfo);
+    cgroups.limitAllPods(machineInfo);
 
     events = new EventRecorder(client, "kubelet", config.nodeName(), clock);
     PodEventRecorder podEvents = new PodEventRecorder(events);
@@ -185,8 +191,7 @@ public final class Kubelet implements AutoCloseable {
                 podEvents,
                 mirrors,
                 nodeAdmitter,
-                machineInfo.allocatable(),
-                machineInfo.memoryBytes(),
+                machineInfo,
                 clock));
     staticPods =
         config
@@ -204,8 +209,7 @@ public final class Kubelet implements AutoCloseable {
     evictor =
         new EvictionManager(
             config.settings().pressure(),
-            new EvictionStatsProvider(
-                config, deps.runtime(), pods::pods, machineInfo.memoryBytes(), clock),
+            new EvictionStatsProvider(config, deps.runtime(), pods::pods, machineInfo, clock),
             new NodeResourceReclaimer(pods, images, logStore, podEvents),
             clock);
     shutdown = new NodeShutdownManager(config.settings().shutdown(), pods, clock);
@@ -334,6 +338,11 @@ public final class Kubelet implements AutoCloseable {
     registeredNode().ifPresent(self -> events.warning(self, reason, message));
   }
 
+  /** Blocks until the kubelet must be restarted, and returns why. */
+  String awaitRestartReason() throws InterruptedException {
+    return cgroups.awaitDriverChange();
+  }
+
   /** Returns the addresses that the kubelet server listens on. */
   public List<InetSocketAddress> addresses() {
     return server.addresses();
@@ -376,14 +385,5 @@ public final class Kubelet implements AutoCloseable {
     return pluginPaths.isEmpty()
         ? secrets
         : secrets.and(CredentialProviderPlugins.open(pluginPaths.get(), clock));
-  }
-
-  private static void limitPods(CgroupManager cgroups, String cgroup, MachineInfo machineInfo) {
-    try {
-      cgroups.create(cgroup, machineInfo.podLimits());
-    } catch (IOException busy) {
-      // Pods that are already running may exceed the limit.
-      LOG.warn("cgroup={} event=pods-not-limited error={}", cgroup, busy.toString());
-    }
   }
 }

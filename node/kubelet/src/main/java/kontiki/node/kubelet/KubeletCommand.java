@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
 import kontiki.node.cri.CriClient;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.node.kubelet.runtime.CgroupManager;
@@ -206,8 +205,7 @@ public final class KubeletCommand implements Callable<Integer> {
             .addShutdownHook(
                 Thread.ofPlatform()
                     .unstarted(() -> kubelet.shutDown(HostShutdownDetector.SYSTEMD)));
-        new CountDownLatch(1).await();
-        return kubelet.addresses().size();
+        throw new IOException(kubelet.awaitRestartReason());
       }
     }
   }

@@ -3,6 +3,8 @@ package kontiki.node.kubelet;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import kontiki.node.kubelet.runtime.CgroupLayout;
+import kontiki.node.kubelet.settings.CgroupSettings;
 import kontiki.node.kubelet.settings.KubeletSettings;
 
 /**
@@ -51,6 +53,25 @@ public record KubeletConfig(
   /** Returns the node's primary IP address. */
   public String nodeIp() {
     return nodeIps.getFirst();
+  }
+
+  /** Returns where the pods' cgroups are. */
+  public CgroupLayout cgroups() {
+    return new CgroupLayout(cgroupRoot, settings.cgroups().driver());
+  }
+
+  KubeletConfig withCgroupDriver(CgroupSettings.Driver driver) {
+    return new KubeletConfig(
+        nodeName,
+        nodeIps,
+        rootDir,
+        logDir,
+        port,
+        clusterDns,
+        clusterDomain,
+        pauseImage,
+        cgroupRoot,
+        settings.withCgroups(settings.cgroups().withDriver(driver)));
   }
 
   public KubeletConfig {

@@ -31,7 +31,8 @@ public record MachineInfo(
     Map<String, Quantity> capacity,
     Map<String, Quantity> allocatable,
     PodLimits podLimits,
-    long memoryBytes) {
+    long memoryBytes,
+    long swapBytes) {
 
   /**
    * Reads the host's information. A missing file leaves its field empty.
@@ -40,7 +41,7 @@ public record MachineInfo(
    */
   public static MachineInfo read(KubeletConfig config, VersionResponse runtimeVersion)
       throws IOException {
-    long memory = installedMemory();
+    long memory = memoryInfo("MemTotal");
     Map<String, Quantity> capacity = new LinkedHashMap<>();
     capacity.put("cpu", new Quantity(Integer.toString(Runtime.getRuntime().availableProcessors())));
     capacity.put("memory", new Quantity(memory / 1024 + "Ki"));
@@ -67,27 +68,29 @@ public record MachineInfo(
             .build();
     ReservedResources reserved = config.settings().reserved();
     Amounts total = PodResourceRequests.amounts(capacity);
-    Amounts unreserved = reserved.subtractFrom(total);
+    Amounts unreserved =
+        config.settings().cgroups().enforceAllocatable() ? reserved.subtractFrom(total) : total;
     return new MachineInfo(
         info,
         capacity,
         reserved.allocatable(total, config.settings().pressure()),
         PodLimits.forAllPods(
             amount(unreserved, "cpu").milli(), amount(unreserved, "memory").units()),
-        memory);
+        memory,
+        memoryInfo("SwapTotal"));
   }
 
   private static kontiki.orchestrator.api.value.Quantity amount(Amounts amounts, String resource) {
     return Objects.requireNonNull(amounts.get(resource));
   }
 
-  private static long installedMemory() throws IOException {
+  private static long memoryInfo(String field) throws IOException {
     for (String line : lines(Path.of("/proc/meminfo"))) {
-      if (line.startsWith("MemTotal:")) {
+      if (line.startsWith(field + ":")) {
         return Long.parseLong(line.replaceAll("\\D", "")) * 1024;
       }
     }
-    throw new IOException("MemTotal not found in /proc/meminfo");
+    throw new IOException(field + " not found in /proc/meminfo");
   }
 
   private static String osImage() throws IOException {

@@ -39,9 +39,18 @@ public record PodActions(
    *
    * @param message the message of the Killing event
    * @param graceSeconds the grace period override, or null to use the pod's
+   * @param restart whether the container runs again, whatever its exit code
    */
   public record Kill(
-      String containerId, String name, String message, @Nullable Long graceSeconds) {}
+      String containerId,
+      String name,
+      String message,
+      @Nullable Long graceSeconds,
+      boolean restart) {
+    public Kill(String containerId, String name, String message, @Nullable Long graceSeconds) {
+      this(containerId, name, message, graceSeconds, false);
+    }
+  }
 
   /** A container to create and start, in the PID namespace of the target ID unless it is null. */
   public record Start(String name, int attempt, @Nullable String target) {

@@ -24,6 +24,7 @@ import kontiki.base.files.DurableFiles;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodActions;
+import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodResizePlanner;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
@@ -38,9 +39,12 @@ import org.jspecify.annotations.Nullable;
  * the pod worker thread.
  */
 final class PodResizeManager {
+  private static final String IN_PROGRESS = "PodResizeInProgress";
+
   private final PodWorkerServices services;
   private final Path file;
   private final Runnable wake;
+  private final PodResizeActuator actuator;
   private volatile @Nullable Allocation allocation;
   private Optional<ResizeCondition> pending = Optional.empty();
   private Optional<ResizeCondition> inProgress = Optional.empty();
@@ -60,14 +64,18 @@ final class PodResizeManager {
   PodResizeManager(PodWorkerServices services, String uid, Runnable wake) {
     this.services = services;
     this.wake = wake;
+    this.actuator = new PodResizeActuator(services.executor());
     this.file = services.paths().pod(uid).resolve("resources.json");
   }
 
   /** Allocates the spec's resources if they fit, and returns the pod with its allocation. */
   Pod allocated(Pod pod, PodRuntimeState runs) {
     Map<String, ResourceRequirements> desired = PodResizePlanner.resources(pod.getSpec());
-    Allocation previous =
-        allocation == null ? load().orElse(new Allocation(desired, Map.of())) : allocation;
+    Allocation previous = allocation == null ? load().orElse(null) : allocation;
+    if (previous == null) {
+      previous = new Allocation(desired, Map.of());
+      actuator.created(pod);
+    }
     Map<String, ResourceRequirements> applied = new LinkedHashMap<>();
     for (ContainerInstance run : runs.containers()) {
       ResourceRequirements initial = previous.allocated.get(run.name());
@@ -81,9 +89,17 @@ final class PodResizeManager {
       pending = Optional.empty();
     } else {
       Optional<PodStatusInputs.StatusReason> reason = services.admissions().resize(pod, wake);
+      if (reason.isEmpty()) {
+        allocated = desired;
+        inProgress = Optional.of(condition(inProgress, IN_PROGRESS, "", ""));
+        services.events().normal(pod, null, "ResizeStarted", "Pod resize started");
+      } else if (pending.filter(old -> old.reason.equals(reason.get().reason())).isEmpty()) {
+        services
+            .events()
+            .warning(pod, null, "Resize" + reason.get().reason(), reason.get().message());
+      }
       pending =
           reason.map(one -> condition(pending, "PodResizePending", one.reason(), one.message()));
-      allocated = reason.isEmpty() ? desired : allocated;
     }
     save(new Allocation(allocated, applied));
     return PodResizePlanner.with(pod, allocated);
@@ -102,8 +118,8 @@ final class PodResizeManager {
   PodActions apply(Pod pod, PodRuntimeState runs, PodActions actions) {
     Allocation current = Objects.requireNonNull(allocation);
     Map<String, ResourceRequirements> applied = new LinkedHashMap<>(current.applied);
-    List<PodActions.Kill> kills = new ArrayList<>(actions.kills());
-    Optional<ResizeCondition> unfinished = Optional.empty();
+    List<PodActions.Kill> kills = new ArrayList<>();
+    List<ContainerInstance> inPlace = new ArrayList<>();
     for (ContainerInstance run : runs.containers()) {
       Container container = PodSpecContainers.named(pod.getSpec(), run.name());
       ResourceRequirements actual = applied.get(run.id());
@@ -113,28 +129,37 @@ final class PodResizeManager {
       }
       switch (PodResizePlanner.actionFor(container, actual, desired)) {
         case NONE -> {}
-        case RESTART -> {
-          kills.add(
-              new PodActions.Kill(
-                  run.id(),
-                  run.name(),
-                  "Container " + run.name() + " resize requires restart",
-                  null));
-          unfinished = Optional.of(condition(inProgress, "PodResizeInProgress", "", ""));
-        }
-        case IN_PLACE -> {
-          try {
-            services.executor().resize(pod, container, run);
-            applied.put(run.id(), desired);
-          } catch (CriException | UncheckedIOException failure) {
-            String reason = "resizing " + run.name() + ": " + failure.getMessage();
-            unfinished = Optional.of(condition(inProgress, "PodResizeInProgress", "Error", reason));
-          }
-        }
+        case IN_PLACE -> inPlace.add(run);
+        case RESTART ->
+            kills.add(
+                new PodActions.Kill(
+                    run.id(),
+                    run.name(),
+                    "Container " + run.name() + " resize requires restart",
+                    null,
+                    true));
       }
     }
-    inProgress = unfinished;
+    try {
+      if (!runs.isStopped()) {
+        actuate(pod, runs, inPlace, applied);
+      }
+      if (inProgress.isPresent() && kills.isEmpty()) {
+        services.events().normal(pod, null, "ResizeCompleted", "Pod resize completed");
+      }
+      inProgress =
+          kills.isEmpty()
+              ? Optional.empty()
+              : Optional.of(condition(inProgress, IN_PROGRESS, "", ""));
+    } catch (CriException | IOException failure) {
+      String message = String.valueOf(failure.getMessage());
+      if (inProgress.filter(old -> old.reason.equals("Error")).isEmpty()) {
+        services.events().warning(pod, null, "ResizeError", "Pod resize error: " + message);
+      }
+      inProgress = Optional.of(condition(inProgress, IN_PROGRESS, "Error", message));
+    }
     save(new Allocation(current.allocated, applied));
+    kills.addAll(actions.kills());
     return new PodActions(
         actions.stopPod(),
         actions.sandboxAttempt(),
@@ -143,6 +168,42 @@ final class PodResizeManager {
         actions.crashLoops(),
         actions.backingOff(),
         actions.requeueAt());
+  }
+
+  /** The pod's limits rise before those of its containers, and fall after them. */
+  private void actuate(
+      Pod pod,
+      PodRuntimeState runs,
+      List<ContainerInstance> inPlace,
+      Map<String, ResourceRequirements> applied)
+      throws IOException {
+    Pod before = withApplied(pod, runs, applied);
+    for (ContainerInstance run : inPlace) {
+      actuator.checkMemory(pod, run, container(pod, run), container(before, run));
+    }
+    actuator.limitPod(pod, before);
+    for (ContainerInstance run : inPlace) {
+      actuator.update(pod, run, container(pod, run));
+      applied.put(
+          run.id(),
+          Objects.requireNonNull(PodResizePlanner.resources(pod.getSpec()).get(run.name())));
+    }
+    actuator.limitPod(pod, withApplied(pod, runs, applied));
+  }
+
+  private static Container container(Pod pod, ContainerInstance run) {
+    return Objects.requireNonNull(PodSpecContainers.named(pod.getSpec(), run.name()));
+  }
+
+  /** Returns the pod with the resources that its running containers have now. */
+  private static Pod withApplied(
+      Pod pod, PodRuntimeState runs, Map<String, ResourceRequirements> applied) {
+    Map<String, ResourceRequirements> resources = PodResizePlanner.resources(pod.getSpec());
+    for (ContainerInstance run : runs.containers()) {
+      resources.computeIfPresent(
+          run.name(), (_, desired) -> applied.getOrDefault(run.id(), desired));
+    }
+    return PodResizePlanner.with(pod, resources);
   }
 
   /** Creates a condition, keeping the transition time of the previous one. */
@@ -159,6 +220,10 @@ final class PodResizeManager {
       return status;
     }
     List<PodCondition> conditions = new ArrayList<>(status.getConditions());
+    if (PodPhase.isTerminal(status.getPhase())) {
+      pending = Optional.empty();
+      inProgress = Optional.empty();
+    }
     for (ResizeCondition condition :
         List.of(pending, inProgress).stream().flatMap(Optional::stream).toList()) {
       conditions.add(

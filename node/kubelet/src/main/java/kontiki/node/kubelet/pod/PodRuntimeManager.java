@@ -76,12 +76,13 @@ record PodRuntimeManager(
   /** Creates the pod's cgroup, directory and sandbox. */
   void createSandbox(Pod pod, int attempt, PidLogImageLimits limits) {
     try {
-      cgroups.create(sandboxes.cgroupParent(pod), PodCgroupResourceCalculator.ofPod(pod.getSpec()));
+      String cgroup = sandboxes.cgroups().pod(pod);
+      cgroups.create(cgroup, containers.podLimits(pod));
       for (String resource : PodCgroupResourceCalculator.limitedByPod(pod.getSpec())) {
-        cgroups.requireController(sandboxes.cgroupParent(pod), resource);
+        cgroups.requireController(cgroup, resource);
       }
       if (limits.podPidsLimit() > 0) {
-        cgroups.limitProcesses(sandboxes.cgroupParent(pod), limits.podPidsLimit());
+        cgroups.limitProcesses(cgroup, limits.podPidsLimit());
       }
       Files.createDirectories(paths.pod(pod.getMetadata().getUid()));
     } catch (IOException unusable) {
@@ -212,26 +213,6 @@ record PodRuntimeManager(
   }
 
   /**
-   * Applies the pod's current resources to a running container. The pod cgroup's limits are lifted
-   * first and set again after the container is updated.
-   */
-  void resize(Pod pod, Container container, ContainerInstance run) {
-    String cgroup = sandboxes.cgroupParent(pod);
-    try {
-      cgroups.create(cgroup, PodCgroupResourceCalculator.ofPod(pod.getSpec()).withoutLimits());
-      try {
-        runtime.updateContainerResources(run.id(), containers.resources(pod, container));
-      } finally {
-        cgroups.create(cgroup, PodCgroupResourceCalculator.ofPod(pod.getSpec()));
-      }
-    } catch (IOException failure) {
-      throw new UncheckedIOException("cannot change " + cgroup + ": " + failure, failure);
-    }
-    events.normal(pod, run.name(), "Resized", "Resized container " + run.name());
-    LOG.info("pod={} container={} event=resized", name(pod), run.name());
-  }
-
-  /**
    * Removes a stopped pod's containers, sandboxes and cgroup.
    *
    * @return false if the runtime failed to remove a container or a sandbox
@@ -249,7 +230,7 @@ record PodRuntimeManager(
     }
     try {
       for (PodCgroupResourceCalculator.Qos qos : PodCgroupResourceCalculator.Qos.values()) {
-        cgroups.remove(sandboxes.cgroupParent(qos, pod.getMetadata().getUid()));
+        cgroups.remove(sandboxes.cgroups().pod(qos, pod.getMetadata().getUid()));
       }
     } catch (IOException busy) {
       LOG.warn("pod={} event=cgroup-not-removed error={}", name(pod), busy.toString());

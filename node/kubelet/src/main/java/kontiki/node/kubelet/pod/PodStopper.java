@@ -2,7 +2,6 @@ package kontiki.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
-import java.util.Set;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 
@@ -39,9 +38,9 @@ final class PodStopper implements AutoCloseable {
 
   /** Starts stopping the containers that are not already being stopped. */
   void stopContainers(Pod pod, List<PodActions.Kill> kills, String podIp) {
-    Set<String> stopping = containerStops.pending();
+
     kills.stream()
-        .filter(kill -> !stopping.contains(kill.containerId()))
+        .filter(kill -> !containerStops.pending().contains(kill.containerId()))
         .forEach(kill ->
             containerStops.start(kill.containerId(), () -> lifecycle.kill(pod, kill, podIp)));
   }

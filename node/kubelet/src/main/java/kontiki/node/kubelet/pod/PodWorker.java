@@ -230,7 +230,8 @@ final class PodWorker implements AutoCloseable {
       }
       return now.plus(KubeletConfig.RESYNC_PERIOD);
     }
-    PodActions actions = planned.isEmpty() ? resizer.apply(pod, runs, planned) : planned;
+    PodActions actions =
+        planned.sandboxAttempt() == null ? resizer.apply(pod, runs, planned) : planned;
     stopper.stopContainers(pod, actions.kills(), podIp);
     starter.markBackingOff(actions.backingOff().keySet());
     if (actions.sandboxAttempt() == null && (actions.starts().isEmpty() || starter.hookRunning())) {

@@ -1,12 +1,11 @@
 package kontiki.node.kubelet.pod;
 
-import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.InstantSource;
-import java.util.Map;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.kubelet.csi.CsiVolumeManager;
 import kontiki.node.kubelet.device.DeviceManager;
 import kontiki.node.kubelet.logs.ContainerLogManager;
+import kontiki.node.kubelet.node.MachineInfo;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
@@ -26,6 +25,5 @@ public record PodWorkerDependencies(
     PodEventSink events,
     PodStatusSink statuses,
     PodAdmitHandler admitHandler,
-    Map<String, Quantity> nodeAllocatable,
-    long nodeMemoryBytes,
+    MachineInfo machine,
     InstantSource clock) {}

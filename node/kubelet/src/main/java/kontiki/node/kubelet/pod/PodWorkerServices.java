@@ -60,8 +60,11 @@ record PodWorkerServices(
                 new SubPathMounter(deps.mounts()),
                 new ContainerConfigBuilder.NodeInfo(
                     config.rootDir().resolve("seccomp"),
-                    deps.nodeMemoryBytes(),
-                    deps.cgroups().unified())),
+                    deps.machine().memoryBytes(),
+                    deps.machine().swapBytes(),
+                    deps.cgroups().unified(),
+                    deps.cgroups().canLimitSwap(config.cgroups().allPods()),
+                    config.settings().cgroups())),
             deps.devices(),
             deps.cgroups(),
             paths,
@@ -71,11 +74,12 @@ record PodWorkerServices(
     return new PodWorkerServices(
         config,
         paths,
-        new RuntimeStateReader(deps.runtime(), IpFamily.of(config.nodeIp())),
+        new RuntimeStateReader(
+            deps.runtime(), IpFamily.of(config.nodeIp()), config.cgroups().driver()),
         executor,
         new ContainerLifecycle(deps.runtime(), handlers, deps.events(), deps.clock()),
         new PodAdmissionManager(
-            features, deps.admitHandler(), deps.events(), deps.nodeAllocatable()),
+            features, deps.admitHandler(), deps.events(), deps.machine().allocatable()),
         handlers,
         new ProbeMetrics(),
         new PodWorkerMetrics(),
@@ -92,7 +96,7 @@ record PodWorkerServices(
         deps.statuses(),
         deps.objects(),
         deps.runtime().version().getRuntimeName(),
-        deps.nodeAllocatable(),
+        deps.machine().allocatable(),
         deps.clock());
   }
 

@@ -24,7 +24,6 @@ import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.probe.ProbeMetrics;
 import kontiki.node.kubelet.runtime.QosCgroupManager;
 import kontiki.node.kubelet.runtime.RuntimeStateReader.PodIdentity;
-import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.orchestrator.client.Pods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,7 +71,7 @@ public final class PodWorkers implements AutoCloseable {
 
   public PodWorkers(KubeletConfig config, PodWorkerDependencies deps) {
     this.services = PodWorkerServices.of(config, deps);
-    this.qos = new QosCgroupManager(deps.cgroups(), SandboxConfigBuilder.kubepodsCgroup(config));
+    this.qos = new QosCgroupManager(deps.cgroups(), config.cgroups());
     this.relist = Thread.ofVirtual().name("relist").unstarted(this::relistUntilClosed);
   }
 

@@ -201,7 +201,7 @@ public final class EvictionManager implements PodAdmitHandler {
             .findFirst();
     if (victim.isEmpty()) {
       // Memory can run out within seconds.
-      return breach.signal() == EvictionSignal.MEMORY;
+      return breach.signal().pressure() == PressureCondition.MEMORY;
     }
     String message = EvictionRanking.message(breach, victim.get());
     long grace = breach.threshold().isHard() ? HARD_GRACE_SECONDS : settings.softGraceSeconds();

@@ -24,7 +24,7 @@ final class EvictionRanking {
     Comparator<PodUsage> largestExcessFirst =
         Comparator.comparing(usage -> -usageAboveRequest(usage, signal));
     boolean requestable =
-        signal == EvictionSignal.MEMORY
+        signal.pressure() == PressureCondition.MEMORY
             || signal == EvictionSignal.NODE_DISK
             || signal == EvictionSignal.IMAGE_DISK;
     return pods.stream()
@@ -53,7 +53,8 @@ final class EvictionRanking {
                     format(breach.observation().available(), bytes)));
     for (PodUsage.ContainerUsage each :
         bytes ? victim.containers() : List.<PodUsage.ContainerUsage>of()) {
-      long used = signal == EvictionSignal.MEMORY ? each.memoryBytes() : each.diskBytes();
+      long used =
+          signal.pressure() == PressureCondition.MEMORY ? each.memoryBytes() : each.diskBytes();
       long requested =
           PodSpecContainers.all(victim.pod().getSpec()).stream()
               .filter(container -> Objects.equals(container.getName(), each.name()))

@@ -51,6 +51,16 @@ public record EvictionSettings(
                 amount("evictionHard", minAvailable),
                 Duration.ZERO,
                 amount("evictionMinimumReclaim", reclaim.getOrDefault(signal, "0")))));
+    // The hard memory threshold also applies to the memory that all pods together may use.
+    List.copyOf(thresholds).stream()
+        .filter(one -> one.signal() == EvictionSignal.MEMORY)
+        .map(one ->
+            new EvictionThreshold(
+                EvictionSignal.ALLOCATABLE_MEMORY,
+                one.minAvailable(),
+                Duration.ZERO,
+                one.minReclaim()))
+        .forEach(thresholds::add);
     soft.forEach((signal, minAvailable) -> {
       String gracePeriod = gracePeriods.get(signal);
       if (gracePeriod == null) {

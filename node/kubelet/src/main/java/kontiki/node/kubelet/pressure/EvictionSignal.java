@@ -6,6 +6,7 @@ import java.util.Optional;
 /** The eviction signals, most urgent first. */
 public enum EvictionSignal {
   MEMORY("memory.available", "memory", PressureCondition.MEMORY),
+  ALLOCATABLE_MEMORY("allocatableMemory.available", "memory", PressureCondition.MEMORY),
   NODE_DISK("nodefs.available", "ephemeral-storage", PressureCondition.DISK),
   IMAGE_DISK("imagefs.available", "ephemeral-storage", PressureCondition.DISK),
   NODE_INODES("nodefs.inodesFree", "inodes", PressureCondition.DISK),

@@ -28,7 +28,7 @@ public record PodUsage(
 
   long used(EvictionSignal signal) {
     return switch (signal) {
-      case MEMORY -> memoryBytes;
+      case MEMORY, ALLOCATABLE_MEMORY -> memoryBytes;
       case NODE_DISK, IMAGE_DISK -> diskBytes;
       case NODE_INODES, IMAGE_INODES -> inodes;
       case PROCESSES -> processes;

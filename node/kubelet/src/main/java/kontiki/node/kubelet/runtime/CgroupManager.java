@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import kontiki.base.metrics.Histogram;
 import kontiki.base.metrics.LabeledMetric;
 import kontiki.base.metrics.MetricsWriter;
@@ -17,8 +18,9 @@ import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages pod cgroups through the cgroup file system. Supports cgroup v1 (one hierarchy per mounted
- * controller) and v2 (a unified hierarchy). Thread-safe, because pods share no files.
+ * Manages pod cgroups through the cgroup file system, or through systemd if they are slices.
+ * Supports cgroup v1 (one hierarchy per mounted controller) and v2 (a unified hierarchy).
+ * Thread-safe, because pods share no files.
  */
 public final class CgroupManager {
   private static final List<String> CONTROLLERS = List.of("cpuset", "cpu", "memory", "pids");
@@ -53,7 +55,10 @@ public final class CgroupManager {
     long startNanos = System.nanoTime();
     boolean exists =
         Files.exists((unified ? mountPoint : mountPoint.resolve("cpu")).resolve(path.substring(1)));
-    if (unified) {
+    if (SystemdSlices.isSlice(path)) {
+      SystemdSlices.start(path);
+      SystemdSlices.setLimits(path, limits, unified);
+    } else if (unified) {
       createUnified(path, limits);
     } else {
       createVersion1(path, limits);
@@ -91,6 +96,10 @@ public final class CgroupManager {
 
   /** Limits the number of processes and threads in an existing cgroup. */
   public void limitProcesses(String path, long maxPids) throws IOException {
+    if (SystemdSlices.isSlice(path)) {
+      SystemdSlices.set(path, "TasksMax=" + maxPids);
+      return;
+    }
     Path group = directory(unified ? mountPoint : mountPoint.resolve("pids"), path);
     if (group == null || Files.notExists(group.resolve("pids.max"))) {
       throw new IOException(
@@ -98,6 +107,41 @@ public final class CgroupManager {
               + mountPoint);
     }
     write(group.resolve("pids.max"), maxPids);
+  }
+
+  /** Returns whether the kernel can limit the swap of an existing cgroup and its descendants. */
+  public boolean canLimitSwap(String path) {
+    return Files.exists(memoryFile(path, "memory.swap.max", "memory.memsw.limit_in_bytes"));
+  }
+
+  /** Allows or forbids swap for an existing cgroup and its descendants. Needs cgroup v2. */
+  public void allowSwap(String path, boolean allowed) throws IOException {
+    if (SystemdSlices.isSlice(path)) {
+      SystemdSlices.set(path, "MemorySwapMax=" + SystemdSlices.amount(allowed ? null : 0L));
+    } else {
+      Files.writeString(memoryFile(path, "memory.swap.max", ""), allowed ? "max" : "0");
+    }
+  }
+
+  /** Returns the cgroup's memory usage if the limit is lower than both that and its current one. */
+  public OptionalLong memoryUsageAbove(String path, long limit) throws IOException {
+    Path limitFile = memoryFile(path, "memory.max", "memory.limit_in_bytes");
+    if (Files.notExists(limitFile)) {
+      return OptionalLong.empty();
+    }
+    String current = Files.readString(limitFile).strip();
+    long usage =
+        Long.parseLong(
+            Files.readString(memoryFile(path, "memory.current", "memory.usage_in_bytes")).strip());
+    return usage >= limit && (current.equals("max") || Long.parseLong(current) > limit)
+        ? OptionalLong.of(usage)
+        : OptionalLong.empty();
+  }
+
+  private Path memoryFile(String path, String version2, String version1) {
+    return (unified ? mountPoint : mountPoint.resolve("memory"))
+        .resolve(path.substring(1))
+        .resolve(unified ? version2 : version1);
   }
 
   private void createUnified(String path, PodLimits limits) throws IOException {
@@ -115,10 +159,8 @@ public final class CgroupManager {
       // Another pod of the same QoS class may be creating it concurrently.
       Files.createDirectories(current);
     }
-    // Converts shares (2..262144) to a weight (1..10000), as in KEP-2254.
-    long weight = 1 + (limits.cpuShares() - 2) * 9999 / 262142;
     Map<String, String> values = new LinkedHashMap<>();
-    values.put("cpu.weight", Long.toString(weight));
+    values.put("cpu.weight", Long.toString(limits.cpuWeight()));
     values.put(
         "cpu.max",
         (limits.cpuQuotaMicros() == null ? "max" : limits.cpuQuotaMicros().toString())
@@ -134,10 +176,13 @@ public final class CgroupManager {
     }
   }
 
-  /** Removes a pod's cgroup from every hierarchy, except cgroups with processes. Idempotent. */
+  /**
+   * Removes a cgroup from every hierarchy. One with processes stays, unless it is a slice.
+   * Idempotent.
+   */
   public void remove(String path) throws IOException {
     long startNanos = System.nanoTime();
-    boolean existed = false;
+    boolean existed = SystemdSlices.isSlice(path) && removeSlices(path);
     for (Path tree : unified ? List.of(mountPoint) : DirectoryListing.of(mountPoint)) {
       Path group = tree.resolve(path.substring(1));
       existed |= Files.isDirectory(group);
@@ -146,6 +191,20 @@ public final class CgroupManager {
     if (existed) {
       durations.labels("destroy").record(System.nanoTime() - startNanos);
     }
+  }
+
+  /** Stops a slice and those below it, and returns whether it existed. */
+  private boolean removeSlices(String path) throws IOException {
+    Path top = (unified ? mountPoint : mountPoint.resolve("systemd")).resolve(path.substring(1));
+    if (!Files.isDirectory(top)) {
+      return false;
+    }
+    List<Path> slices = new ArrayList<>(List.of(top));
+    for (int i = 0; i < slices.size(); i++) {
+      slices.addAll(DirectoryListing.of(slices.get(i), "*.slice"));
+    }
+    SystemdSlices.remove(slices.stream().map(Path::toString).toList());
+    return true;
   }
 
   private static void removeTree(Path directory) throws IOException {

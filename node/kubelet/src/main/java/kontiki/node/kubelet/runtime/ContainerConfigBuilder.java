@@ -23,6 +23,8 @@ import kontiki.node.cri.pb.LinuxContainerResources;
 import kontiki.node.kubelet.image.ImageNames;
 import kontiki.node.kubelet.plan.ContainerSpecHash;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
+import kontiki.node.kubelet.settings.CgroupSettings;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -42,7 +44,18 @@ public final class ContainerConfigBuilder {
    * @param seccompDir the directory of Localhost seccomp profiles
    * @param unifiedCgroups whether the node uses cgroup v2
    */
-  public record NodeInfo(Path seccompDir, long memoryBytes, boolean unifiedCgroups) {}
+  public record NodeInfo(
+      Path seccompDir,
+      long memoryBytes,
+      long swapBytes,
+      boolean unifiedCgroups,
+      boolean canLimitSwap,
+      CgroupSettings settings) {
+    /** A node without swap and with the default settings. */
+    public NodeInfo(Path seccompDir, long memoryBytes, boolean unifiedCgroups) {
+      this(seccompDir, memoryBytes, 0, unifiedCgroups, false, CgroupSettings.DEFAULT);
+    }
+  }
 
   /**
    * The inputs of a container run that do not come from its spec.
@@ -204,7 +217,15 @@ public final class ContainerConfigBuilder {
 
   /** Returns the container's resource limits in CRI form. */
   public LinuxContainerResources resources(Pod pod, Container container) {
-    return PodCgroupResourceCalculator.of(pod.getSpec(), container, node);
+    return PodCgroupResourceCalculator.of(pod, container, node);
+  }
+
+  /** Returns the limits of the pod's cgroup. */
+  public PodLimits podLimits(Pod pod) {
+    PodLimits limits = PodCgroupResourceCalculator.ofPod(pod.getSpec());
+    return node.settings().cpuCfsQuota()
+        ? limits
+        : new PodLimits(limits.cpuShares(), null, limits.memoryBytes());
   }
 
   /** Returns the variables in a file of a volume, or none if the file does not exist. */

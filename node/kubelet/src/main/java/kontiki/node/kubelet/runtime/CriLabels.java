@@ -18,6 +18,9 @@ public final class CriLabels {
   /** Annotation of a sandbox: whether the pod uses the host network. */
   public static final String HOST_NETWORK = "kontiki.dev/host-network";
 
+  /** Annotation of a sandbox: the cgroup driver that it was created with; cgroupfs if missing. */
+  public static final String CGROUP_DRIVER = "kontiki.dev/cgroup-driver";
+
   /**
    * Annotation of a container: the image in its spec. If an image has several names, the runtime
    * reports any one of them.

@@ -1,6 +1,7 @@
 package kontiki.node.kubelet.runtime;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
@@ -13,6 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import kontiki.node.cri.pb.LinuxContainerResources;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import org.jspecify.annotations.Nullable;
 
 /** Computes cgroup values, QoS classes and OOM score adjustments from requests and limits. */
@@ -53,9 +55,21 @@ public final class PodCgroupResourceCalculator {
       return new PodLimits(shares(cpuMillis), null, memoryBytes);
     }
 
-    /** Returns the same CPU shares without CPU or memory limits. */
-    public PodLimits withoutLimits() {
-      return new PodLimits(cpuShares, null, null);
+    /** Returns these CPU shares, and for each resource the higher of the two limits. */
+    public PodLimits widenedTo(PodLimits other) {
+      return new PodLimits(
+          cpuShares,
+          higher(cpuQuotaMicros, other.cpuQuotaMicros),
+          higher(memoryBytes, other.memoryBytes));
+    }
+
+    private static @Nullable Long higher(@Nullable Long one, @Nullable Long other) {
+      return one == null || other == null ? null : Long.valueOf(Math.max(one, other));
+    }
+
+    /** Converts the shares (2..262144) to a cgroup v2 weight (1..10000), as in KEP-2254. */
+    long cpuWeight() {
+      return 1 + (cpuShares - 2) * 9999 / 262142;
     }
 
     public long cpuPeriodMicros() {
@@ -102,27 +116,47 @@ public final class PodCgroupResourceCalculator {
 
   /** Returns a container's CRI resources. Unset limits default to the pod-level limits. */
   static LinuxContainerResources of(
-      PodSpec spec, Container container, ContainerConfigBuilder.NodeInfo node) {
+      Pod pod, Container container, ContainerConfigBuilder.NodeInfo node) {
+    PodSpec spec = pod.getSpec();
     Quantity cpuLimit = orElse(unlessZero(limit(container, "cpu")), podLevelLimit(spec, "cpu"));
     Quantity cpuRequest = request(container, "cpu");
     Quantity memoryLimit =
         orElse(unlessZero(limit(container, "memory")), podLevelLimit(spec, "memory"));
     LinuxContainerResources.Builder resources =
         LinuxContainerResources.newBuilder()
-            .setCpuPeriod(CPU_PERIOD_MICROS)
+            .setCpuPeriod(node.settings().cpuCfsQuota() ? CPU_PERIOD_MICROS : 0)
             .setCpuShares(shares(millis(cpuRequest == null ? cpuLimit : cpuRequest)))
             .setOomScoreAdj(oomScore(spec, container, node.memoryBytes()));
-    if (cpuLimit != null) {
+    if (cpuLimit != null && node.settings().cpuCfsQuota()) {
       resources.setCpuQuota(quota(millis(cpuLimit)));
     }
     if (memoryLimit != null) {
       resources.setMemoryLimitInBytes(bytes(memoryLimit));
     }
-    if (node.unifiedCgroups()) {
+    if (node.unifiedCgroups() && !node.settings().singleProcessOomKill()) {
       // An OOM kill terminates the whole container, not just one of its processes.
       resources.putUnified("memory.oom.group", "1");
     }
+    if (node.canLimitSwap() && node.unifiedCgroups()) {
+      resources.putUnified("memory.swap.max", Long.toString(swapBytes(pod, container, node)));
+    } else if (node.canLimitSwap()) {
+      // In cgroup v1, this limits memory and swap together.
+      resources.setMemorySwapLimitInBytes(resources.getMemoryLimitInBytes());
+    }
     return resources.build();
+  }
+
+  /** With LimitedSwap, a container's share of the swap is that of its memory request (KEP-2400). */
+  private static long swapBytes(
+      Pod pod, Container container, ContainerConfigBuilder.NodeInfo node) {
+    long request = bytes(request(container, "memory"));
+    boolean maySwap =
+        node.settings().limitedSwap()
+            && !StaticMirrorCriticalPods.isCritical(pod)
+            && qos(pod.getSpec()) == Qos.BURSTABLE
+            && request != bytes(limit(container, "memory"))
+            && request <= node.memoryBytes();
+    return maySwap ? (long) ((double) request / node.memoryBytes() * node.swapBytes()) : 0;
   }
 
   /** Returns the pod-level limit if set, otherwise the sum if every container has a limit. */

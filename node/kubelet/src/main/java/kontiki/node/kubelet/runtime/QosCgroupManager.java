@@ -17,14 +17,13 @@ public final class QosCgroupManager {
   private static final Logger LOG = LoggerFactory.getLogger(QosCgroupManager.class);
 
   private final CgroupManager cgroups;
-  private final String parent;
+  private final CgroupLayout layout;
   private long appliedMillis = -1;
   private boolean failing;
 
-  /** Manages the QoS cgroups under the given parent, such as {@code /kubepods}. */
-  public QosCgroupManager(CgroupManager cgroups, String parent) {
+  public QosCgroupManager(CgroupManager cgroups, CgroupLayout layout) {
     this.cgroups = cgroups;
-    this.parent = parent;
+    this.layout = layout;
   }
 
   /** Writes the weights if they have changed, or if the last attempt failed. */
@@ -46,7 +45,8 @@ public final class QosCgroupManager {
       failing = false;
     } catch (IOException failure) {
       if (!failing) {
-        LOG.warn("cgroup={} event=qos-weights-not-set error={}", parent, failure.toString());
+        LOG.warn(
+            "cgroup={} event=qos-weights-not-set error={}", layout.allPods(), failure.toString());
       }
       failing = true;
     }
@@ -54,7 +54,6 @@ public final class QosCgroupManager {
 
   private void setWeight(Qos qos, long cpuMillis) throws IOException {
     cgroups.create(
-        parent + qos.cgroup(),
-        new PodLimits(PodCgroupResourceCalculator.shares(cpuMillis), null, null));
+        layout.qos(qos), new PodLimits(PodCgroupResourceCalculator.shares(cpuMillis), null, null));
   }
 }

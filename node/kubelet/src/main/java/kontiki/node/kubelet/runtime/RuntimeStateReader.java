@@ -23,6 +23,7 @@ import kontiki.node.cri.pb.PodSandboxStatus;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.SandboxInstance;
+import kontiki.node.kubelet.settings.CgroupSettings.Driver;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +39,11 @@ public final class RuntimeStateReader {
 
   private final CriRuntime runtime;
   private final IpFamily family;
+  private final Driver driver;
 
   /** Creates a reader that puts the node's primary IP family first in a pod's IPs. */
-  public RuntimeStateReader(CriRuntime runtime, IpFamily family) {
+  public RuntimeStateReader(CriRuntime runtime, IpFamily family, Driver driver) {
+    this.driver = driver;
     this.runtime = runtime;
     this.family = family;
   }
@@ -102,7 +105,12 @@ public final class RuntimeStateReader {
   }
 
   private SandboxInstance sandbox(PodSandbox sandbox) {
-    boolean ready = sandbox.getState() == PodSandboxState.SANDBOX_READY;
+    // A sandbox of another cgroup driver can start no containers, and is outside the pod's limits.
+    boolean ready =
+        sandbox.getState() == PodSandboxState.SANDBOX_READY
+            && sandbox
+                .getAnnotationsOrDefault(CriLabels.CGROUP_DRIVER, Driver.CGROUPFS.name())
+                .equals(driver.name());
     List<String> ips = new ArrayList<>();
     if (ready) {
       try {

@@ -70,9 +70,10 @@ public final class SandboxConfigBuilder {
             .putLabels(CriLabels.POD_UID, uid)
             .putAllAnnotations(KubeletPodSpecLimits.runtimeAnnotations(pod))
             .putAnnotations(CriLabels.HOST_NETWORK, Boolean.toString(hostNetwork))
+            .putAnnotations(CriLabels.CGROUP_DRIVER, cgroups().driver().name())
             .setLinux(
                 LinuxPodSandboxConfig.newBuilder()
-                    .setCgroupParent(cgroupParent(pod))
+                    .setCgroupParent(cgroups().pod(pod))
                     .setSecurityContext(SecurityContextConverter.ofSandbox(spec))
                     .putAllSysctls(SecurityContextConverter.sysctls(spec)));
     if (!hostNetwork) {
@@ -81,30 +82,8 @@ public final class SandboxConfigBuilder {
     return sandbox.build();
   }
 
-  /** Returns a pod's cgroup path, under the cgroup root. */
-  public String cgroupParent(Pod pod) {
-    return cgroupParent(config, pod);
-  }
-
-  /** Returns a pod's cgroup path, under the cgroup root. */
-  public static String cgroupParent(KubeletConfig config, Pod pod) {
-    return cgroupParent(
-        config, PodCgroupResourceCalculator.qos(pod.getSpec()), pod.getMetadata().getUid());
-  }
-
-  /** Returns the parent cgroup of all pods. */
-  public static String kubepodsCgroup(KubeletConfig config) {
-    return (config.cgroupRoot().equals("/") ? "" : config.cgroupRoot()) + "/kubepods";
-  }
-
-  /** Returns the cgroup path of a pod in the given QoS class. */
-  public String cgroupParent(PodCgroupResourceCalculator.Qos qos, String uid) {
-    return cgroupParent(config, qos, uid);
-  }
-
-  private static String cgroupParent(
-      KubeletConfig config, PodCgroupResourceCalculator.Qos qos, String uid) {
-    return kubepodsCgroup(config) + qos.cgroup() + "/pod" + uid;
+  public CgroupLayout cgroups() {
+    return config.cgroups();
   }
 
   /**

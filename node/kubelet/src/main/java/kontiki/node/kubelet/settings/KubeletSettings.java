@@ -18,6 +18,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * @param limits the limits for PIDs, logs and images
  * @param resolvConf the file whose DNS settings pods inherit, if set; the empty string for none
  * @param cloud the cloud provider settings
+ * @param cgroups how pods are limited
  */
 public record KubeletSettings(
     Optional<Path> staticPods,
@@ -27,7 +28,8 @@ public record KubeletSettings(
     Optional<CredentialProviderPlugins.PluginPaths> credentialProviders,
     PidLogImageLimits limits,
     Optional<String> resolvConf,
-    CloudSettings cloud) {
+    CloudSettings cloud,
+    CgroupSettings cgroups) {
   public static final KubeletSettings DEFAULT = of(new JsonObject());
 
   /** Parses and removes the supported fields. An IllegalArgumentException names an invalid one. */
@@ -40,7 +42,8 @@ public record KubeletSettings(
         Optional.empty(),
         PidLogImageLimits.of(fields),
         Optional.ofNullable(fields.remove("resolvConf")).map(Object::toString),
-        CloudSettings.NONE);
+        CloudSettings.NONE,
+        CgroupSettings.of(fields));
   }
 
   /** Returns a copy with image credential providers, which can be set only by flags. */
@@ -53,13 +56,35 @@ public record KubeletSettings(
         Optional.of(providers),
         limits,
         resolvConf,
-        cloud);
+        cloud,
+        cgroups);
   }
 
   /** Returns a copy with cloud settings. {@link #of} omits them, as nodes cannot share an ID. */
   public KubeletSettings withCloud(CloudSettings other) {
     return new KubeletSettings(
-        staticPods, pressure, reserved, shutdown, credentialProviders, limits, resolvConf, other);
+        staticPods,
+        pressure,
+        reserved,
+        shutdown,
+        credentialProviders,
+        limits,
+        resolvConf,
+        other,
+        cgroups);
+  }
+
+  public KubeletSettings withCgroups(CgroupSettings other) {
+    return new KubeletSettings(
+        staticPods,
+        pressure,
+        reserved,
+        shutdown,
+        credentialProviders,
+        limits,
+        resolvConf,
+        cloud,
+        other);
   }
 
   private static Optional<Path> path(JsonObject fields, String name) {

@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.FilesystemUsage;
 import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.node.MachineInfo;
 import kontiki.node.kubelet.pressure.EvictionManager;
 import kontiki.node.kubelet.pressure.EvictionSignal;
 import kontiki.node.kubelet.pressure.PodUsage;
@@ -26,7 +28,7 @@ public final class EvictionStatsProvider implements EvictionManager.StatsSource 
   private final KubeletConfig config;
   private final CriRuntime runtime;
   private final PodPaths paths;
-  private final long nodeMemory;
+  private final MachineInfo machine;
   private final InstantSource clock;
   private final Supplier<List<Pod>> pods;
   private final StatsProvider stats;
@@ -38,12 +40,12 @@ public final class EvictionStatsProvider implements EvictionManager.StatsSource 
       KubeletConfig config,
       CriRuntime runtime,
       Supplier<List<Pod>> pods,
-      long nodeMemoryBytes,
+      MachineInfo machine,
       InstantSource clock) {
     this.config = config;
     this.runtime = runtime;
     this.paths = new PodPaths(config.rootDir(), config.logDir());
-    this.nodeMemory = nodeMemoryBytes;
+    this.machine = machine;
     this.clock = clock;
     this.pods = pods;
     this.stats = new StatsProvider(runtime, pods, config, clock);
@@ -53,13 +55,13 @@ public final class EvictionStatsProvider implements EvictionManager.StatsSource 
   public Map<EvictionSignal, SignalObservation> observations() {
     Instant now = clock.instant();
     Map<EvictionSignal, SignalObservation> observations = new EnumMap<>(EvictionSignal.class);
-    cgroups
-        .usage("/", now)
-        .ifPresent(usage ->
-            observations.put(
-                EvictionSignal.MEMORY,
-                new SignalObservation(
-                    Math.max(0, nodeMemory - usage.workingSetBytes()), nodeMemory)));
+    memory("/", machine.memoryBytes())
+        .ifPresent(one -> observations.put(EvictionSignal.MEMORY, one));
+    Long podsLimit = machine.podLimits().memoryBytes();
+    if (config.settings().cgroups().enforceAllocatable() && podsLimit != null) {
+      memory(config.cgroups().allPods(), podsLimit)
+          .ifPresent(one -> observations.put(EvictionSignal.ALLOCATABLE_MEMORY, one));
+    }
     put(
         observations,
         EvictionSignal.NODE_DISK,
@@ -77,6 +79,13 @@ public final class EvictionStatsProvider implements EvictionManager.StatsSource 
     }
     observations.put(EvictionSignal.PROCESSES, processes());
     return observations;
+  }
+
+  private Optional<SignalObservation> memory(String cgroup, long capacity) {
+    return cgroups
+        .usage(cgroup, clock.instant())
+        .map(usage ->
+            new SignalObservation(Math.max(0, capacity - usage.workingSetBytes()), capacity));
   }
 
   /** Some file systems allocate inodes dynamically and report zero inodes. */

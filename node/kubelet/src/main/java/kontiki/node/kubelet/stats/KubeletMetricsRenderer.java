@@ -11,6 +11,7 @@ import kontiki.base.metrics.MetricsWriter.Family;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.PodSandbox;
 import kontiki.node.cri.pb.PodSandboxState;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 
 /** Renders the {@code /metrics} endpoints, with the upstream kubelet's metric names. Pure. */
 final class KubeletMetricsRenderer {
@@ -105,8 +106,8 @@ final class KubeletMetricsRenderer {
         cgroupUsage(out, container.usage(), labels);
         started.sample(container.startedAt().getEpochSecond(), labels);
         written.sample(container.writableLayer().bytes(), labels);
-        limits(out, limitsOf.apply(pod.cgroup() + "/" + container.id()), labels);
-        diskIo(out, disks.of(pod.cgroup() + "/" + container.id()), labels);
+        limits(out, limitsOf.apply(CgroupLayout.container(pod.cgroup(), container.id())), labels);
+        diskIo(out, disks.of(CgroupLayout.container(pod.cgroup(), container.id())), labels);
       }
       for (InterfaceStats each : pod.interfaces()) {
         network(out, each, concat(labels(pod), "interface", each.name()));
@@ -170,7 +171,7 @@ final class KubeletMetricsRenderer {
   private static String[] labels(
       NodeStatsSnapshot.PodStats pod, NodeStatsSnapshot.ContainerSnapshot container) {
     return labels(
-        pod.cgroup() + "/" + container.id(),
+        CgroupLayout.container(pod.cgroup(), container.id()),
         container.name(),
         container.image(),
         container.id(),

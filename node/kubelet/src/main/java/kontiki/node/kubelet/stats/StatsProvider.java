@@ -19,7 +19,6 @@ import kontiki.node.cri.pb.ContainerStatsFilter;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.runtime.CriLabels;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
-import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 
 /**
  * Collects node and pod stats from cgroups, and container stats from the container runtime. Nothing
@@ -62,7 +61,7 @@ final class StatsProvider {
 
   /** Returns the usage of a pod, without calling the runtime. */
   Optional<CpuMemoryUsage> podUsage(Pod pod) {
-    return cgroups.usage(SandboxConfigBuilder.cgroupParent(config, pod), clock.instant());
+    return cgroups.usage(config.cgroups().pod(pod), clock.instant());
   }
 
   NodeStatsSnapshot read() {
@@ -84,7 +83,7 @@ final class StatsProvider {
     Instant now = clock.instant();
     List<NodeStatsSnapshot.PodStats> podStats = new ArrayList<>();
     for (Pod pod : pods.get().stream().filter(filter).toList()) {
-      String cgroup = SandboxConfigBuilder.cgroupParent(config, pod);
+      String cgroup = config.cgroups().pod(pod);
       List<Long> processes = processesOf.apply(cgroup);
       podStats.add(
           new NodeStatsSnapshot.PodStats(

@@ -16,14 +16,18 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import kontiki.node.cri.ImageMount;
 import kontiki.node.kubelet.files.MountTable;
 import kontiki.node.kubelet.files.RawFileNameBytes;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Calls mount(2) and umount2(2) through the C library. Thread-safe. */
 public final class LinuxMounter implements Mounter {
+  private static final Logger LOG = LoggerFactory.getLogger(LinuxMounter.class);
   private static final long NOSUID_NODEV = 2 | 4;
   private static final long READ_ONLY = 1;
   private static final long REMOUNT = 32;
@@ -40,6 +44,7 @@ public final class LinuxMounter implements Mounter {
   private static final VarHandle ERRNO =
       STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
 
+  private final AtomicBoolean swapChecked = new AtomicBoolean();
   private final MethodHandle mount;
   private final MethodHandle umount;
 
@@ -72,8 +77,21 @@ public final class LinuxMounter implements Mounter {
       return false;
     }
     String options = maxBytes == null ? "mode=0755" : "mode=0755,size=" + maxBytes;
-    mount("tmpfs", "tmpfs", directory, NOSUID_NODEV, options);
+    // Secrets must not reach the disk. Linux has the option since 6.4, and not in user namespaces.
+    if (tryMount("tmpfs", "tmpfs", directory, NOSUID_NODEV, options + ",noswap") != 0) {
+      mount("tmpfs", "tmpfs", directory, NOSUID_NODEV, options);
+      if (!swapChecked.getAndSet(true) && hasSwap()) {
+        LOG.warn(
+            "event=secrets-can-swap error=tmpfs lacks the option noswap: use Linux 6.4 or later, or"
+                + " turn swap off");
+      }
+    }
     return true;
+  }
+
+  private static boolean hasSwap() throws IOException {
+    Path swaps = Path.of("/proc/swaps");
+    return Files.exists(swaps) && Files.readAllLines(swaps).size() > 1;
   }
 
   private static Object device(Path directory) throws IOException {

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.runtime.CgroupManager;
-import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,10 +21,7 @@ class PodLimitsTest {
       String tree = new CgroupManager(Path.of("/sys/fs/cgroup")).unified() ? "" : "pids";
       assertThat(
               Path.of(
-                  "/sys/fs/cgroup",
-                  tree,
-                  SandboxConfigBuilder.cgroupParent(node.kubelet().config(), pod),
-                  "pids.max"))
+                  "/sys/fs/cgroup", tree, node.kubelet().config().cgroups().pod(pod), "pids.max"))
           .hasContent("77");
     }
   }

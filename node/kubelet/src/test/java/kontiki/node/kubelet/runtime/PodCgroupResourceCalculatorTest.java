@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -13,6 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import kontiki.node.cri.pb.LinuxContainerResources;
+import kontiki.node.kubelet.settings.CgroupSettings;
+import kontiki.node.kubelet.settings.KubeletSettings;
+import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,13 +105,13 @@ class PodCgroupResourceCalculatorTest {
   @Test
   void containerWithoutLimitInheritsPodLimit() {
     PodSpec spec = pod(amounts("500m", "300Mi"), amounts("1", "1Gi"));
-    LinuxContainerResources free = PodCgroupResourceCalculator.of(spec, FREE, NODE);
+    LinuxContainerResources free = resources(spec, FREE, NODE);
     assertThat(free.getMemoryLimitInBytes()).isEqualTo(1024 * MIB);
     assertThat(free.getCpuQuota()).isEqualTo(100_000);
     assertThat(free.getOomScoreAdj())
         .as("half of the 200 Mi that no container requests")
         .isEqualTo(900);
-    LinuxContainerResources modest = PodCgroupResourceCalculator.of(spec, MODEST, NODE);
+    LinuxContainerResources modest = resources(spec, MODEST, NODE);
     assertThat(modest.getMemoryLimitInBytes()).isEqualTo(200 * MIB);
     assertThat(modest.getOomScoreAdj()).isEqualTo(800);
   }
@@ -116,11 +121,52 @@ class PodCgroupResourceCalculatorTest {
     PodSpec spec = pod(Map.of(), Map.of());
     ContainerConfigBuilder.NodeInfo unified =
         new ContainerConfigBuilder.NodeInfo(Path.of("/"), 1000 * MIB, true);
-    assertThat(PodCgroupResourceCalculator.of(spec, FREE, unified).getUnifiedMap())
+    assertThat(resources(spec, FREE, unified).getUnifiedMap())
         .containsExactly(Map.entry("memory.oom.group", "1"));
-    assertThat(PodCgroupResourceCalculator.of(spec, FREE, NODE).getUnifiedMap())
+    assertThat(resources(spec, FREE, NODE).getUnifiedMap())
         .as("cgroup v1 has no such file")
         .isEmpty();
+  }
+
+  private static LinuxContainerResources resources(
+      PodSpec spec, Container container, ContainerConfigBuilder.NodeInfo node) {
+    Pod pod = new PodBuilder().withNewMetadata().endMetadata().withSpec(spec).build();
+    return PodCgroupResourceCalculator.of(pod, container, node);
+  }
+
+  private static ContainerConfigBuilder.NodeInfo withSwap(boolean unified, Object... fields) {
+    CgroupSettings settings = KubeletSettings.of(JsonObject.of(fields)).cgroups();
+    return new ContainerConfigBuilder.NodeInfo(
+        Path.of("/"), 1000 * MIB, 500 * MIB, unified, true, settings);
+  }
+
+  @Test
+  void onlyBurstableContainersSwapAndOnlyWithLimitedSwap() {
+    PodSpec spec = new PodSpecBuilder().withContainers(MODEST, FREE).build();
+    var limited = withSwap(true, "memorySwap", JsonObject.of("swapBehavior", "LimitedSwap"));
+    String file = "memory.swap.max";
+
+    assertThat(resources(spec, MODEST, withSwap(true)).getUnifiedMap()).containsEntry(file, "0");
+    assertThat(resources(spec, MODEST, withSwap(false)).getMemorySwapLimitInBytes())
+        .isEqualTo(200 * MIB);
+    assertThat(resources(spec, MODEST, limited).getUnifiedMap())
+        .as("a tenth of the swap, for a tenth of the memory")
+        .containsEntry(file, Long.toString(50 * MIB));
+    assertThat(resources(spec, FREE, limited).getUnifiedMap()).containsEntry(file, "0");
+    spec.setPriority(2_000_000_000);
+    assertThat(resources(spec, MODEST, limited).getUnifiedMap())
+        .as("a critical pod")
+        .containsEntry(file, "0");
+  }
+
+  @Test
+  void cpuQuotasAndGroupKillsCanBeTurnedOff() {
+    var node = withSwap(true, "cpuCFSQuota", false, "singleProcessOOMKill", true);
+
+    var resources = resources(pod(Map.of(), amounts("1", "1Gi")), FREE, node);
+
+    assertThat(resources.getCpuQuota()).isZero();
+    assertThat(resources.getUnifiedMap()).doesNotContainKey("memory.oom.group");
   }
 
   private static Container requestingMemory(String bytes) {

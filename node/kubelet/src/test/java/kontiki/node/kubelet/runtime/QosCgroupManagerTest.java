@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.FakeNode;
+import kontiki.node.kubelet.settings.CgroupSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,7 +48,8 @@ class QosCgroupManagerTest {
       Files.writeString(at.resolve("cgroup.controllers"), "cpu memory\n");
       Files.writeString(at.resolve("cpu.weight"), "100\n");
     }
-    new QosCgroupManager(new CgroupManager(directory), "/kubepods")
+    new QosCgroupManager(
+            new CgroupManager(directory), new CgroupLayout("/", CgroupSettings.Driver.CGROUPFS))
         .update(
             List.of(
                 pod("Running", requesting("750m", false)),
@@ -66,9 +68,7 @@ class QosCgroupManagerTest {
     try (FakeNode node = FakeNode.start(directory)) {
       Path pods =
           Path.of(
-              "/sys/fs/cgroup",
-              unified ? "" : "cpu",
-              SandboxConfigBuilder.kubepodsCgroup(node.kubelet().config()));
+              "/sys/fs/cgroup", unified ? "" : "cpu", node.kubelet().config().cgroups().allPods());
       assertThat(pods.resolve("besteffort").resolve(file)).hasContent(minimum);
       node.ready("a", requesting("500m", false));
       awaitContent(pods.resolve("burstable").resolve(file), unified ? "20" : "512");

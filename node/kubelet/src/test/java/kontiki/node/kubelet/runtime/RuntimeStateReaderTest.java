@@ -7,6 +7,7 @@ import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.PodSandboxConfig;
+import kontiki.node.kubelet.settings.CgroupSettings;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,8 @@ class RuntimeStateReaderTest {
     String sandbox = runtime.runPodSandbox(pod, "");
     runtime.startContainer(runtime.createContainer(sandbox, container, pod));
     String second = runtime.createContainer(sandbox, container, pod);
-    RuntimeStateReader reader = new RuntimeStateReader(runtime, IpFamily.IPV4);
+    RuntimeStateReader reader =
+        new RuntimeStateReader(runtime, IpFamily.IPV4, CgroupSettings.Driver.CGROUPFS);
 
     var before = reader.states();
     assertThat(reader.states()).isEqualTo(before);

@@ -8,8 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSlot;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
+import kontiki.node.kubelet.settings.CgroupSettings.Driver;
 
 /**
  * The cgroups of a cluster's pods in every hierarchy: cgroup v1, cgroup v2, and the {@code unified}
@@ -66,18 +68,20 @@ public final class ClusterCgroups {
   /** Returns the cluster's root cgroup in each hierarchy where it exists. */
   static List<Path> roots(ClusterSlot slot) throws IOException {
     List<Path> roots = new ArrayList<>();
-    if (Files.isDirectory(MOUNT.resolve(slot.cgroup()))) {
-      roots.add(MOUNT.resolve(slot.cgroup()));
-    }
-    if (version() != Version.V2) {
-      for (Path hierarchy : DirectoryTrees.list(MOUNT)) {
-        if (Files.isDirectory(hierarchy.resolve(slot.cgroup()))
-            && !Files.isSymbolicLink(hierarchy)) {
-          roots.add(hierarchy.resolve(slot.cgroup()));
+    List<Path> hierarchies = version() == Version.V2 ? List.of(MOUNT) : DirectoryTrees.list(MOUNT);
+    for (Path hierarchy : hierarchies) {
+      for (Driver driver : Driver.values()) {
+        Path root = hierarchy.resolve(root(slot, driver).substring(1));
+        if (Files.isDirectory(root) && !Files.isSymbolicLink(hierarchy)) {
+          roots.add(root);
         }
       }
     }
     return roots;
+  }
+
+  private static String root(ClusterSlot slot, Driver driver) {
+    return new CgroupLayout("/" + slot.cgroup(), driver).rootPath();
   }
 
   /** Returns the processes in the cluster's cgroups. */
@@ -97,6 +101,7 @@ public final class ClusterCgroups {
 
   /** Removes the cgroups, deepest first. Fails at a cgroup that still has a process. */
   public static void remove(ClusterSlot slot) throws IOException {
+    new CgroupManager(MOUNT).remove(root(slot, Driver.SYSTEMD));
     for (Path group : groups(slot)) {
       try {
         Files.deleteIfExists(group);
