@@ -35,6 +35,7 @@ final class CniConfiguration {
           "bridge": "%s",
           "isGateway": true,
           "isDefaultGateway": true,
+          "forceAddress": true,
           "hairpinMode": true,
           "ipMasq": false,%s
           "ipam": {

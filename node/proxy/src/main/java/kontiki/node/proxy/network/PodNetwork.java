@@ -15,6 +15,7 @@ import kontiki.base.files.DurableFiles;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftablesTable;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.IpFamily;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,7 @@ public final class PodNetwork {
   private Optional<DesiredState> applied = Optional.empty();
   private final PodNetworkTamperFilter filter;
   private SortedMap<String, String> unreachable = new TreeMap<>();
+  private List<String> bridgeCidrs = List.of();
   private long nextResyncNanos;
 
   /**
@@ -139,6 +141,27 @@ public final class PodNetwork {
               .map(ExternalCniPlugin::configuration)
               .orElseGet(
                   () -> CniConfiguration.render(plan.localPodCidrs(), cniDataDir, way.mtu())));
+      if (other.isEmpty() && !bridgeCidrs.equals(plan.localPodCidrs())) {
+        removeStaleBridgeAddresses(plan.localPodCidrs());
+        bridgeCidrs = plan.localPodCidrs();
+      }
+    }
+  }
+
+  /**
+   * A Node that registers again may get other pod CIDRs, and another node its former ones. The
+   * bridge plugin replaces an address only when a pod starts, and only for IPv4.
+   */
+  private void removeStaleBridgeAddresses(List<String> podCidrs) throws IOException {
+    List<Cidr> own = podCidrs.stream().flatMap(cidr -> Cidr.parse(cidr).stream()).toList();
+    for (String line : node.run("ip", "-o", "addr", "show", "scope", "global").lines().toList()) {
+      // Such as "7: cni0    inet 10.244.1.1/24 ...".
+      String[] words = line.split("\\s+", 5);
+      if (words[1].equals(BRIDGE)
+          && own.stream().noneMatch(cidr -> cidr.contains(words[3].split("/", 2)[0]))) {
+        node.run("ip", "addr", "del", words[3], "dev", BRIDGE);
+        LOG.info("bridge address removed: address={}", words[3]);
+      }
     }
   }
 

@@ -92,6 +92,11 @@ class PodNetworkTest {
       run(ip, "link", "add", "eth0", "type", "bridge");
       run(ip, "addr", "add", "10.200.0.11/24", "dev", "eth0");
       run(ip, "link", "set", "eth0", "up");
+      // The bridge still has the addresses of pod CIDRs that the node had before.
+      run(ip, "link", "add", "cni0", "type", "bridge");
+      for (String address : List.of("10.244.1.1/24", "10.244.7.1/24", "fd00:7::1/64")) {
+        run(ip, "addr", "add", address, "dev", "cni0");
+      }
       run(ip, "route", "add", "10.9.0.0/16", "dev", "eth0");
       PodNetwork network =
           new PodNetwork(
@@ -121,6 +126,9 @@ class PodNetworkTest {
       assertThat(run(ip, "route"))
           .contains("10.244.3.0/24 via 10.200.0.23", "10.9.0.0/16")
           .doesNotContain("10.244.2.0/24");
+      assertThat(run(ip, "addr"))
+          .contains("10.200.0.11/24", "10.244.1.1/24")
+          .doesNotContain("10.244.7.1", "fd00:7::1");
       assertThat(Files.readString(directory.resolve("cni/10-kontiki.conflist")))
           .contains("\"subnet\": \"10.244.1.0/24\"")
           .contains("\"dataDir\": \"" + directory.resolve("ipam") + "\"");
