@@ -269,8 +269,9 @@ public final class NodeNetworkSyncer implements AutoCloseable {
         policies.verify();
       }
     } catch (IOException failed) {
-      node.ifPresent(
-          one -> backends.condition().reportFailure(one, String.valueOf(failed.getMessage())));
+      if (node.isPresent() && !(failed instanceof NetworkPolicyEnforcer.CacheLoadingException)) {
+        backends.condition().reportFailure(node.get(), String.valueOf(failed.getMessage()));
+      }
       throw failed;
     } finally {
       updateSourceIpPreservation();

@@ -36,6 +36,18 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
   /** Short, because waiting blocks the sync of Service rules. */
   private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(1);
 
+  /** How long a first list may take before it counts as a failure to enforce policies. */
+  private static final Duration FIRST_LIST_TIMEOUT = Duration.ofSeconds(15);
+
+  /** The policies are not applied yet, because a cache is still loading without errors. */
+  public static final class CacheLoadingException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private CacheLoadingException(String message) {
+      super(message);
+    }
+  }
+
   /** The informers for the objects that policies select. */
   private record PeerInformers(Informer<Pod> pods, Informer<Namespace> namespaces) {}
 
@@ -50,6 +62,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
   private @Nullable PeerInformers peerInformers;
   private boolean clean;
   private boolean waited;
+  private long informersStartedNanos = System.nanoTime();
 
   /**
    * Starts watching NetworkPolicies.
@@ -173,11 +186,21 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
     boolean isSynced = waited ? policies.hasSynced() : awaitSync(policies);
     waited = true;
     if (!isSynced) {
-      throw new IOException(
+      throw notSynced(
+          List.of(policies),
           "cannot list the network policies, which new pods wait for: upgrade the control plane"
               + " nodes first, and check that the proxy's user is bound to the cluster role"
               + " kontiki:network-policies");
     }
+  }
+
+  private IOException notSynced(List<Informer<?>> informers, String message) {
+    boolean isLoading =
+        System.nanoTime() - informersStartedNanos < FIRST_LIST_TIMEOUT.toNanos()
+            && informers.stream().allMatch(informer -> informer.listCounts().errors() == 0);
+    return isLoading
+        ? new CacheLoadingException("the caches for network policies are still loading")
+        : new IOException(message);
   }
 
   private static boolean awaitSync(Informer<?> informer) throws IOException {
@@ -204,9 +227,12 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
                   .handler(ResourceHandler.each(_ -> onChange.run()))
                   .start());
       peerInformers = informers;
+      informersStartedNanos = System.nanoTime();
     }
     if (!awaitSync(informers.pods()) || !awaitSync(informers.namespaces())) {
-      throw new IOException("the pod and namespace caches have not synced yet");
+      throw notSynced(
+          List.of(informers.pods(), informers.namespaces()),
+          "the pod and namespace caches have not synced yet");
     }
     return informers;
   }
