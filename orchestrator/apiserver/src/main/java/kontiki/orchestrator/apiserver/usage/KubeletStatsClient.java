@@ -16,15 +16,16 @@ import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 
 /** Reads JSON from kubelets, with limits on time, size and concurrency. Thread-safe. */
 final class KubeletStatsClient {
-  private static final Duration SCRAPE_TIMEOUT = Duration.ofSeconds(2);
   private static final int MAX_CONCURRENT_SCRAPES = 64;
   private static final int MAX_RESPONSE_BYTES = 8 << 20;
   private static final JsonLimits LIMITS = new JsonLimits(32, MAX_RESPONSE_BYTES, 1_000_000);
 
   private final KubeletConnector kubelets;
+  private final Duration timeout;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT_SCRAPES);
 
-  KubeletStatsClient(KubeletConnector kubelets) {
+  KubeletStatsClient(KubeletConnector kubelets, Duration timeout) {
+    this.timeout = timeout;
     this.kubelets = kubelets;
   }
 
@@ -55,9 +56,9 @@ final class KubeletStatsClient {
                 HttpResponse.BodyHandlers.limiting(
                     HttpResponse.BodyHandlers.ofByteArray(), MAX_RESPONSE_BYTES));
     try {
-      return response.get(SCRAPE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      throw new IOException("no response within " + SCRAPE_TIMEOUT.toSeconds() + " s", e);
+      throw new IOException("no response within " + timeout.toSeconds() + " s", e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException failed ? failed : new IOException(e.getCause());
     } finally {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.status.StatusException;
@@ -31,6 +32,12 @@ final class KubeletStatsScraper {
   /** The delay between the first two scrapes of a node. */
   static final Duration FIRST_WINDOW = Duration.ofSeconds(1);
 
+  /** The default timeout of metrics-server. A busy node needs several seconds. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** How long callers wait for a node that failed last time, so that it delays them only once. */
+  private static final Duration RETRY_WAIT = Duration.ofSeconds(2);
+
   private static final Logger LOG = LoggerFactory.getLogger(KubeletStatsScraper.class);
 
   private final KubeletStatsClient kubelets;
@@ -43,15 +50,28 @@ final class KubeletStatsScraper {
    * A running or completed scrape.
    *
    * @param response empty if the scrape failed
+   * @param isRetry whether the previous scrape of the node failed
    */
-  private record Scrape(CompletableFuture<Optional<SummaryPair>> response, long startedNanos) {
+  private record Scrape(
+      CompletableFuture<Optional<SummaryPair>> response, long startedNanos, boolean isRetry) {
+    Optional<SummaryPair> await() throws InterruptedException, ExecutionException {
+      if (!isRetry || response.isDone()) {
+        return response.get();
+      }
+      long remaining = startedNanos + RETRY_WAIT.toNanos() - System.nanoTime();
+      return response
+          .copy()
+          .completeOnTimeout(Optional.empty(), remaining, TimeUnit.NANOSECONDS)
+          .get();
+    }
+
     boolean isFresh() {
       return !response.isDone() || System.nanoTime() - startedNanos < CACHE_TTL.toNanos();
     }
   }
 
   KubeletStatsScraper(KubeletConnector kubelets) {
-    this.kubelets = new KubeletStatsClient(kubelets);
+    this.kubelets = new KubeletStatsClient(kubelets, TIMEOUT);
   }
 
   /** Returns the summaries of the given nodes, omitting those that do not respond in time. */
@@ -68,7 +88,7 @@ final class KubeletStatsScraper {
     Map<String, SummaryPair> found = new HashMap<>();
     for (Map.Entry<String, Scrape> each : scrapes.entrySet()) {
       try {
-        each.getValue().response().get().ifPresent(pair -> found.put(each.getKey(), pair));
+        each.getValue().await().ifPresent(pair -> found.put(each.getKey(), pair));
       } catch (ExecutionException e) {
         throw new IllegalStateException("failed to scrape a node", e.getCause());
       }
@@ -89,7 +109,8 @@ final class KubeletStatsScraper {
     return new Scrape(
         CompletableFuture.supplyAsync(
             () -> read(node, cached), task -> Thread.ofVirtual().name("usage-" + node).start(task)),
-        System.nanoTime());
+        System.nanoTime(),
+        last != null && cached.isEmpty());
   }
 
   private Optional<SummaryPair> read(String node, Optional<SummaryPair> cached) {

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.usage;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,6 +48,9 @@ public final class UsageHistoryRoutes implements RequestDispatcher.PathRoute {
 
   private static final Logger LOG = LoggerFactory.getLogger(UsageHistoryRoutes.class);
 
+  /** Short, because failures are not cached, and the response names the nodes that failed. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
   private final ResourceRegistry registry;
   private final KubeletConnector kubelets;
   private final KubeletStatsClient client;
@@ -54,7 +58,7 @@ public final class UsageHistoryRoutes implements RequestDispatcher.PathRoute {
   public UsageHistoryRoutes(ResourceRegistry registry, KubeletConnector kubelets) {
     this.registry = registry;
     this.kubelets = kubelets;
-    this.client = new KubeletStatsClient(kubelets);
+    this.client = new KubeletStatsClient(kubelets, TIMEOUT);
   }
 
   @Override
