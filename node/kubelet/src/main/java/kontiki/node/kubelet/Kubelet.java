@@ -216,7 +216,13 @@ public final class Kubelet implements AutoCloseable {
     node =
         new NodeStatusReporter(
             config, machineInfo, deps.runtime(), client, events, this::pressureState, clock);
-    lease = new NodeLeaseController(config.nodeName(), client, node::node, clock);
+    lease =
+        new NodeLeaseController(
+            config.nodeName(),
+            config.settings().status().leaseDuration(),
+            client,
+            node::node,
+            clock);
     streams = new StreamingHandler(pods, deps.runtime(), deps.streams());
     certificates = new KubeletCertificateMetrics(deps.clientIdentity(), deps.identity(), clock);
     metrics
@@ -247,6 +253,7 @@ public final class Kubelet implements AutoCloseable {
         new KubeletServer(
             List.of(new InetSocketAddress(config.nodeIp(), config.port())),
             deps.identity(),
+            config.settings(),
             pods,
             new KubeletServer.Routes(
                 new KubeletAuthorizer(client, config.nodeName(), clock),

@@ -5,11 +5,19 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import kontiki.node.cri.CriClient;
+import kontiki.node.cri.pb.VersionResponse;
 import kontiki.node.kubelet.image.ImageArchive;
+import kontiki.node.kubelet.node.MachineInfo;
 import kontiki.node.kubelet.runtime.CgroupManager;
+import kontiki.node.kubelet.settings.ConfigFields;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
-import kontiki.node.kubelet.settings.KubeletSettingResolver;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.node.kubelet.shutdown.HostShutdownDetector;
 import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -64,13 +72,6 @@ public final class KubeletCommand implements Callable<Integer> {
   private List<String> nodeIps = List.of();
 
   @Option(
-      names = "--container-runtime-endpoint",
-      defaultValue = "unix:///run/containerd/containerd.sock",
-      paramLabel = "ENDPOINT",
-      description = "Socket of the container runtime (default: ${DEFAULT-VALUE}).")
-  private String endpoint = "";
-
-  @Option(
       names = "--root-dir",
       defaultValue = "/var/lib/kubelet",
       paramLabel = "DIR",
@@ -78,52 +79,10 @@ public final class KubeletCommand implements Callable<Integer> {
   private Path rootDir = Path.of("");
 
   @Option(
-      names = "--pod-logs-dir",
-      paramLabel = "DIR",
-      description = "Directory for pod logs (default: ROOT-DIR/log/pods).")
-  private @Nullable Path logDir;
-
-  @Option(
-      names = "--port",
-      defaultValue = "10250",
-      paramLabel = "PORT",
-      description = "Port that the kubelet serves on (default: ${DEFAULT-VALUE}).")
-  private int port;
-
-  @Option(names = "--tls-cert-file", paramLabel = "FILE", description = "Serving certificate.")
-  private String certificate = "";
-
-  @Option(
-      names = "--tls-private-key-file",
-      paramLabel = "FILE",
-      description = "Private key of the serving certificate.")
-  private String key = "";
-
-  @Option(
-      names = "--client-ca-file",
-      paramLabel = "FILE",
-      description = "CA that verifies client certificates, such as the API server's.")
-  private String clientCa = "";
-
-  @Option(
       names = "--container-runtime-ca-file",
       paramLabel = "FILE",
       description = "CA of the runtime's streaming server; --client-ca-file is trusted too.")
   private @Nullable Path runtimeCa;
-
-  @Option(
-      names = "--cluster-dns",
-      split = ",",
-      paramLabel = "ADDRESS",
-      description = "DNS server addresses for pods.")
-  private List<String> clusterDns = List.of();
-
-  @Option(
-      names = "--cluster-domain",
-      defaultValue = "cluster.local",
-      paramLabel = "NAME",
-      description = "The DNS domain of the cluster (default: ${DEFAULT-VALUE}).")
-  private String clusterDomain = "";
 
   @Option(
       names = "--pod-infra-container-image",
@@ -133,62 +92,38 @@ public final class KubeletCommand implements Callable<Integer> {
   private String pauseImage = "";
 
   @Option(
-      names = "--cgroup-root",
-      defaultValue = "/",
-      paramLabel = "PATH",
-      description = "Root cgroup for pods (default: ${DEFAULT-VALUE}).")
-  private String cgroupRoot = "";
+      names = "--exit-on-config-change",
+      description = {
+        "Exit when the configuration files have valid new settings, so that a supervisor restarts",
+        "the kubelet with them. Pods keep running."
+      })
+  private boolean exitOnConfigChange;
 
-  @Option(
-      names = "--oom-score-adj",
-      defaultValue = OomScoreAdj.DEFAULT,
-      paramLabel = "NUMBER",
-      description =
-          "This process's OOM score adjustment, -1000 to 1000 (default: ${DEFAULT-VALUE}).")
-  private String oomScoreAdj = "";
-
-  @Mixin private KubeletConfigFlags settings = new KubeletConfigFlags();
+  @Mixin private KubeletConfigFlags flags = new KubeletConfigFlags();
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    Path root = rootDir.toAbsolutePath().normalize();
-    JsonObject file = settings.loadFiles();
-    KubeletSettingResolver resolver =
-        new KubeletSettingResolver(spec.commandLine().getParseResult()::hasMatchedOption, file);
-    String logs =
-        resolver.text("--pod-logs-dir", logDir == null ? "" : logDir.toString(), "podLogsDir");
+  public Integer call() throws IOException, InterruptedException, ExecutionException {
+    JsonObject files = flags.loadFiles();
+    KubeletSettings settings = flags.read(files);
+    ConfigFields fields = settings.fields();
     Path clientCaFile =
-        requiredPath(
-            resolver, "--client-ca-file", clientCa, "authentication", "x509", "clientCAFile");
+        requiredPath(fields, "--client-ca-file", "authentication.x509.clientCAFile");
     TlsIdentity identity =
         TlsIdentity.load(
-            requiredPath(resolver, "--tls-cert-file", certificate, "tlsCertFile"),
-            requiredPath(resolver, "--tls-private-key-file", key, "tlsPrivateKeyFile"),
+            requiredPath(fields, "--tls-cert-file", "tlsCertFile"),
+            requiredPath(fields, "--tls-private-key-file", "tlsPrivateKeyFile"),
             clientCaFile);
     // A container runtime started by an earlier version presents a node certificate.
     TlsIdentity streams =
         runtimeCa == null
             ? TlsIdentity.trusting(clientCaFile)
             : TlsIdentity.trusting(runtimeCa, clientCaFile);
-    String runtimeEndpoint =
-        resolver.text("--container-runtime-endpoint", endpoint, "containerRuntimeEndpoint");
-    OomScoreAdj.apply(resolver.text("--oom-score-adj", oomScoreAdj, "oomScoreAdj"));
-    KubeletConfig config =
-        new KubeletConfig(
-            nodeName,
-            nodeIps,
-            root,
-            logs.isEmpty() ? root.resolve("log").resolve("pods") : Path.of(logs).toAbsolutePath(),
-            Integer.parseInt(resolver.text("--port", Integer.toString(port), "port")),
-            resolver.texts("--cluster-dns", clusterDns, "clusterDNS"),
-            resolver.text("--cluster-domain", clusterDomain, "clusterDomain"),
-            pauseImage,
-            resolver.text("--cgroup-root", cgroupRoot, "cgroupRoot"),
-            settings.read(file));
+    OomScoreAdj.apply(fields.text("oomScoreAdj"));
+    KubeletConfig config = config(settings);
     KubeConfig credentials = KubeConfig.load(kubeconfig);
-    try (CriClient runtime = CriClient.open(runtimeEndpoint);
+    try (CriClient runtime = CriClient.open(fields.text("containerRuntimeEndpoint"));
         ApiClient client = ApiClient.forComponent(credentials, "kubelet")) {
       Kubelet.Dependencies deps =
           new Kubelet.Dependencies(
@@ -205,20 +140,58 @@ public final class KubeletCommand implements Callable<Integer> {
             .addShutdownHook(
                 Thread.ofPlatform()
                     .unstarted(() -> kubelet.shutDown(HostShutdownDetector.SYSTEMD)));
-        throw new IOException(kubelet.awaitRestartReason());
+        throw new IOException(awaitRestartReason(kubelet, files, settings));
       }
     }
   }
 
-  private Path requiredPath(
-      KubeletSettingResolver resolver, String flag, String value, String... field) {
-    String path = resolver.text(flag, value, field);
-    if (path.isEmpty()) {
+  private KubeletConfig config(KubeletSettings settings) {
+    ConfigFields fields = settings.fields();
+    Path root = rootDir.toAbsolutePath().normalize();
+    String logs = fields.text("podLogsDir");
+    return new KubeletConfig(
+        nodeName,
+        nodeIps,
+        root,
+        logs.isEmpty() ? root.resolve("log").resolve("pods") : Path.of(logs).toAbsolutePath(),
+        fields.number("port", 0, 65535),
+        fields.texts("clusterDNS"),
+        fields.text("clusterDomain"),
+        pauseImage,
+        fields.text("cgroupRoot"),
+        settings);
+  }
+
+  private String awaitRestartReason(Kubelet kubelet, JsonObject files, KubeletSettings settings)
+      throws InterruptedException, ExecutionException {
+    if (!exitOnConfigChange) {
+      return kubelet.awaitRestartReason();
+    }
+    Callable<String> configChange =
+        () -> {
+          flags.awaitChange(
+              files,
+              settings,
+              next -> MachineInfo.read(config(next), VersionResponse.getDefaultInstance()));
+          return "the configuration has changed: the kubelet must restart to use it";
+        };
+    ExecutorService waiters = Executors.newVirtualThreadPerTaskExecutor();
+    try {
+      CompletionService<String> reasons = new ExecutorCompletionService<>(waiters);
+      var _ = reasons.submit(configChange);
+      var _ = reasons.submit(kubelet::awaitRestartReason);
+      return reasons.take().get();
+    } finally {
+      waiters.shutdownNow();
+    }
+  }
+
+  private Path requiredPath(ConfigFields fields, String flag, String field) {
+    if (fields.text(field).isEmpty()) {
       throw new ParameterException(
           spec.commandLine(),
-          "Missing required option: '%s=FILE', or %s in --config"
-              .formatted(flag, String.join(".", field)));
+          "Missing required option: '%s=FILE', or %s in --config".formatted(flag, field));
     }
-    return Path.of(path);
+    return Path.of(fields.text(field));
   }
 }

@@ -3,6 +3,7 @@ package kontiki.node.kubelet;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.settings.CgroupSettings;
 import kontiki.node.kubelet.settings.KubeletSettings;
@@ -32,9 +33,6 @@ public record KubeletConfig(
     String pauseImage,
     String cgroupRoot,
     KubeletSettings settings) {
-  /** The maximum number of pods on the node. */
-  public static final int MAX_PODS = 110;
-
   /** How often containers are listed from the runtime to detect changes. */
   public static final Duration RELIST_PERIOD = Duration.ofSeconds(1);
 
@@ -43,12 +41,6 @@ public record KubeletConfig(
 
   /** The Kubernetes version that this kubelet implements. */
   public static final String VERSION = "v1.36.0";
-
-  /** How often the node lease is renewed. The lease duration is four times this. */
-  public static final Duration LEASE_RENEW_INTERVAL = Duration.ofSeconds(10);
-
-  /** How often an unchanged node status is reported. */
-  public static final Duration STATUS_HEARTBEAT = Duration.ofMinutes(5);
 
   /** Returns the node's primary IP address. */
   public String nodeIp() {
@@ -71,7 +63,7 @@ public record KubeletConfig(
         clusterDomain,
         pauseImage,
         cgroupRoot,
-        settings.withCgroups(settings.cgroups().withDriver(driver)));
+        settings.with("cgroupDriver", driver.name().toLowerCase(Locale.ROOT)));
   }
 
   public KubeletConfig {

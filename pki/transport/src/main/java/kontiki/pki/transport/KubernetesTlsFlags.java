@@ -30,6 +30,11 @@ public final class KubernetesTlsFlags {
    * @throws IllegalArgumentException if a value is invalid, naming the flag
    */
   public TlsParameters parameters() {
+    return parameters(minVersion, cipherSuites);
+  }
+
+  /** Like {@link #parameters()}, for values of the two flags that come from elsewhere. */
+  public static TlsParameters parameters(String minVersion, List<String> cipherSuites) {
     boolean allowsTls12 = allowsTls12(minVersion);
     List<String> suites = suites(cipherSuites.stream().filter(name -> !name.isEmpty()).toList());
     if (allowsTls12 && !suites.isEmpty()) {

@@ -3,6 +3,7 @@ package kontiki.node.host.command;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.host.configuration.ComponentFlagValidator;
@@ -16,6 +17,8 @@ import picocli.CommandLine.Spec;
 /** A picocli mixin for the extra flags that are passed to this host's components. */
 public final class ComponentFlags {
   private static final String LABEL = "NAME=VALUE";
+  private static final String NODE_LABELS = "node-labels";
+  private static final String NODE_TAINTS = "register-with-taints";
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
@@ -56,6 +59,19 @@ public final class ComponentFlags {
   @Option(names = "--etcd-arg", paramLabel = LABEL, description = "Like --apiserver-arg, for etcd.")
   private List<String> etcd = new ArrayList<>();
 
+  @Option(
+      names = "--" + NODE_LABELS,
+      paramLabel = "KEY=VALUE,...",
+      description = "Labels that this host's nodes register with. Repeatable.")
+  private List<String> labels = new ArrayList<>();
+
+  @Option(
+      names = "--" + NODE_TAINTS,
+      paramLabel = "TAINT,...",
+      description =
+          "Taints that this host's nodes register with, such as gpu=true:NoSchedule. Repeatable.")
+  private List<String> taints = new ArrayList<>();
+
   @Mixin private JvmOptionsFlag jvmOptions = new JvmOptionsFlag();
 
   private List<String> flagsFor(ConfigurableComponent component) {
@@ -64,7 +80,13 @@ public final class ComponentFlags {
       case APISERVER -> apiServer;
       case CONTROLLERS -> controllers;
       case SCHEDULER -> scheduler;
-      case KUBELET -> kubelet;
+      case KUBELET ->
+          Stream.of(
+                  kubelet.stream(),
+                  labels.stream().map(value -> NODE_LABELS + "=" + value),
+                  taints.stream().map(value -> NODE_TAINTS + "=" + value))
+              .flatMap(flags -> flags)
+              .toList();
       case PROXY -> proxy;
     };
   }
@@ -101,6 +123,13 @@ public final class ComponentFlags {
             spec.commandLine(), component.flag() + ": " + invalid.getMessage(), invalid);
       }
     }
+    if (!isNew && !registrationFlags(arguments).equals(registrationFlags(cluster.arguments()))) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "warning: labels and taints apply when a node registers; for an existing node, use"
+                  + " 'kubectl label' and 'kubectl taint'");
+    }
     try {
       return cluster.withArguments(
           jvmOptions.applyTo(
@@ -109,5 +138,11 @@ public final class ComponentFlags {
       throw new ParameterException(
           spec.commandLine(), JvmOptionsFlag.NAME + ": " + invalid.getMessage(), invalid);
     }
+  }
+
+  private static List<String> registrationFlags(ComponentArguments arguments) {
+    return arguments.of("kubelet").stream()
+        .filter(flag -> List.of(NODE_LABELS, NODE_TAINTS).contains(ComponentArguments.name(flag)))
+        .toList();
   }
 }

@@ -82,7 +82,7 @@ public final class ComponentFlagValidator {
           parser.parseArgs(flags.stream().map(flag -> "--" + flag).toArray(String[]::new));
       parsed.matchedOptions().forEach(ComponentFlagValidator::checkValue);
       for (CommandSpec mixin : parser.getCommandSpec().mixins().values()) {
-        checkGroup(mixin.userObject());
+        checkGroup(mixin.userObject(), warnings);
       }
       if (component == ConfigurableComponent.SCHEDULER && parsed.hasMatchedOption("--config")) {
         var _ = SchedulerConfiguration.load(parsed.matchedOption("--config").getValue());
@@ -113,7 +113,7 @@ public final class ComponentFlagValidator {
     }
   }
 
-  private static void checkGroup(Object flags) throws IOException {
+  private static void checkGroup(Object flags, List<String> warnings) throws IOException {
     switch (flags) {
       case AuditOptions options -> {
         var audit = options.audit();
@@ -140,7 +140,7 @@ public final class ComponentFlagValidator {
         var _ = options.tlsParameters();
       }
       case KubeletConfigFlags options -> {
-        options.read(options.loadFiles());
+        var _ = options.read(options.loadFiles(), warnings::add);
       }
       default -> {}
     }

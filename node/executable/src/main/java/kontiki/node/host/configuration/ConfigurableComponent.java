@@ -43,6 +43,7 @@ public enum ConfigurableComponent {
               "metrics-(target|service|proxy-port|client-.*|certificate-authority)",
               "certificate-metrics-dir",
               "leader-elect-identity|node-(name|ip)|hostname-override|container-runtime-.*",
+              "exit-on-config-change",
               "cgroup-root|pod-infra-container-image|proxy-mode|pod-network|cni-.*"));
 
   private static final Pattern ALL_ADDRESSES =

@@ -1,5 +1,6 @@
 package kontiki.node.host.configuration;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,7 +25,25 @@ public final class KubeadmConfigValueValidator {
             Stream.of(flag.value().split(",", -1))
                 .flatMap(value -> problem(flag.name(), value).stream()))
         .findFirst()
-        .or(() -> networkSpec(translation).problems().stream().findFirst());
+        .or(() -> networkSpec(translation).problems().stream().findFirst())
+        .or(() -> registrationProblem(translation));
+  }
+
+  private static Optional<String> registrationProblem(FlagsFromKubeadmConfig translation) {
+    List<String> flags = new ArrayList<>();
+    for (FlagsFromKubeadmConfig.Flag flag : translation.flags()) {
+      if (flag.name().equals(KubeadmFile.TAINTS_FLAG)) {
+        flags.add("register-with-taints=" + flag.value());
+      } else if (flag.value().matches("(node-labels|register-with-taints)=.*")) {
+        flags.add(flag.value());
+      }
+    }
+    try {
+      var _ = ComponentFlagValidator.check(ConfigurableComponent.KUBELET, flags);
+      return Optional.empty();
+    } catch (IllegalArgumentException invalid) {
+      return Optional.of(String.valueOf(invalid.getMessage()));
+    }
   }
 
   private static Optional<String> problem(String flag, String value) {

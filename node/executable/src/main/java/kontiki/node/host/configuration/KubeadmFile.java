@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import kontiki.node.kubelet.settings.RegistrationSettings;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -32,6 +33,8 @@ public record KubeadmFile(
     JsonObject kubelet) {
   /** The hidden {@code init} and {@code join} flag that holds a KubeletConfiguration's text. */
   public static final String KUBELET_FLAG = "--kubelet-configuration";
+
+  static final String TAINTS_FLAG = "--register-with-taints";
 
   private static final String GROUP = "kubeadm.k8s.io/";
   private static final Set<String> VERSIONS = Set.of("v1beta3", "v1beta4");
@@ -189,6 +192,9 @@ public record KubeadmFile(
       var flag = kind.flag(path);
       if (flag.isPresent() && value instanceof JsonArray list) {
         list.strings().forEach(one -> add(flag.get(), one));
+        if (flag.get().equals(TAINTS_FLAG)) {
+          list.objects().forEach(one -> add(TAINTS_FLAG, RegistrationSettings.formatTaint(one)));
+        }
       } else if (flag.isPresent() && text != null) {
         add(flag.get(), text);
       } else if (value instanceof JsonObject object) {

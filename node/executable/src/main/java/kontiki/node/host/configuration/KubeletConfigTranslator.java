@@ -1,9 +1,13 @@
 package kontiki.node.host.configuration;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
+import kontiki.node.kubelet.settings.ConfigFields;
+import kontiki.node.kubelet.settings.ConfigFileFields;
 import kontiki.node.kubelet.settings.KubeletSettings;
+import kontiki.node.kubelet.settings.RegistrationSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -14,37 +18,59 @@ import kontiki.orchestrator.api.tree.JsonObject;
 final class KubeletConfigTranslator {
   static final String KIND = "KubeletConfiguration";
 
+  /** kubeadm keeps its own control plane manifests in staticPodPath. */
+  private static final Set<String> HOST_FIELDS =
+      Set.of(
+          "authentication.x509.clientCAFile",
+          "cgroupDriver",
+          "cgroupRoot",
+          "clusterDNS",
+          "clusterDomain",
+          "containerRuntimeEndpoint",
+          "oomScoreAdj",
+          "podLogsDir",
+          "port",
+          "providerID",
+          "registerNode",
+          "staticPodPath",
+          "tlsCertFile",
+          "tlsPrivateKeyFile");
+
   private KubeletConfigTranslator() {}
 
   /** Adds the settings to the translation, or none if the kubelet would reject the document. */
   static void translate(JsonObject document, FlagsFromKubeadmConfig translation) {
-    JsonObject settings = new JsonObject();
+    JsonObject given = new JsonObject();
     document.forEach((name, value) -> {
       // kubeadm writes 0s for unset durations.
-      if (value != null && !value.equals("0s") && !Set.of("apiVersion", "kind").contains(name)) {
-        settings.put(name, value);
+      if (!"0s".equals(value) && !Set.of("apiVersion", "kind").contains(name)) {
+        given.put(name, value);
       }
     });
-    JsonObject unsupported = settings.deepCopy();
+    ConfigFileFields fields = ConfigFileFields.of(given);
+    JsonObject settings = fields.implemented();
+    List<String> ignored = new ArrayList<>(fields.ignored().keySet());
+    settings.keys().stream().filter(HOST_FIELDS::contains).forEach(ignored::add);
+    HOST_FIELDS.forEach(settings::remove);
     try {
-      var _ = KubeletSettings.of(unsupported);
+      var _ = KubeletSettings.of(new ConfigFields(settings).nested());
     } catch (IllegalArgumentException invalid) {
       translation.ignored().add("all of " + KIND + " (" + invalid.getMessage() + ")");
       return;
     }
-    for (String name : List.copyOf(settings.keys())) {
-      // kubeadm keeps its own control plane manifests in staticPodPath.
-      if (unsupported.has(name) || name.equals("staticPodPath")) {
-        settings.remove(name);
-        translation.ignored().add(KIND + "." + name);
-      }
+    ignored.forEach(name -> translation.ignored().add(KIND + "." + name));
+    // Nodes that join later inherit the document, but must not inherit this node's taints.
+    for (JsonObject taint : settings.objects("registerWithTaints")) {
+      add(translation, KubeadmFile.TAINTS_FLAG, RegistrationSettings.formatTaint(taint));
     }
+    settings.remove("registerWithTaints");
     if (!settings.isEmpty()) {
-      translation
-          .flags()
-          .add(
-              new FlagsFromKubeadmConfig.Flag(
-                  KubeadmFile.KUBELET_FLAG, KubeletConfigDirectory.document(settings)));
+      String text = KubeletConfigDirectory.document(new ConfigFields(settings).nested());
+      add(translation, KubeadmFile.KUBELET_FLAG, text);
     }
+  }
+
+  private static void add(FlagsFromKubeadmConfig translation, String flag, String value) {
+    translation.flags().add(new FlagsFromKubeadmConfig.Flag(flag, value));
   }
 }

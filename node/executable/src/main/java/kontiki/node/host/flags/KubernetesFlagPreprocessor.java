@@ -20,12 +20,13 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Lets the API server, the controllers and the scheduler run with the command lines of their
- * Kubernetes counterparts. It converts Go's flag syntax to picocli's, and removes each {@link
+ * Lets the API server, the controllers, the scheduler and the kubelet run with the command lines of
+ * their Kubernetes counterparts. It converts Go's flag syntax to picocli's, and removes each {@link
  * UnimplementedFlag} with a warning or refuses it. Anything else is left for picocli to reject.
  */
 public final class KubernetesFlagPreprocessor implements IParameterPreprocessor {
-  private static final Set<String> COMMANDS = Set.of("apiserver", "controllers", "scheduler");
+  private static final Set<String> COMMANDS =
+      Set.of("apiserver", "controllers", "scheduler", "kubelet");
 
   private final String command;
   private final Consumer<String> warnings;
@@ -35,14 +36,14 @@ public final class KubernetesFlagPreprocessor implements IParameterPreprocessor 
     this.warnings = warnings;
   }
 
-  /** Installs the preprocessor, if the command is one of the three. Warnings go to the log. */
+  /** Installs the preprocessor, if the command is one of the four. Warnings go to the log. */
   public static void install(CommandLine line) {
     install(
         line,
         warning -> LoggerFactory.getLogger(KubernetesFlagPreprocessor.class).warn("{}", warning));
   }
 
-  /** Installs the preprocessor, if the command is one of the three. */
+  /** Installs the preprocessor, if the command is one of the four. */
   public static void install(CommandLine line, Consumer<String> warnings) {
     if (COMMANDS.contains(line.getCommandName())) {
       line.getCommandSpec()
@@ -59,9 +60,7 @@ public final class KubernetesFlagPreprocessor implements IParameterPreprocessor 
       @Nullable ArgSpec argument,
       Map<String, Object> info) {
     Map<String, UnimplementedFlag> flags = new HashMap<>();
-    UnimplementedFlag.all().stream()
-        .filter(flag -> flag.group().commands().contains(command))
-        .forEach(flag -> flags.put(flag.name(), flag));
+    UnimplementedFlag.of(command).forEach(flag -> flags.put(flag.name(), flag));
     List<String> kept = new ArrayList<>();
     try {
       // The first argument is on top of the stack.

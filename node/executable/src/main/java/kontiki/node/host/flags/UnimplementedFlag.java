@@ -3,10 +3,12 @@ package kontiki.node.host.flags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import kontiki.node.kubelet.settings.KubeletSetting;
 import kontiki.orchestrator.api.value.GoDuration;
 
 /**
- * A Kubernetes flag that is not an option of Kontiki's command: an entry of kubernetes-flags.txt.
+ * A Kubernetes flag that is not an option of Kontiki's command: an entry of kubernetes-flags.txt,
+ * or of the kubelet's own table.
  *
  * @param name including the dashes
  * @param isBoolean whether it takes a value only after {@code =}, and means true without one
@@ -15,6 +17,21 @@ import kontiki.orchestrator.api.value.GoDuration;
 record UnimplementedFlag(String name, boolean isBoolean, List<String> values, Group group) {
   /** The commands that a flag belongs to, and how and why they do not apply it. */
   record Group(List<String> commands, boolean isRefused, String reason) {}
+
+  /** Returns the flags of one command. */
+  static List<UnimplementedFlag> of(String command) {
+    if (!command.equals("kubelet")) {
+      return all().stream().filter(flag -> flag.group.commands.contains(command)).toList();
+    }
+    return KubeletSetting.ALL.stream()
+        .filter(row -> !row.isImplemented() && !row.flag().isEmpty())
+        .map(row -> {
+          boolean isRefused = row.group().status() == KubeletSetting.Status.REFUSED;
+          Group group = new Group(List.of(command), isRefused, row.group().text());
+          return new UnimplementedFlag(row.flag(), row.isBoolean(), row.values(), group);
+        })
+        .toList();
+  }
 
   /** Returns all entries, in the order of the file. */
   static List<UnimplementedFlag> all() {

@@ -1,3 +1,3 @@
-/** Handles the flags of Kubernetes' control plane that are not options of Kontiki's commands. */
+/** Handles the flags of Kubernetes' components that are not options of Kontiki's commands. */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.host.flags;

@@ -117,6 +117,29 @@ class ComponentFlagsTest {
   }
 
   @Test
+  void kubeletSettingsChangeOnlyTheKubeletsProcess() {
+    PkiDirectory pki = PkiDirectory.empty(directory.resolve("pki"));
+    ClusterSpec changed =
+        choose(
+            cluster(),
+            "--kubelet-arg=max-pods=250",
+            "--node-labels=disk=ssd",
+            "--register-with-taints=gpu:NoSchedule");
+    assertThat(command(changed, "kn1/kubelet"))
+        .contains(
+            "--max-pods=250", "--node-labels=disk=ssd", "--register-with-taints=gpu:NoSchedule");
+    List<ProcessSpec> before = new ProcessTopology(cluster(), pki).processes();
+    assertThat(new ProcessTopology(changed, pki).processes())
+        .filteredOn(after ->
+            before.stream()
+                .noneMatch(one ->
+                    one.command().equals(after.command())
+                        && one.environment().equals(after.environment())))
+        .extracting(ProcessSpec::name)
+        .containsExactly("kn1/kubelet");
+  }
+
+  @Test
   void resolvesRelativePathAgainstWorkingDirectory() {
     assertThat(
             ComponentFlagValidator.normalize(
@@ -140,6 +163,9 @@ class ComponentFlagsTest {
           --controllers-arg=concurrent-syncs=many         | is not a whole number
           --scheduler-arg=config=/no/such                 | there is no file
           --kubelet-arg=eviction-hard=memory              | expected NAME<VALUE
+          --kubelet-arg=enable-server=false               | --enable-server is not supported
+          --node-labels=kubernetes.io/role=a              | may not give itself the label
+          --register-with-taints=gpu=true                 | needs one of the effects
           --proxy-arg=@/etc/passwd                        | use NAME=VALUE
           --proxy-arg=cleanup                             | Kontiki sets --cleanup itself
           """)
@@ -202,11 +228,11 @@ class ComponentFlagsTest {
   }
 
   @Test
-  void joiningNodesInheritCloudProviderButNotProviderId() {
+  void joiningNodesInheritCloudProviderButNotProviderIdLabelsOrTaints() {
     ClusterSpec cluster =
         CommandLine.populateCommand(new Up(), "--cloud-provider=external", "--provider-id=fake://1")
             .cloud
-            .applyTo(cluster());
+            .applyTo(choose(cluster(), "--node-labels=a=b", "--register-with-taints=a:NoExecute"));
     assertThat(command(cluster, "controllers")).contains("--cloud-provider=external");
     assertThat(command(cluster, "kn1/kubelet"))
         .contains("--cloud-provider=external", "--provider-id=fake://1");

@@ -221,6 +221,36 @@ systemReserved: {cpu: 100m}
   }
 
   @Test
+  void labelsAndTaintsBecomeFlagsOfThisNodeOnly() throws IOException {
+    String text =
+        """
+        apiVersion: kubeadm.k8s.io/v1beta4
+        kind: InitConfiguration
+        nodeRegistration:
+          taints: [{key: gpu, value: "yes", effect: NoSchedule}]
+          kubeletExtraArgs: [{name: node-labels, value: disk=ssd}]
+        ---
+        apiVersion: kubelet.config.k8s.io/v1beta1
+        kind: KubeletConfiguration
+        maxPods: 250
+        registerWithTaints: [{key: spot, effect: NoExecute}]
+        authentication: {x509: {clientCAFile: /ca.crt}, anonymous: {enabled: false}}
+        """;
+    FlagsFromKubeadmConfig translation = translate(text, INIT);
+    assertThat(args(translation))
+        .contains(
+            "--kubelet-arg=node-labels=disk=ssd",
+            "--register-with-taints=gpu=yes:NoSchedule",
+            "--register-with-taints=spot:NoExecute");
+    assertThat(translation.flags().getLast().value())
+        .as("the document that other nodes inherit")
+        .contains("maxPods: 250")
+        .doesNotContain("spot", "gpu", "ssd", "ca.crt");
+    assertThat(translation.ignored())
+        .containsExactly("KubeletConfiguration.authentication.x509.clientCAFile");
+  }
+
+  @Test
   void rejectsInvalidConfigurationWithReason() {
     for (String[] one :
         new String[][] {

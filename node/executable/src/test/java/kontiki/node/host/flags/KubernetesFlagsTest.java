@@ -62,6 +62,19 @@ class KubernetesFlagsTest {
   }
 
   @Test
+  void kubeletWarnsAboutIgnoredFlags() {
+    ParseResult parsed =
+        parse(
+            "kubelet --kubeconfig=k --node-name=n --node-ip=127.0.0.1 --fail-swap-on=false -v=2"
+                + " --anonymous-auth --max_pods=1 --max-pods 2 --seccomp-default=1");
+    assertThat(warnings)
+        .extracting(warning -> warning.replaceFirst(" has no effect.*", ""))
+        .containsExactly("--v", "--anonymous-auth");
+    assertThat(parsed.matchedOptionValue("--max-pods", "")).isEqualTo("2");
+    assertThat(parsed.matchedOptionValue("--seccomp-default", false)).isTrue();
+  }
+
+  @Test
   void followsGoFlagSyntax() {
     ParseResult parsed = parse("scheduler --secure_port=1 --secure-port=2 --leader-elect=0");
     assertThat(parsed.matchedOptionValue("--secure-port", 0)).isEqualTo(2);
@@ -82,6 +95,8 @@ class KubernetesFlagsTest {
           scheduler --feature-gates=Sidecar=true | unrecognized feature gate: Sidecar
           scheduler --feature-gates=WatchList | must be true or false
           scheduler --kube-api-qps --tls-min-version=VersionTLS13 | --kube-api-qps needs a value
+          kubelet --enable-server=false | --enable-server is not supported except as --enable-server=true
+          kubelet --address 127.0.0.1 | --address is not supported
           scheduler --event-ttl=1h | Unknown option
           """)
   void refusesByName(String line, String message) {

@@ -157,6 +157,7 @@ class KubeadmConfigCommandTest {
           Init | localAPIEndpoint: {bindPort: 70000} | not a port
           Init | bootstrapTokens: [{token: short}] | token
           Init | nodeRegistration: {name: My_Host} | My_Host
+          Join | nodeRegistration: {taints: [{key: gpu}]} | needs one of the effects
           Join | discovery: {bootstrapToken: {caCertHashes: [abc]}} | sha256
           """)
   void rejectsInvalidValues(String kind, String fields, String message) throws IOException {

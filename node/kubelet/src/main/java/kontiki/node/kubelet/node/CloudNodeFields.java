@@ -26,7 +26,11 @@ record CloudNodeFields(CloudSettings settings, List<String> nodeIps) {
           .editMetadata()
           .addToAnnotations(NODE_IP_ANNOTATION, String.join(",", nodeIps))
           .endMetadata();
-      result.editSpec().addNewTaint("NoSchedule", UNINITIALIZED_TAINT, null, "true").endSpec();
+      result
+          .editSpec()
+          .removeMatchingFromTaints(taint -> UNINITIALIZED_TAINT.equals(taint.getKey()))
+          .addNewTaint("NoSchedule", UNINITIALIZED_TAINT, null, "true")
+          .endSpec();
     }
     if (!settings.providerId().isEmpty()) {
       result.editSpec().withProviderID(settings.providerId()).endSpec();

@@ -43,11 +43,12 @@ public record MachineInfo(
       throws IOException {
     long memory = memoryInfo("MemTotal");
     Map<String, Quantity> capacity = new LinkedHashMap<>();
-    capacity.put("cpu", new Quantity(Integer.toString(Runtime.getRuntime().availableProcessors())));
+    int cpus = Runtime.getRuntime().availableProcessors();
+    capacity.put("cpu", new Quantity(Integer.toString(cpus)));
     capacity.put("memory", new Quantity(memory / 1024 + "Ki"));
     long disk = Files.getFileStore(config.rootDir()).getTotalSpace();
     capacity.put("ephemeral-storage", new Quantity(disk / 1024 + "Ki"));
-    capacity.put("pods", new Quantity(Integer.toString(KubeletConfig.MAX_PODS)));
+    capacity.put("pods", new Quantity(Long.toString(config.settings().status().podCapacity(cpus))));
     String machineId = firstLine(Path.of("/etc/machine-id"));
     String product = firstLine(Path.of("/sys/class/dmi/id/product_uuid"));
     NodeSystemInfo info =

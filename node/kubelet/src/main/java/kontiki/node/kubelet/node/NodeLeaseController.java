@@ -10,7 +10,6 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.function.Supplier;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
@@ -27,6 +26,7 @@ public final class NodeLeaseController {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLeaseController.class);
 
   private final String nodeName;
+  private final Duration duration;
   private final Resource<Lease> leases;
   private final Supplier<Optional<Node>> node;
   private final InstantSource clock;
@@ -37,8 +37,13 @@ public final class NodeLeaseController {
 
   /** Creates the controller. {@code node} supplies the Node once it is registered. */
   public NodeLeaseController(
-      String nodeName, ApiClient client, Supplier<Optional<Node>> node, InstantSource clock) {
+      String nodeName,
+      Duration duration,
+      ApiClient client,
+      Supplier<Optional<Node>> node,
+      InstantSource clock) {
     this.nodeName = nodeName;
+    this.duration = duration;
     this.leases = client.resource(Lease.class).inNamespace(NAMESPACE);
     this.node = node;
     this.clock = clock;
@@ -46,7 +51,7 @@ public final class NodeLeaseController {
 
   /** Renews the Lease once and returns the delay before the next attempt. */
   public Duration sync() {
-    return renew() ? KubeletConfig.LEASE_RENEW_INTERVAL : RETRY_DELAY;
+    return renew() ? duration.dividedBy(4) : RETRY_DELAY;
   }
 
   private boolean renew() {
@@ -88,7 +93,13 @@ public final class NodeLeaseController {
   }
 
   private Lease update(Lease current, ZonedDateTime now) {
-    return leases.update(new LeaseBuilder(current).editSpec().withRenewTime(now).endSpec().build());
+    return leases.update(
+        new LeaseBuilder(current)
+            .editSpec()
+            .withLeaseDurationSeconds((int) duration.toSeconds())
+            .withRenewTime(now)
+            .endSpec()
+            .build());
   }
 
   private Lease lease(Node owner, ZonedDateTime now) {
@@ -100,7 +111,7 @@ public final class NodeLeaseController {
         .endMetadata()
         .withNewSpec()
         .withHolderIdentity(nodeName)
-        .withLeaseDurationSeconds((int) KubeletConfig.LEASE_RENEW_INTERVAL.toSeconds() * 4)
+        .withLeaseDurationSeconds((int) duration.toSeconds())
         .withRenewTime(now)
         .endSpec()
         .build();

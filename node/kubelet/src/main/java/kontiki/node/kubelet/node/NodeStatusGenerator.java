@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the Node object and its status. Has no side effects. */
 public final class NodeStatusGenerator {
-  /** The maximum number of images in the node status. */
-  static final int MAX_IMAGES = 50;
-
   /** Users can pull one image under any number of tags, and the Node object has to stay small. */
   static final int MAX_NAMES_PER_IMAGE = 5;
 
@@ -69,7 +66,7 @@ public final class NodeStatusGenerator {
 
   private NodeStatusGenerator() {}
 
-  /** Returns the labels that the kubelet owns. */
+  /** Returns the labels of a new Node. */
   static Map<String, String> labels(KubeletConfig config, MachineInfo machineInfo) {
     Map<String, String> labels = new LinkedHashMap<>();
     labels.put("beta.kubernetes.io/arch", machineInfo.info().getArchitecture());
@@ -77,6 +74,7 @@ public final class NodeStatusGenerator {
     labels.put("kubernetes.io/arch", machineInfo.info().getArchitecture());
     labels.put("kubernetes.io/hostname", config.nodeName());
     labels.put("kubernetes.io/os", "linux");
+    labels.putAll(config.settings().registration().labels());
     return labels;
   }
 
@@ -89,6 +87,7 @@ public final class NodeStatusGenerator {
         .addToAnnotations("volumes.kubernetes.io/controller-managed-attach-detach", "true")
         .endMetadata()
         .withNewSpec()
+        .withTaints(config.settings().registration().taints())
         .endSpec()
         .withStatus(status)
         .build();
@@ -132,7 +131,7 @@ public final class NodeStatusGenerator {
         .withNewKubeletEndpoint(config.port())
         .endDaemonEndpoints()
         .withNodeInfo(machineInfo.info())
-        .withImages(images(images))
+        .withImages(images(images, config.settings().status().maxImages()))
         .withConditions(
             pressure(previous, now, PressureCondition.MEMORY, pressures),
             pressure(previous, now, PressureCondition.DISK, pressures),
@@ -144,11 +143,11 @@ public final class NodeStatusGenerator {
         .build();
   }
 
-  private static List<ContainerImage> images(List<Image> images) {
+  private static List<ContainerImage> images(List<Image> images, int maxImages) {
     return images.stream()
         .filter(image -> image.getRepoTagsCount() + image.getRepoDigestsCount() > 0)
         .sorted(Comparator.comparingLong(Image::getSize).reversed().thenComparing(Image::getId))
-        .limit(MAX_IMAGES)
+        .limit(maxImages)
         .map(image ->
             new ContainerImageBuilder()
                 .addAllToNames(

@@ -21,6 +21,8 @@ import kontiki.node.cri.pb.Image;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.device.DeviceResources;
 import kontiki.node.kubelet.node.NodeStatusGenerator.RuntimeHealth;
+import kontiki.node.kubelet.settings.NodeStatusSettings;
+import kontiki.orchestrator.api.value.KubeletLabelPolicy;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.EventRecorder;
@@ -34,15 +36,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Registers the node and keeps its status up to date, on one virtual thread. The container runtime
- * is polled every {@link #POLL_NOT_READY} until it is ready, then every {@link #POLL_READY}. A
- * change is reported immediately, and an unchanged status every {@link
- * KubeletConfig#STATUS_HEARTBEAT}.
+ * is polled every {@link #POLL_NOT_READY} until it is ready, then as {@link NodeStatusSettings}
+ * says. A Node that is deleted is not created again until the kubelet restarts, as in Kubernetes.
  */
 public final class NodeStatusReporter {
   static final Duration POLL_NOT_READY = Duration.ofMillis(100);
-
-  /** The default nodeStatusUpdateFrequency of Kubernetes. */
-  static final Duration POLL_READY = Duration.ofSeconds(10);
 
   /** How long the runtime may be unreachable, as during a restart, before the node is NotReady. */
   static final Duration RUNTIME_GRACE_PERIOD = Duration.ofSeconds(30);
@@ -65,6 +63,7 @@ public final class NodeStatusReporter {
   private List<NodeCondition> conditions = List.of();
   private Instant reportedAt = Instant.MIN;
   private Instant runtimeRespondedAt;
+  private boolean mayCreateNode;
   private String lastLoggedError = "";
   private String lastCloudConflict = "";
   private volatile @Nullable Node node;
@@ -84,6 +83,7 @@ public final class NodeStatusReporter {
       InstantSource clock) {
     this.config = config;
     this.cloud = new CloudNodeFields(config.settings().cloud(), config.nodeIps());
+    this.mayCreateNode = config.settings().registration().registerNode();
     this.machineInfo = machineInfo;
     this.runtime = runtime;
     this.nodes = client.resource(Node.class);
@@ -117,6 +117,7 @@ public final class NodeStatusReporter {
       reportedRuntimeHealth = null;
     }
     current = pressureState.get();
+    NodeStatusSettings settings = config.settings().status();
     try {
       RuntimeHealth health = health();
       boolean changed =
@@ -125,9 +126,16 @@ public final class NodeStatusReporter {
       // The runtime lists images in no particular order.
       changed |= health.isHealthy() && !Set.copyOf(images).equals(reportedImages);
       if (node == null) {
-        register(health, images);
-      } else if (changed
-          || reportedAt.plus(KubeletConfig.STATUS_HEARTBEAT).isBefore(clock.instant())) {
+        Optional<Node> found = nodes.find(config.nodeName());
+        if (found.isEmpty() && !mayCreateNode) {
+          logOnce(
+              config.settings().registration().registerNode()
+                  ? "the Node was deleted: restart the kubelet to register it again"
+                  : "the Node does not exist, and registerNode is false: create it");
+          return settings.updateInterval();
+        }
+        register(found, health, images);
+      } else if (changed || reportedAt.plus(settings.reportInterval()).isBefore(clock.instant())) {
         write(health, images);
       }
       Node observed = observedNode;
@@ -136,21 +144,23 @@ public final class NodeStatusReporter {
         reportCloudConflict(observed);
       }
       lastLoggedError = "";
-      return health.isHealthy() ? POLL_READY : POLL_NOT_READY;
+      return health.isHealthy() ? settings.updateInterval() : POLL_NOT_READY;
     } catch (ApiException | CriException failure) {
       if (Thread.currentThread().isInterrupted()) {
         return RETRY_DELAY;
       }
       if (failure instanceof ApiException response && response.isNotFound()) {
-        // The Node was deleted, so register it again.
         node = null;
       }
-      String error = String.valueOf(failure.getMessage());
-      if (!error.equals(lastLoggedError)) {
-        LOG.warn("node={} event=status-not-sent error={}", config.nodeName(), error);
-        lastLoggedError = error;
-      }
+      logOnce(String.valueOf(failure.getMessage()));
       return RETRY_DELAY;
+    }
+  }
+
+  private void logOnce(String error) {
+    if (!error.equals(lastLoggedError)) {
+      LOG.warn("node={} event=status-not-sent error={}", config.nodeName(), error);
+      lastLoggedError = error;
     }
   }
 
@@ -200,14 +210,15 @@ public final class NodeStatusReporter {
     }
   }
 
-  private void register(RuntimeHealth health, List<Image> images) {
-    Optional<Node> found = nodes.find(config.nodeName());
+  private void register(Optional<Node> found, RuntimeHealth health, List<Image> images) {
     if (found.isPresent()) {
+      mayCreateNode = false;
       Node existing = found.get();
       if (existing.getStatus() != null && existing.getStatus().getConditions() != null) {
         conditions = existing.getStatus().getConditions();
       }
       Map<String, String> labels = NodeStatusGenerator.labels(config, machineInfo);
+      labels.keySet().removeIf(label -> !KubeletLabelPolicy.isWellKnown(label));
       if (!LabelSelectors.labels(existing).entrySet().containsAll(labels.entrySet())) {
         existing =
             nodes.mergePatch(config.nodeName(), Map.of("metadata", Map.of("labels", labels)));
@@ -218,6 +229,7 @@ public final class NodeStatusReporter {
     } else {
       NodeStatus status = status(health, images);
       node = nodes.create(cloud.addTo(NodeStatusGenerator.node(config, machineInfo, status)));
+      mayCreateNode = false;
       recordReported(health, images, status);
     }
     LOG.info("node={} event=registered ready={}", config.nodeName(), health.isHealthy());

@@ -9,14 +9,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SecurityContext;
-import io.fabric8.kubernetes.api.model.Sysctl;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import kontiki.base.SafeSysctls;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
+import kontiki.node.kubelet.settings.SysctlAllowlist;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.value.AppArmorAnnotation;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -114,7 +113,7 @@ public final class PodAdmissionChecks {
     PodAdmissionChecks admission = new PodAdmissionChecks(spec, () -> node);
     return admission
         .checkOs()
-        .or(admission::checkSysctls)
+        .or(admission::checkUserNamespace)
         .or(() -> admission.checkAppArmor(PodSpecContainers.allWithEphemeral(spec).stream()))
         .or(admission::checkSupplementalGroups)
         .or(admission::checkResourceClaims)
@@ -157,17 +156,24 @@ public final class PodAdmissionChecks {
         "resource claims (dynamic resource allocation) are not supported on this node");
   }
 
-  private Optional<StatusReason> checkSysctls() {
+  private Optional<StatusReason> checkUserNamespace() {
+    return rejectIf(
+        Boolean.FALSE.equals(spec.getHostUsers()),
+        "UserNamespacesNotSupported",
+        "hostUsers: false requires a user namespace, which this node does not support");
+  }
+
+  /** Returns why the pod may not set one of its sysctls, or empty if it may set all. */
+  public static Optional<StatusReason> checkSysctls(PodSpec spec, SysctlAllowlist allowlist) {
     PodSecurityContext context = spec.getSecurityContext();
+    boolean hostNetwork = Boolean.TRUE.equals(spec.getHostNetwork());
+    boolean hostIpc = Boolean.TRUE.equals(spec.getHostIPC());
     return context == null || context.getSysctls() == null
         ? Optional.empty()
         : context.getSysctls().stream()
-            .map(Sysctl::getName)
-            .filter(name -> !SafeSysctls.NAMES.contains(name.replace('/', '.')))
+            .flatMap(sysctl -> allowlist.problem(sysctl.getName(), hostNetwork, hostIpc).stream())
             .findFirst()
-            .map(name ->
-                new StatusReason(
-                    "SysctlForbidden", "forbidden sysctl: \"" + name + "\" not allowlisted"));
+            .map(problem -> new StatusReason("SysctlForbidden", "forbidden sysctl: " + problem));
   }
 
   /** Validates each hostIP, because the network plugin passes it on to iptables or nft. */

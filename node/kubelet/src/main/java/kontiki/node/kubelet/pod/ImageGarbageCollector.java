@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -35,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Garbage collects images (docs: "Container image lifecycle"). When disk usage exceeds the
  * threshold in {@link PidLogImageLimits}, images that no container or volume uses are removed,
- * least recently used first. Imported images are kept, because they cannot be pulled again. Runs
- * every {@link #PERIOD} on one virtual thread.
+ * least recently used first. So are those beyond the maximum age. Imported images are kept, because
+ * they cannot be pulled again. Runs every {@link #PERIOD} on one virtual thread.
  */
 public final class ImageGarbageCollector {
 
@@ -91,9 +92,16 @@ public final class ImageGarbageCollector {
   }
 
   private synchronized void collect() throws IOException {
-    List<Image> images = runtime.listImages();
+    List<Image> images = new ArrayList<>(runtime.listImages());
     Instant now = clock.instant();
     lastUsed = lastUseTimes(images, now);
+    if (!limits.imageMaximumGcAge().isZero()) {
+      Duration age =
+          Collections.max(List.of(limits.imageMaximumGcAge(), limits.imageMinimumGcAge()));
+      List<Image> expired = selectForRemoval(images, Long.MAX_VALUE, now.minus(age));
+      remove(expired);
+      images.removeAll(expired);
+    }
     for (FilesystemUsage disk : runtime.imageFilesystems()) {
       Path mountPoint = Path.of(disk.getFsId().getMountpoint());
       if (Files.exists(mountPoint)) {

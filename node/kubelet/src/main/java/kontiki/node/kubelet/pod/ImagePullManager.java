@@ -25,6 +25,7 @@ import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.node.kubelet.image.ImageNames;
+import kontiki.node.kubelet.settings.ImagePullSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * after 10 s, doubling up to 5 min. Thread-safe.
  */
 public final class ImagePullManager {
-  /** The maximum number of parallel pulls per pod and per namespace. */
+  /** The maximum number of parallel pulls per pod. */
   public static final int MAX_PARALLEL = 4;
 
   private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(10);
@@ -93,12 +94,16 @@ public final class ImagePullManager {
   private final Map<PodImage, Failure> failures = new ConcurrentHashMap<>();
 
   public ImagePullManager(
-      CriRuntime runtime, PodEventSink events, Credentials credentials, InstantSource clock) {
+      CriRuntime runtime,
+      PodEventSink events,
+      Credentials credentials,
+      InstantSource clock,
+      ImagePullSettings limits) {
     this.runtime = runtime;
     this.events = events;
     this.credentials = credentials;
     this.clock = clock;
-    this.shared = new ParallelImagePuller(runtime, clock);
+    this.shared = new ParallelImagePuller(runtime, clock, limits);
   }
 
   /** Ensures the image of an image volume, for one start of a container that mounts it. */

@@ -16,16 +16,16 @@ import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.kubelet.image.ImageNames;
+import kontiki.node.kubelet.settings.ImagePullSettings;
+import kontiki.orchestrator.client.RateLimiter;
 
 /**
- * Runs image pulls: at most {@link ImagePullManager#MAX_PARALLEL} at once per namespace, so that
- * one namespace's slow registries leave slots for others, and {@link #MAX_PER_NODE} in total.
- * Callers in a namespace that request the same image with the same credentials share one pull,
- * which is cancelled when the last of them is interrupted. Thread-safe.
+ * Runs image pulls within the node's limits. A namespace gets half of the slots, but at least as
+ * many as a pod may use, so that one namespace's slow registries leave slots for others. Callers in
+ * a namespace that request the same image with the same credentials share one pull, which is
+ * cancelled when the last of them is interrupted. Thread-safe.
  */
 final class ParallelImagePuller {
-  static final int MAX_PER_NODE = 2 * ImagePullManager.MAX_PARALLEL;
-
   /** Holds credentials: never log it. */
   private record Key(String namespace, String image, List<AuthConfig> credentials) {}
 
@@ -42,14 +42,23 @@ final class ParallelImagePuller {
 
   private final CriRuntime runtime;
   private final InstantSource clock;
-  private final Semaphore slots = new Semaphore(MAX_PER_NODE, true);
+  private final Semaphore slots;
+  private final int slotsPerNamespace;
+  private final RateLimiter rate;
 
   /** Guarded by itself, as are the caller counts. */
   private final Map<Key, Pull> pulls = new HashMap<>();
 
-  ParallelImagePuller(CriRuntime runtime, InstantSource clock) {
+  ParallelImagePuller(CriRuntime runtime, InstantSource clock, ImagePullSettings limits) {
     this.runtime = runtime;
     this.clock = clock;
+    this.slots = new Semaphore(limits.maxParallel(), true);
+    this.slotsPerNamespace = Math.max(ImagePullManager.MAX_PARALLEL, limits.maxParallel() / 2);
+    // Only pulls that hold a slot wait for the rate limiter, so it never has to reject one.
+    this.rate =
+        limits.perSecond() == 0
+            ? RateLimiter.unlimited()
+            : RateLimiter.of(limits.perSecond(), limits.burst(), Integer.MAX_VALUE);
   }
 
   /**
@@ -94,7 +103,7 @@ final class ParallelImagePuller {
         .filter(one -> one.getKey().namespace.equals(namespace))
         .map(one -> one.getValue().namespaceSlots)
         .findAny()
-        .orElseGet(() -> new Semaphore(ImagePullManager.MAX_PARALLEL, true));
+        .orElseGet(() -> new Semaphore(slotsPerNamespace, true));
   }
 
   private static Duration withSlot(Semaphore slots, Callable<Duration> pull) throws Exception {
@@ -106,7 +115,8 @@ final class ParallelImagePuller {
     }
   }
 
-  private Duration run(String image, List<AuthConfig> credentials) {
+  private Duration run(String image, List<AuthConfig> credentials) throws InterruptedException {
+    rate.acquire();
     List<AuthConfig> candidates =
         credentials.isEmpty() ? List.of(AuthConfig.getDefaultInstance()) : credentials;
     Instant startedAt = clock.instant();

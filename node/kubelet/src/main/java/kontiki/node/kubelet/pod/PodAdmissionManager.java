@@ -19,6 +19,7 @@ import kontiki.node.kubelet.plan.PodResizePlanner;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
+import kontiki.node.kubelet.settings.SysctlAllowlist;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ final class PodAdmissionManager {
   private final PodAdmitHandler admitHandler;
   private final PodEventSink events;
   private final Amounts allocatable;
+  private final SysctlAllowlist sysctls;
 
   /** Decisions by pod UID. Guarded by itself. */
   private final Map<String, Decision> decisions = new LinkedHashMap<>();
@@ -51,7 +53,9 @@ final class PodAdmissionManager {
       RuntimeFeatureDetector features,
       PodAdmitHandler admitHandler,
       PodEventSink events,
-      Map<String, Quantity> allocatable) {
+      Map<String, Quantity> allocatable,
+      SysctlAllowlist sysctls) {
+    this.sysctls = sysctls;
     this.features = features;
     this.admitHandler = admitHandler;
     this.events = events;
@@ -115,6 +119,7 @@ final class PodAdmissionManager {
           runs.sandboxes().isEmpty()
               ? handlerRejection
                   .or(() -> PodAdmissionChecks.check(pod, nodeFeatures))
+                  .or(() -> PodAdmissionChecks.checkSysctls(pod.getSpec(), sysctls))
                   .or(() -> PodAdmissionChecks.checkResources(requests, others, available))
               : Optional.empty();
       reason =

@@ -43,6 +43,7 @@ public final class ContainerConfigBuilder {
    *
    * @param seccompDir the directory of Localhost seccomp profiles
    * @param unifiedCgroups whether the node uses cgroup v2
+   * @param seccompDefault whether containers without a seccomp profile get RuntimeDefault
    */
   public record NodeInfo(
       Path seccompDir,
@@ -50,10 +51,11 @@ public final class ContainerConfigBuilder {
       long swapBytes,
       boolean unifiedCgroups,
       boolean canLimitSwap,
-      CgroupSettings settings) {
+      CgroupSettings settings,
+      boolean seccompDefault) {
     /** A node without swap and with the default settings. */
     public NodeInfo(Path seccompDir, long memoryBytes, boolean unifiedCgroups) {
-      this(seccompDir, memoryBytes, 0, unifiedCgroups, false, CgroupSettings.DEFAULT);
+      this(seccompDir, memoryBytes, 0, unifiedCgroups, false, CgroupSettings.DEFAULT, false);
     }
   }
 
@@ -173,7 +175,7 @@ public final class ContainerConfigBuilder {
                     SecurityContextConverter.withTargetPidNamespace(
                         context.target(),
                         SecurityContextConverter.of(
-                            pod.getSpec(), container, context.image(), node.seccompDir()))))
+                            pod.getSpec(), container, context.image(), node))))
         .build();
   }
 

@@ -29,6 +29,7 @@ import kontiki.node.cri.pb.SecurityProfile;
 import kontiki.node.cri.pb.SupplementalGroupsPolicy;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.settings.SysctlAllowlist;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +89,7 @@ public final class SecurityContextConverter {
     PodSecurityContext pod = contextOf(spec);
     if (pod.getSysctls() != null) {
       for (Sysctl sysctl : pod.getSysctls()) {
-        sysctls.put(sysctl.getName().replace('/', '.'), sysctl.getValue());
+        sysctls.put(SysctlAllowlist.withDots(sysctl.getName()), sysctl.getValue());
       }
     }
     return sysctls;
@@ -100,7 +101,7 @@ public final class SecurityContextConverter {
    * @throws ContainerConfigException if the container would run as root despite runAsNonRoot
    */
   static LinuxContainerSecurityContext of(
-      PodSpec spec, Container container, Image image, Path seccompDir) {
+      PodSpec spec, Container container, Image image, ContainerConfigBuilder.NodeInfo node) {
     SecurityContext containerContext = contextOf(container);
     PodSecurityContext pod = contextOf(spec);
     boolean privileged = Boolean.TRUE.equals(containerContext.getPrivileged());
@@ -113,8 +114,7 @@ public final class SecurityContextConverter {
             .addAllSupplementalGroups(groups(spec))
             .setSeccomp(
                 seccomp(
-                    effective(containerContext.getSeccompProfile(), pod.getSeccompProfile()),
-                    seccompDir))
+                    effective(containerContext.getSeccompProfile(), pod.getSeccompProfile()), node))
             .setSupplementalGroupsPolicy(groupsPolicy(spec));
     applyAppArmor(context, PodAdmissionChecks.appArmorProfile(spec, container));
     seLinux(effective(containerContext.getSeLinuxOptions(), pod.getSeLinuxOptions()))
@@ -282,11 +282,14 @@ public final class SecurityContextConverter {
                 .build());
   }
 
-  private static SecurityProfile seccomp(@Nullable SeccompProfile profile, Path directory) {
+  private static SecurityProfile seccomp(
+      @Nullable SeccompProfile profile, ContainerConfigBuilder.NodeInfo node) {
     SecurityProfile.Builder seccomp =
         SecurityProfile.newBuilder().setProfileType(SecurityProfile.ProfileType.Unconfined);
     if (profile == null) {
-      return seccomp.build();
+      return node.seccompDefault()
+          ? seccomp.setProfileType(SecurityProfile.ProfileType.RuntimeDefault).build()
+          : seccomp.build();
     }
     return switch (profile.getType()) {
       case "RuntimeDefault" ->
@@ -294,7 +297,7 @@ public final class SecurityContextConverter {
       case "Localhost" ->
           seccomp
               .setProfileType(SecurityProfile.ProfileType.Localhost)
-              .setLocalhostRef(profileFile(directory, profile.getLocalhostProfile()))
+              .setLocalhostRef(profileFile(node.seccompDir(), profile.getLocalhostProfile()))
               .build();
       case "Unconfined" -> seccomp.build();
       case null, default -> throw unknownProfile("seccomp", profile.getType());

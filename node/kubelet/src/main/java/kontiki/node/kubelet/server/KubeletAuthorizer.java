@@ -60,6 +60,7 @@ public final class KubeletAuthorizer {
         switch (endpoint) {
           case "metrics" -> List.of("metrics");
           case "stats" -> List.of("stats");
+          case "configz" -> List.of("configz", "proxy");
           case "pods", "runningpods" -> List.of("pods", "proxy");
           case "healthz", "livez", "readyz" -> List.of("healthz", "proxy");
           default -> List.of("proxy");

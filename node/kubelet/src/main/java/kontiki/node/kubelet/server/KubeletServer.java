@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import kontiki.node.kubelet.pod.PodWorkers;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.node.kubelet.stats.StatsHandler;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
 import kontiki.node.kubelet.volume.NodeVolumeRecycler;
@@ -28,6 +30,11 @@ import kontiki.pki.transport.TlsServer;
 public final class KubeletServer implements AutoCloseable {
   private static final int MAX_VOLUME_BYTES = 1 << 20;
 
+  /** The first path segments that {@code enableDebuggingHandlers} switches. */
+  private static final Set<String> DEBUGGING_ENDPOINTS =
+      Set.of("containerLogs", "logsearch", "exec", "attach", "portForward", "run", "runningpods");
+
+  private final KubeletSettings settings;
   private final PodWorkers pods;
   private final Routes routes;
   private final KubeletStreamingLimiter streamLimit = new KubeletStreamingLimiter();
@@ -45,14 +52,19 @@ public final class KubeletServer implements AutoCloseable {
 
   /** Starts listening, or throws an IOException that says why an address cannot be bound. */
   public KubeletServer(
-      List<InetSocketAddress> addresses, TlsIdentity identity, PodWorkers pods, Routes routes)
+      List<InetSocketAddress> addresses,
+      TlsIdentity identity,
+      KubeletSettings settings,
+      PodWorkers pods,
+      Routes routes)
       throws IOException {
+    this.settings = settings;
     this.pods = pods;
     this.routes = routes;
     this.server =
         TlsServer.builder()
             .listen(addresses.toArray(InetSocketAddress[]::new))
-            .identity(identity)
+            .identity(identity.restrictedTo(settings.server().tls()))
             .clientAuth(TlsServer.ClientAuth.OPTIONAL)
             .http(this::handle)
             .start();
@@ -71,9 +83,9 @@ public final class KubeletServer implements AutoCloseable {
     String[] path = exchange.path().substring(1).split("/", -1);
     try {
       KubeletAuthorizer access = routes.access();
-      RequestUser caller =
-          access.authenticate(
-              exchange.peerCertificates(), exchange.header("authorization").orElse(""));
+      String authorization =
+          settings.server().acceptsTokens() ? exchange.header("authorization").orElse("") : "";
+      RequestUser caller = access.authenticate(exchange.peerCertificates(), authorization);
       boolean health = List.of("/healthz", "/livez", "/readyz").contains(exchange.path());
       if (!health || exchange.peerCertificates().isEmpty()) {
         access.authorize(caller, exchange.method(), path[0]);
@@ -83,7 +95,11 @@ public final class KubeletServer implements AutoCloseable {
         exchange.respond(200, "ok");
         return;
       }
+      if (!settings.server().debuggingHandlers() && DEBUGGING_ENDPOINTS.contains(path[0])) {
+        throw new KubeletHttpException(405, "Debug endpoints are disabled.");
+      }
       switch (path[0]) {
+        case "configz" -> configz(exchange);
         case "pods", "runningpods" -> pods(exchange);
         case "metrics" -> metrics(exchange);
         case "stats" -> stats(exchange);
@@ -113,6 +129,16 @@ public final class KubeletServer implements AutoCloseable {
     } finally {
       streamLimit.release(namespace);
     }
+  }
+
+  private void configz(HttpExchange exchange) {
+    if (!exchange.path().equals("/configz")) {
+      throw notFound(exchange);
+    }
+    exchange.respond(
+        200,
+        Headers.of("content-type", "application/json"),
+        kontiki.orchestrator.api.tree.Json.write(settings.configz()));
   }
 
   private void pods(HttpExchange exchange) {

@@ -1,12 +1,7 @@
 package kontiki.node.kubelet.settings;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import kontiki.orchestrator.api.tree.JsonObject;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * How the kubelet limits pods.
@@ -23,8 +18,7 @@ public record CgroupSettings(
     boolean enforceAllocatable,
     boolean cpuCfsQuota,
     boolean singleProcessOomKill) {
-  private static final Logger LOG = LoggerFactory.getLogger(CgroupSettings.class);
-
+  private static final String LEVELS = "enforceNodeAllocatable";
   private static final Set<String> RESERVED_LEVELS =
       Set.of(
           "system-reserved",
@@ -32,7 +26,7 @@ public record CgroupSettings(
           "kube-reserved",
           "kube-reserved-compressible");
 
-  public static final CgroupSettings DEFAULT = of(new JsonObject());
+  public static final CgroupSettings DEFAULT = of(ConfigFields.DEFAULTS);
 
   /** What creates cgroups. The kubelet and the container runtime must use the same. */
   public enum Driver {
@@ -40,51 +34,26 @@ public record CgroupSettings(
     SYSTEMD
   }
 
-  /** Parses the cgroup fields of a KubeletConfiguration and removes them from it. */
-  static CgroupSettings of(JsonObject fields) {
-    Object swap = fields.remove("memorySwap");
-    if (swap != null && !(swap instanceof JsonObject)) {
-      throw new IllegalArgumentException("memorySwap: must be a map with swapBehavior");
+  static CgroupSettings of(ConfigFields fields) {
+    List<String> levels = fields.texts(LEVELS);
+    if (!levels.equals(List.of("none"))
+        && !levels.stream().allMatch(one -> one.equals("pods") || RESERVED_LEVELS.contains(one))) {
+      throw fields.invalid(LEVELS, "[pods] or [none]");
     }
-    JsonObject memorySwap = swap instanceof JsonObject object ? object : new JsonObject();
     return new CgroupSettings(
-        isSecond(fields, "cgroupDriver", "cgroupfs", "systemd") ? Driver.SYSTEMD : Driver.CGROUPFS,
-        isSecond(memorySwap, "swapBehavior", "NoSwap", "LimitedSwap"),
-        enforcesPods(fields.remove("enforceNodeAllocatable")),
-        !isSecond(fields, "cpuCFSQuota", "true", "false"),
-        isSecond(fields, "singleProcessOOMKill", "false", "true"));
+        fields.oneOf("cgroupDriver", "cgroupfs", "systemd").equals("systemd")
+            ? Driver.SYSTEMD
+            : Driver.CGROUPFS,
+        fields.oneOf("memorySwap.swapBehavior", "NoSwap", "LimitedSwap").equals("LimitedSwap"),
+        levels.contains("pods"),
+        fields.bool("cpuCFSQuota"),
+        fields.bool("singleProcessOOMKill"));
   }
 
-  public CgroupSettings withDriver(Driver other) {
-    return new CgroupSettings(
-        other, limitedSwap, enforceAllocatable, cpuCfsQuota, singleProcessOomKill);
-  }
-
-  /** Reads a field that has two values, of which the first is the default. */
-  private static boolean isSecond(JsonObject fields, String name, String first, String second) {
-    String value = Objects.toString(fields.remove(name), "");
-    if (!List.of("", first, second).contains(value)) {
-      throw new IllegalArgumentException(
-          "%s: must be %s or %s, got \"%s\"".formatted(name, first, second, value));
-    }
-    return value.equals(second);
-  }
-
-  private static boolean enforcesPods(@Nullable Object value) {
-    if (value == null) {
-      return true;
-    }
-    if (!(value instanceof List<?> levels)) {
-      throw new IllegalArgumentException("enforceNodeAllocatable: must be a list, such as [pods]");
-    }
-    for (Object level : levels) {
-      if (RESERVED_LEVELS.contains(String.valueOf(level))) {
-        LOG.warn("event=configuration-without-effect enforceNodeAllocatable={}", level);
-      } else if (!"pods".equals(level) && !("none".equals(level) && levels.size() == 1)) {
-        throw new IllegalArgumentException(
-            "enforceNodeAllocatable: must be [pods] or [none], got \"" + level + "\"");
-      }
-    }
-    return levels.contains("pods");
+  static List<String> warnings(ConfigFields fields) {
+    return fields.texts(LEVELS).stream()
+        .filter(RESERVED_LEVELS::contains)
+        .map(level -> LEVELS + ": " + level + " has no effect: only pods are limited")
+        .toList();
   }
 }

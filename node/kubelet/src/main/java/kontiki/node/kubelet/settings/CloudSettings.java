@@ -7,8 +7,6 @@ package kontiki.node.kubelet.settings;
  * @param providerId the machine's ID in the cloud; empty to leave it to that manager
  */
 public record CloudSettings(boolean external, String providerId) {
-  public static final CloudSettings NONE = new CloudSettings(false, "");
-
   /** Parses the values of the two flags. An IllegalArgumentException names an invalid one. */
   public static CloudSettings of(String provider, String providerId) {
     if (!provider.isEmpty() && !provider.equals("external")) {

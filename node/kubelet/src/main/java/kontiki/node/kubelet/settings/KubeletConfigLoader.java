@@ -48,7 +48,11 @@ final class KubeletConfigLoader {
   private static JsonObject read(Path file) throws IOException {
     JsonObject fields;
     try {
-      fields = Yaml.parseObject(Files.readAllBytes(file), JsonLimits.REQUEST, field -> {});
+      byte[] text = Files.readAllBytes(file);
+      if (Yaml.parseAll(text, JsonLimits.REQUEST).isEmpty()) {
+        throw new IOException(file + ": it is empty: add a " + KIND + ", or delete the file");
+      }
+      fields = Yaml.parseObject(text, JsonLimits.REQUEST, field -> {});
     } catch (TreeSyntaxException e) {
       throw new IOException(file + ": " + e.getMessage(), e);
     }

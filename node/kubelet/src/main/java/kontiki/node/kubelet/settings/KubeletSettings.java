@@ -8,19 +8,17 @@ import kontiki.node.kubelet.shutdown.ShutdownSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * The parsed fields of a {@code KubeletConfiguration}.
+ * The parsed settings of a kubelet.
  *
+ * @param fields the values that all other components were parsed from
  * @param staticPods a static pod manifest, or a directory of them
  * @param pressure the eviction settings
- * @param reserved the resources reserved for system daemons
- * @param shutdown the graceful node shutdown settings
  * @param credentialProviders the location of the image credential provider plugins
- * @param limits the limits for PIDs, logs and images
  * @param resolvConf the file whose DNS settings pods inherit, if set; the empty string for none
- * @param cloud the cloud provider settings
- * @param cgroups how pods are limited
+ * @param seccompDefault whether containers without a seccomp profile get RuntimeDefault
  */
 public record KubeletSettings(
+    ConfigFields fields,
     Optional<Path> staticPods,
     EvictionSettings pressure,
     ReservedResources reserved,
@@ -29,67 +27,76 @@ public record KubeletSettings(
     PidLogImageLimits limits,
     Optional<String> resolvConf,
     CloudSettings cloud,
-    CgroupSettings cgroups) {
-  public static final KubeletSettings DEFAULT = of(new JsonObject());
+    CgroupSettings cgroups,
+    RegistrationSettings registration,
+    NodeStatusSettings status,
+    ImagePullSettings pulls,
+    ServerSettings server,
+    SysctlAllowlist sysctls,
+    boolean seccompDefault) {
+  public static final KubeletSettings DEFAULT = parse(ConfigFields.DEFAULTS);
 
-  /** Parses and removes the supported fields. An IllegalArgumentException names an invalid one. */
-  public static KubeletSettings of(JsonObject fields) {
+  /** Parses a KubeletConfiguration. An IllegalArgumentException names an invalid field. */
+  public static KubeletSettings of(JsonObject document) {
+    return parse(ConfigFields.withDefaults(ConfigFileFields.unvalidated(document).implemented()));
+  }
+
+  static KubeletSettings parse(ConfigFields fields) {
+    // These parsers remove what they read.
+    JsonObject copy = fields.values().deepCopy();
     return new KubeletSettings(
-        path(fields, "staticPodPath"),
-        EvictionSettings.of(fields),
-        ReservedResources.of(fields),
-        ShutdownSettings.of(fields),
-        Optional.empty(),
+        fields,
+        path(fields, "staticPodPath").map(Path::toAbsolutePath),
+        EvictionSettings.of(copy),
+        ReservedResources.of(copy),
+        ShutdownSettings.of(copy),
+        credentialProviders(fields),
         PidLogImageLimits.of(fields),
-        Optional.ofNullable(fields.remove("resolvConf")).map(Object::toString),
-        CloudSettings.NONE,
-        CgroupSettings.of(fields));
+        Optional.ofNullable(fields.values().get("resolvConf")).map(Object::toString),
+        CloudSettings.of(fields.text("--cloud-provider"), fields.text("providerID")),
+        CgroupSettings.of(fields),
+        RegistrationSettings.of(fields),
+        NodeStatusSettings.of(fields),
+        ImagePullSettings.of(fields),
+        ServerSettings.of(fields),
+        new SysctlAllowlist(fields.texts("allowedUnsafeSysctls")),
+        fields.bool("seccompDefault"));
   }
 
-  /** Returns a copy with image credential providers, which can be set only by flags. */
-  public KubeletSettings withCredentialProviders(CredentialProviderPlugins.PluginPaths providers) {
-    return new KubeletSettings(
-        staticPods,
-        pressure,
-        reserved,
-        shutdown,
-        Optional.of(providers),
-        limits,
-        resolvConf,
-        cloud,
-        cgroups);
+  /** Returns a copy with another value for a field, or for a flag that has no field. */
+  public KubeletSettings with(String name, Object value) {
+    return value.equals(fields.values().get(name)) ? this : parse(fields.with(name, value));
   }
 
-  /** Returns a copy with cloud settings. {@link #of} omits them, as nodes cannot share an ID. */
-  public KubeletSettings withCloud(CloudSettings other) {
-    return new KubeletSettings(
-        staticPods,
-        pressure,
-        reserved,
-        shutdown,
-        credentialProviders,
-        limits,
-        resolvConf,
-        other,
-        cgroups);
+  /** Returns the response of {@code /configz}, which contains no secrets. */
+  public JsonObject configz() {
+    // Not settings here, but security scanners read them.
+    JsonObject document =
+        fields
+            .with("authentication.anonymous.enabled", false)
+            .with("authorization.mode", "Webhook")
+            .with("readOnlyPort", 0L)
+            .nested()
+            .put("apiVersion", "kubelet.config.k8s.io/v1beta1")
+            .put("kind", "KubeletConfiguration");
+    return JsonObject.of("kubeletconfig", document);
   }
 
-  public KubeletSettings withCgroups(CgroupSettings other) {
-    return new KubeletSettings(
-        staticPods,
-        pressure,
-        reserved,
-        shutdown,
-        credentialProviders,
-        limits,
-        resolvConf,
-        cloud,
-        other);
+  private static Optional<CredentialProviderPlugins.PluginPaths> credentialProviders(
+      ConfigFields fields) {
+    Optional<Path> file = path(fields, "--image-credential-provider-config");
+    Optional<Path> directory = path(fields, "--image-credential-provider-bin-dir");
+    if (file.isPresent() != directory.isPresent()) {
+      throw new IllegalArgumentException(
+          "--image-credential-provider-config and --image-credential-provider-bin-dir must be set"
+              + " together");
+    }
+    return file.map(one -> new CredentialProviderPlugins.PluginPaths(one, directory.orElseThrow()));
   }
 
-  private static Optional<Path> path(JsonObject fields, String name) {
-    return fields.remove(name) instanceof String text && !text.isEmpty()
-        ? Optional.of(Path.of(text).toAbsolutePath())
+  private static Optional<Path> path(ConfigFields fields, String name) {
+    return fields.values().get(name) instanceof String text && !text.isEmpty()
+        ? Optional.of(Path.of(text))
         : Optional.empty();
   }
 }

@@ -18,9 +18,10 @@ import kontiki.node.kubelet.runtime.RuntimeStateReader.PodIdentity;
  */
 final class UsageHistory {
   /**
-   * Leaves room for terminated pods. Beyond it, the pod that was sampled longest ago is dropped.
+   * As many as a bridge has ports, so that it covers any maxPods. Beyond it, the pod that was
+   * sampled longest ago is dropped.
    */
-  static final int MAX_PODS = 256;
+  static final int MAX_PODS = 1024;
 
   private final UsageRingBuffer node = new UsageRingBuffer();
 

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
@@ -29,7 +28,7 @@ class NodeLeaseControllerTest {
   private final Node node =
       new NodeBuilder().withNewMetadata().withName("n1").withUid("uid").endMetadata().build();
   private final NodeLeaseController controller =
-      new NodeLeaseController("n1", client, () -> Optional.of(node), clock);
+      new NodeLeaseController("n1", Duration.ofSeconds(40), client, () -> Optional.of(node), clock);
 
   @BeforeEach
   void createLease() {
@@ -38,7 +37,7 @@ class NodeLeaseControllerTest {
 
   private void assertRenews() {
     clock.advance(Duration.ofSeconds(10));
-    assertThat(controller.sync()).isEqualTo(KubeletConfig.LEASE_RENEW_INTERVAL);
+    assertThat(controller.sync()).isEqualTo(Duration.ofSeconds(10));
     assertThat(leases.get("n1").getSpec().getRenewTime().toInstant()).isEqualTo(clock.instant());
   }
 
@@ -72,8 +71,17 @@ class NodeLeaseControllerTest {
   void recoversFromLostResponse() {
     api.faults((_, _) -> MemoryApi.Fault.LOST_ANSWER);
     clock.advance(Duration.ofSeconds(10));
-    assertThat(controller.sync()).isLessThan(KubeletConfig.LEASE_RENEW_INTERVAL);
+    assertThat(controller.sync()).isLessThan(Duration.ofSeconds(10));
     api.faults(MemoryApi.Faults.NONE);
     assertRenews();
+  }
+
+  @Test
+  void appliesNewDurationToExistingLease() {
+    var restarted =
+        new NodeLeaseController(
+            "n1", Duration.ofSeconds(8), client, () -> Optional.of(node), clock);
+    assertThat(restarted.sync()).hasSeconds(2);
+    assertThat(leases.get("n1").getSpec().getLeaseDurationSeconds()).isEqualTo(8);
   }
 }

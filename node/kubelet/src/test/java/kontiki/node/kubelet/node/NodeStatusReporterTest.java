@@ -27,10 +27,12 @@ import kontiki.orchestrator.api.patch.StrategicMergePatch;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.StructType;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
+import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
@@ -46,7 +48,7 @@ class NodeStatusReporterTest {
   private final FakeRuntime runtime = new FakeRuntime(clock);
   private final ApiClient client = new ApiClient(new MemoryApi(clock, new Random(1)));
 
-  private CloudSettings cloud = CloudSettings.NONE;
+  private KubeletSettings settings = KubeletSettings.DEFAULT;
   private NodePressureState pressureState = NodePressureState.HEALTHY;
 
   private NodeStatusReporter reporter(ApiClient api, EventRecorder events, String... addresses)
@@ -62,7 +64,7 @@ class NodeStatusReporterTest {
             "cluster.local",
             "pause",
             "/",
-            KubeletSettings.DEFAULT.withCloud(cloud));
+            settings);
     return new NodeStatusReporter(
         config,
         MachineInfo.read(config, runtime.version()),
@@ -171,7 +173,7 @@ class NodeStatusReporterTest {
           .hasSize(NodeStatusGenerator.MAX_NAMES_PER_IMAGE);
       String another = version();
       assertThat(another).isNotEqualTo(registered);
-      clock.advance(KubeletConfig.STATUS_HEARTBEAT.plus(Duration.ofSeconds(1)));
+      clock.advance(Duration.ofMinutes(5).plusSeconds(1));
       reporter.sync(Map.of());
       assertThat(version()).isNotEqualTo(another);
 
@@ -188,7 +190,7 @@ class NodeStatusReporterTest {
 
   @Test
   void leavesInitializedNodeToCloudControllerManager() throws IOException {
-    cloud = CloudSettings.of("external", "");
+    settings = settings.with("--cloud-provider", "external");
     var nodes = client.resource(Node.class);
     try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
       NodeStatusReporter reporter = reporter(client, events, "10.0.0.1", "fd00::1");
@@ -212,15 +214,15 @@ class NodeStatusReporterTest {
       runtime.addImage("a");
       reporter.sync(Map.of());
       for (String id : List.of("fake://first", "fake://second")) {
-        cloud = CloudSettings.of("external", id);
+        settings = settings.with("providerID", id);
         reporter(client, events, "10.0.0.1").sync(Map.of());
       }
       node = nodes.get(NODE);
       assertThat(node.getSpec().getTaints()).isEmpty();
       assertThat(node.getStatus().getAddresses()).isEqualTo(addresses);
-      assertThat(new CloudNodeFields(cloud, List.of("10.0.0.1")).conflict(node))
+      assertThat(new CloudNodeFields(settings.cloud(), List.of("10.0.0.1")).conflict(node))
           .startsWith("spec.providerID is fake://first and cannot change");
-      cloud = CloudSettings.of("external", "fake://first");
+      CloudSettings cloud = CloudSettings.of("external", "fake://first");
       assertThat(new CloudNodeFields(cloud, List.of("10.0.0.1")).conflict(node)).isEmpty();
       assertThat(new CloudNodeFields(cloud, List.of("192.0.2.1")).conflict(node))
           .contains("set --node-ip");
@@ -245,5 +247,75 @@ class NodeStatusReporterTest {
             ExtendedResourcePatch.of(
                 node, Map.of("a.com/b", new DeviceResources.Count(1000, 1000))))
         .isEmpty();
+  }
+
+  @Test
+  void labelsAndTaintsApplyOnlyToNewNode() throws IOException {
+    var nodes = client.resource(Node.class);
+    String zone = "topology.kubernetes.io/zone";
+    try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
+      for (String value : List.of("first", "second")) {
+        JsonObject taint = JsonObject.of("key", "gpu", "value", value, "effect", "NoSchedule");
+        settings =
+            settings
+                .with("--node-labels", JsonObject.of("disk", value, zone, value))
+                .with("registerWithTaints", JsonArray.of(taint));
+        reporter(client, events, "10.0.0.1").sync(Map.of());
+      }
+    }
+    assertThat(nodes.get(NODE).getMetadata().getLabels())
+        .containsEntry("disk", "first")
+        .as("a standard label is updated, as in Kubernetes")
+        .containsEntry(zone, "second");
+    assertThat(nodes.get(NODE).getSpec().getTaints())
+        .containsExactly(new Taint("NoSchedule", "gpu", null, "first"));
+  }
+
+  @Test
+  void deletedNodeStaysAwayUntilKubeletRestarts() throws IOException {
+    var nodes = client.resource(Node.class);
+    try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
+      NodeStatusReporter reporter = reporter(client, events, "10.0.0.1");
+      reporter.sync(Map.of());
+      nodes.delete(NODE, DeleteOptions.DEFAULT);
+      for (int i = 0; i < 3; i++) {
+        clock.advance(Duration.ofMinutes(6));
+        reporter.sync(Map.of());
+      }
+      assertThat(nodes.find(NODE)).isEmpty();
+      assertThat(reporter.node()).isEmpty();
+
+      reporter(client, events, "10.0.0.1").sync(Map.of());
+      assertThat(condition("Ready")).startsWith("True");
+    }
+  }
+
+  @Test
+  void withoutRegisterNodeWaitsForNodeAndReportsItsSettings() throws IOException {
+    settings =
+        KubeletSettings.of(
+            JsonObject.of(
+                "registerNode", false,
+                "maxPods", 25_000L,
+                "podsPerCore", 3L,
+                "nodeStatusMaxImages", 1L,
+                "nodeStatusUpdateFrequency", "4s"));
+    List.of("a", "b").forEach(runtime::addImage);
+    var nodes = client.resource(Node.class);
+    try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
+      NodeStatusReporter reporter = reporter(client, events, "10.0.0.1");
+      reporter.sync(Map.of());
+      assertThat(nodes.find(NODE)).isEmpty();
+
+      nodes.create(new NodeBuilder().withNewMetadata().withName(NODE).endMetadata().build());
+      assertThat(reporter.sync(Map.of())).hasSeconds(4);
+      assertThat(nodes.get(NODE).getStatus().getImages()).hasSize(1);
+      assertThat(nodes.get(NODE).getStatus().getAllocatable().get("pods"))
+          .hasToString(Integer.toString(3 * Runtime.getRuntime().availableProcessors()));
+      String reported = version();
+      clock.advance(Duration.ofSeconds(5));
+      reporter.sync(Map.of());
+      assertThat(version()).isNotEqualTo(reported);
+    }
   }
 }

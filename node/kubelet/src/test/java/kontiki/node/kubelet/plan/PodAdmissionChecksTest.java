@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
+import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.orchestrator.api.quota.Amounts;
 import org.junit.jupiter.api.Test;
 
@@ -166,7 +167,9 @@ class PodAdmissionChecksTest {
 
   private static Optional<StatusReason> refusal(
       PodSecurityContextBuilder context, PodAdmissionChecks.NodeFeatures node) {
-    return PodAdmissionChecks.check(spec(context.build()), node);
+    PodSpec spec = spec(context.build());
+    return PodAdmissionChecks.check(spec, node)
+        .or(() -> PodAdmissionChecks.checkSysctls(spec, KubeletSettings.DEFAULT.sysctls()));
   }
 
   private static PodSpec spec(PodSecurityContext context) {

@@ -112,4 +112,20 @@ class ImageGarbageCollectorTest {
         .extracting(Image::getId)
         .containsExactlyInAnyOrder("pause", "run", "volume");
   }
+
+  @Test
+  void removesImageBeyondMaximumAgeWithoutDiskPressure() {
+    SteppingClock clock = new SteppingClock();
+    FakeRuntime runtime = new FakeRuntime(clock);
+    PidLogImageLimits limits =
+        limits("imageMaximumGCAge", "1h", "imageGCHighThresholdPercent", 100L);
+    var collector = new ImageGarbageCollector(runtime, "pause", limits, List::of, clock);
+    for (String name : List.of("old", "new")) {
+      runtime.addImage(image(name));
+      collector.sync();
+      clock.advance(Duration.ofMinutes(40));
+    }
+    collector.sync();
+    assertThat(runtime.listImages()).extracting(Image::getId).containsExactly("new");
+  }
 }

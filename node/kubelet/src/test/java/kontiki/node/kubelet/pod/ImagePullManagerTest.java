@@ -12,6 +12,7 @@ import java.util.List;
 import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
+import kontiki.node.kubelet.settings.ImagePullSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,7 +54,8 @@ class ImagePullManagerTest {
             runtime,
             (pod, container, kind, reason, message) -> {},
             (pod, image) -> List.of(),
-            CLOCK);
+            CLOCK,
+            ImagePullSettings.DEFAULT);
     Pod pod = new PodBuilder().withNewMetadata().withUid("u").endMetadata().build();
     Container byId =
         new ContainerBuilder()
@@ -76,7 +78,8 @@ class ImagePullManagerTest {
             new FakeRuntime(CLOCK),
             (pod, container, kind, reason, message) -> events.add(message),
             (pod, image) -> List.of(),
-            CLOCK);
+            CLOCK,
+            ImagePullSettings.DEFAULT);
     Pod pod = new PodBuilder().withNewMetadata().withUid("u").endMetadata().build();
     Container container = new ContainerBuilder().withName("c").withImage(name).build();
     assertThat(pulls.ensure(pod, container, 0, () -> {}))
@@ -103,7 +106,8 @@ class ImagePullManagerTest {
             new FakeRuntime(CLOCK),
             (pod, container, kind, reason, message) -> events.add(reason),
             (pod, image) -> List.of(),
-            CLOCK);
+            CLOCK,
+            ImagePullSettings.DEFAULT);
     Pod pod = new PodBuilder().withNewMetadata().withUid("u").endMetadata().build();
     Container container =
         new ContainerBuilder().withName("c").withImage(name).withImagePullPolicy("Never").build();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,6 +16,8 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.cri.pb.ImageSpec;
+import kontiki.node.kubelet.settings.KubeletSettings;
+import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,17 +28,21 @@ class ParallelImagePullerTest {
   private final CountDownLatch registryResponds = new CountDownLatch(1);
   private final List<String> running = new CopyOnWriteArrayList<>();
   private final List<Thread> waiters = new CopyOnWriteArrayList<>();
-  private final ImagePullManager pulls =
-      new ImagePullManager(
-          withSlowRegistry(),
-          (pod, container, kind, reason, message) -> {},
-          (pod, image) -> {
-            waiters.add(Thread.currentThread());
-            return pod.getMetadata().getUid().equals("private")
-                ? List.of(AuthConfig.newBuilder().setUsername("me").build())
-                : List.of();
-          },
-          CLOCK);
+  private ImagePullManager pulls = withSettings();
+
+  private ImagePullManager withSettings(Object... fields) {
+    return new ImagePullManager(
+        withSlowRegistry(),
+        (pod, container, kind, reason, message) -> {},
+        (pod, image) -> {
+          waiters.add(Thread.currentThread());
+          return pod.getMetadata().getUid().equals("private")
+              ? List.of(AuthConfig.newBuilder().setUsername("me").build())
+              : List.of();
+        },
+        CLOCK,
+        KubeletSettings.of(JsonObject.of(fields)).pulls());
+  }
 
   private CriRuntime withSlowRegistry() {
     return (CriRuntime)
@@ -150,5 +157,37 @@ class ParallelImagePullerTest {
     awaitRunning("queued", "slow0", "slow1", "slow2", "slow3");
     pulls.forget("neighbor");
     awaitRunning("slow0", "slow1", "slow2", "slow3");
+  }
+
+  @Test
+  void serializedPullWaitsForTheOtherOne() {
+    pulls = withSettings("serializeImagePulls", true);
+    request("a", "first");
+    awaitRunning("first");
+    request("neighbor", "second");
+    assertThat(running).containsExactly("first");
+    pulls.forget("a");
+    awaitRunning("second");
+  }
+
+  @Test
+  void namespaceGetsHalfOfMaxParallelPulls() {
+    pulls = withSettings("maxParallelImagePulls", 10L);
+    List.of("a", "b", "c", "d", "e").forEach(name -> request(name, name));
+    awaitRunning("a", "b", "c", "d", "e");
+    request("f", "f");
+    request("neighbor", "g");
+    awaitRunning("a", "b", "c", "d", "e", "g");
+  }
+
+  @Test
+  void pullBeyondBurstWaitsForRateLimit() {
+    pulls = withSettings("registryPullQPS", 2L, "registryBurst", 1L);
+    long start = System.nanoTime();
+    request("a", "a");
+    request("b", "b");
+    awaitRunning("a", "b");
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .isGreaterThanOrEqualTo(Duration.ofMillis(500));
   }
 }

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.kubelet.FakeNode;
+import kontiki.node.kubelet.settings.ImagePullSettings;
 import kontiki.node.kubelet.volume.NoOpMounts;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Informer;
@@ -136,7 +137,11 @@ class PullSecretCredentialsTest {
     SteppingClock time = new SteppingClock();
     ImagePullManager pulls =
         new ImagePullManager(
-            new FakeRuntime(time), (pod, container, kind, reason, message) -> {}, secrets(), time);
+            new FakeRuntime(time),
+            (pod, container, kind, reason, message) -> {},
+            secrets(),
+            time,
+            ImagePullSettings.DEFAULT);
     Container container = FakeNode.container().withImage(IMAGE).build();
     Semaphore ended = new Semaphore(0);
     Supplier<ImagePullManager.State> ask =

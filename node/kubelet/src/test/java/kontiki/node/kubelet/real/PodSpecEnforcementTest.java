@@ -94,17 +94,6 @@ class PodSpecEnforcementTest {
   }
 
   @Test
-  void podWithHostUsersFalseStaysPendingWithEvent() {
-    kubelet.create("apart", new PodSpecBuilder(sleeping()).withHostUsers(false).build());
-    KubeletUnderTest.await(
-        () -> "no matching event: " + messages("apart"),
-        () -> messages("apart").stream().anyMatch(message -> message.contains("hostUsers: false")));
-    assertThat(kubelet.pods().get("apart").getStatus().getPhase()).isEqualTo("Pending");
-    kubelet.delete("apart");
-    kubelet.awaitGone("apart");
-  }
-
-  @Test
   void containerGetsEnvFromFileWrittenByAnother() {
     Container writer =
         new ContainerBuilder(shell("first", "echo \"WORD='written before'\" > /data/words"))
@@ -266,16 +255,4 @@ class PodSpecEnforcementTest {
     return fixture.node().client().listPodSandboxes(PodSandboxFilter.getDefaultInstance()).size();
   }
 
-  private static List<String> messages(String pod) {
-    return kubelet
-        .client()
-        .resource(Event.class)
-        .inNamespace("default")
-        .list(ListOptions.ALL)
-        .items()
-        .stream()
-        .filter(event -> event.getInvolvedObject().getName().equals(pod))
-        .map(Event::getMessage)
-        .toList();
-  }
 }

@@ -137,7 +137,7 @@ class PodCgroupResourceCalculatorTest {
   private static ContainerConfigBuilder.NodeInfo withSwap(boolean unified, Object... fields) {
     CgroupSettings settings = KubeletSettings.of(JsonObject.of(fields)).cgroups();
     return new ContainerConfigBuilder.NodeInfo(
-        Path.of("/"), 1000 * MIB, 500 * MIB, unified, true, settings);
+        Path.of("/"), 1000 * MIB, 500 * MIB, unified, true, settings, false);
   }
 
   @Test

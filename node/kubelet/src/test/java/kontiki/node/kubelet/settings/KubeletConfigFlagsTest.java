@@ -3,12 +3,18 @@ package kontiki.node.kubelet.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.Taint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import kontiki.node.kubelet.pressure.EvictionSignal;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +30,7 @@ class KubeletConfigFlagsTest {
 
   @TempDir private Path directory;
   private Path file;
+  private final List<String> warnings = new ArrayList<>();
 
   @BeforeEach
   void write() throws IOException {
@@ -52,9 +59,9 @@ class KubeletConfigFlagsTest {
     return CommandLine.Model.CommandSpec.forAnnotatedObject(flags);
   }
 
-  private static KubeletSettings read(String... arguments) throws IOException {
+  private KubeletSettings read(String... arguments) throws IOException {
     KubeletConfigFlags flags = flags(arguments);
-    return flags.read(flags.loadFiles());
+    return flags.read(flags.loadFiles(), warnings::add);
   }
 
   @Test
@@ -83,19 +90,18 @@ class KubeletConfigFlagsTest {
 
   @Test
   void flagOverridesMatchingField() throws IOException {
-    JsonObject fields = flags("--config=" + file, "--config-dir=" + directory).loadFiles();
-    KubeletSettingResolver choice = new KubeletSettingResolver("--cluster-dns"::equals, fields);
-    assertThat(choice.text("--cluster-domain", "cluster.local", "clusterDomain"))
-        .isEqualTo("one.local");
-    assertThat(choice.texts("--cluster-dns", List.of("1.1.1.1"), "clusterDNS"))
-        .containsExactly("1.1.1.1");
-    assertThat(choice.text("--client-ca-file", "", "authentication", "x509", "clientCAFile"))
-        .isEqualTo("/ca.crt");
-    assertThat(choice.text("--port", "10250", "port")).isEqualTo("10250");
-    assertThat(fields.keys())
-        .as("the remaining fields")
-        .containsExactlyInAnyOrder(
-            "staticPodPath", "shutdownGracePeriod", "evictionHard", "rotateCertificates");
+    ConfigFields fields =
+        read("--config=" + file, "--config-dir=" + directory, "--cluster-dns=1.1.1.1").fields();
+    assertThat(fields.text("clusterDomain")).isEqualTo("one.local");
+    assertThat(fields.texts("clusterDNS")).containsExactly("1.1.1.1");
+    assertThat(fields.text("authentication.x509.clientCAFile")).isEqualTo("/ca.crt");
+    assertThat(fields.text("port")).isEqualTo("10250");
+    assertThat(warnings).singleElement().asString().startsWith("rotateCertificates has no effect");
+  }
+
+  private KubeletSettings readFile(String fields) throws IOException {
+    Files.writeString(file, HEAD + fields);
+    return read("--config=" + file);
   }
 
   @Test
@@ -113,10 +119,14 @@ class KubeletConfigFlagsTest {
   void readsLimitsFromDefaultsFieldsAndFlags() throws IOException {
     var archive = new LogArchiveSettings(1 << 30, Duration.ofDays(7));
     assertThat(read().limits())
-        .isEqualTo(new PidLogImageLimits(-1, 10 << 20, 5, archive, 85, 80, Duration.ofMinutes(2)));
+        .isEqualTo(
+            new PidLogImageLimits(
+                -1, 10 << 20, 5, archive, 85, 80, Duration.ofMinutes(2), Duration.ZERO));
     Files.writeString(file, HEAD + "podPidsLimit: 7\nimageMinimumGCAge: 0s\n");
     assertThat(read("--config=" + file).limits())
-        .isEqualTo(new PidLogImageLimits(7, 10 << 20, 5, archive, 85, 80, Duration.ofMinutes(2)));
+        .isEqualTo(
+            new PidLogImageLimits(
+                7, 10 << 20, 5, archive, 85, 80, Duration.ofMinutes(2), Duration.ZERO));
     KubeletSettings output =
         read(
             "--pod-max-pids=9",
@@ -136,11 +146,25 @@ class KubeletConfigFlagsTest {
                 new LogArchiveSettings(0, Duration.ofHours(2)),
                 60,
                 40,
-                Duration.ofHours(1)));
+                Duration.ofHours(1),
+                Duration.ZERO));
   }
 
   @ParameterizedTest
   @CsvSource({
+    "--max-pods=-1, maxPods: must be a number from 0",
+    "--cgroup-driver=docker, must be cgroupfs or systemd",
+    "'--enforce-node-allocatable=pods,none', must be [pods] or [none]",
+    "--node-status-update-frequency=0s, must be longer than 0s",
+    "--node-labels=node-role.kubernetes.io/worker=, may not give itself the label",
+    "--node-labels=disk=a b, \"disk=a b\" is not valid",
+    "--node-labels=disk, expected NAME=VALUE",
+    "--register-with-taints=gpu, as in gpu:NoSchedule",
+    "--register-with-taints=a b:NoExecute, is not valid",
+    "--allowed-unsafe-sysctls=vm.swappiness, is not a namespaced sysctl",
+    "--allowed-unsafe-sysctls=kernel.*, is not a namespaced sysctl",
+    "--allowed-unsafe-sysctls=net.*.all, is not a namespaced sysctl",
+    "--tls-min-version=1.3, is not VersionTLS12 or VersionTLS13",
     "--pod-max-pids=many, podPidsLimit: must be a number",
     "--container-log-max-size=10MB, containerLogMaxSize: must be a size",
     "--container-log-max-files=1, containerLogMaxFiles: must be a number from 2",
@@ -149,5 +173,143 @@ class KubeletConfigFlagsTest {
   })
   void errorNamesInvalidLimit(String flag, String words) {
     assertThatThrownBy(() -> read(flag)).hasMessageContaining(words);
+  }
+
+  @Test
+  void readsCgroupSettings() throws IOException {
+    assertThat(read().cgroups())
+        .isEqualTo(new CgroupSettings(CgroupSettings.Driver.CGROUPFS, false, true, true, false));
+    KubeletSettings settings =
+        readFile(
+            """
+            cgroupDriver: systemd
+            memorySwap: {swapBehavior: LimitedSwap}
+            enforceNodeAllocatable: [none]
+            cpuCFSQuota: false
+            singleProcessOOMKill: true
+            """);
+    assertThat(settings.cgroups())
+        .isEqualTo(new CgroupSettings(CgroupSettings.Driver.SYSTEMD, true, false, false, true));
+    assertThat(warnings).isEmpty();
+    KubeletSettings overridden =
+        read(
+            "--config=" + file,
+            "--cgroup-driver=cgroupfs",
+            "--cpu-cfs-quota",
+            "--enforce-node-allocatable=pods,kube-reserved");
+    assertThat(overridden.cgroups())
+        .isEqualTo(new CgroupSettings(CgroupSettings.Driver.CGROUPFS, true, true, true, true));
+    assertThat(warnings).singleElement().asString().contains("kube-reserved has no effect");
+    assertThat(read("--cpu-cfs-quota=false").cgroups().cpuCfsQuota()).isFalse();
+  }
+
+  @Test
+  void repeatedListFlagsAccumulate() throws IOException {
+    RegistrationSettings registration =
+        read(
+                "--node-labels=disk=hdd,node.kubernetes.io/pool=",
+                "--node-labels=disk=ssd",
+                "--register-with-taints=gpu=a:NoSchedule,spot:NoExecute",
+                "--register-with-taints=gpu=b:NoSchedule")
+            .registration();
+    assertThat(registration.labels())
+        .isEqualTo(Map.of("disk", "ssd", "node.kubernetes.io/pool", ""));
+    assertThat(registration.taints())
+        .containsExactly(
+            new Taint("NoExecute", "spot", null, null), new Taint("NoSchedule", "gpu", null, "b"));
+  }
+
+  @Test
+  void mergesDefaultEvictionThresholdsOnRequest() throws IOException {
+    var pressure =
+        readFile("evictionHard: {memory.available: 1Mi}\nmergeDefaultEvictionSettings: true\n")
+            .pressure();
+    assertThat(pressure.hardThreshold(EvictionSignal.MEMORY, 1L << 30)).isEqualTo(1L << 20);
+    assertThat(pressure.hardThreshold(EvictionSignal.NODE_DISK, 100)).isEqualTo(10);
+  }
+
+  @Test
+  void unsetAndMatchingValuesCauseNoWarning() throws IOException {
+    KubeletSettings settings =
+        readFile(
+            """
+            authentication: {anonymous: {enabled: false}, webhook: {cacheTTL: 2m0s, enabled: true}}
+            containerRuntimeEndpoint: ""
+            crashLoopBackOff: {}
+            logging: {flushFrequency: 0, options: {json: {infoBufferSize: "0"}}}
+            maxPods: 0
+            memorySwap: {}
+            nodeStatusUpdateFrequency: 0s
+            syncFrequency: 0s
+            """);
+    assertThat(settings).isEqualTo(KubeletSettings.DEFAULT);
+    assertThat(warnings).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          maxPod: 5                        | maxPod is not a field
+          memorySwap: {behavior: NoSwap}   | memorySwap.behavior is not a field
+          memorySwap: NoSwap               | memorySwap has no effect: it must be a map
+          maxPods: many                    | maxPods: must be a number
+          allowedUnsafeSysctls: [vm.*]     | allowedUnsafeSysctls: "vm.*" is not a namespaced
+          cpuManagerPolicy: static         | cpuManagerPolicy has no effect
+          enableServer: false              | enableServer is NOT ENFORCED
+          staticPodURLHeader: {a: [token]} | staticPodURLHeader has no effect
+          """)
+  void fileThatEarlierReleasesIgnoredOnlyWarns(String fields, String warning) throws IOException {
+    assertThat(readFile(fields)).isEqualTo(KubeletSettings.DEFAULT);
+    assertThat(warnings).singleElement().asString().startsWith(warning).doesNotContain("token");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"seccompDefault: always", "tlsMinVersion: TLS13", "registerWithTaints: [gpu]"})
+  void invalidRestrictionIsError(String fields) {
+    assertThatThrownBy(() -> readFile(fields))
+        .hasMessageContaining("invalid kubelet configuration");
+  }
+
+  @Test
+  void encodingDoesNotMatterAndEmptyFileIsNamed() throws IOException {
+    KubeletSettings clean = readFile("maxPods: 7\n");
+    Files.writeString(file, ("\uFEFF---\n---\n" + HEAD + "maxPods: 7\n").replace("\n", "\r\n"));
+    assertThat(read("--config=" + file)).isEqualTo(clean);
+    Files.writeString(file, "# nothing yet\n");
+    assertThatThrownBy(() -> read("--config=" + file)).hasMessageContaining(file + ": it is empty");
+  }
+
+  @Test
+  void waitsForSettingsThatTheHostAccepts() throws Exception {
+    KubeletConfigFlags flags = flags("--config-dir=" + directory);
+    JsonObject files = flags.loadFiles();
+    KubeletSettings current = flags.read(files);
+    BlockingQueue<Integer> checked = new LinkedBlockingQueue<>();
+    KubeletConfigFlags.HostCheck host =
+        settings -> {
+          checked.add(settings.status().maxPods());
+          if (settings.status().maxPods() != 2) {
+            throw new IOException("rejected");
+          }
+        };
+    FutureTask<Void> waiting =
+        new FutureTask<>(() -> {
+          flags.awaitChange(files, current, host);
+          return null;
+        });
+    Thread.ofVirtual().start(waiting);
+    try {
+      for (int maxPods : List.of(1, 2)) {
+        Path dropIn = directory.resolve("40-" + maxPods + ".conf");
+        Files.move(
+            Files.writeString(directory.resolve("new"), HEAD + "maxPods: " + maxPods), dropIn);
+        assertThat(checked.take()).isEqualTo(maxPods);
+      }
+      waiting.get();
+    } finally {
+      waiting.cancel(true);
+    }
   }
 }

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Difference;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.KubeletLabelPolicy;
 import kontiki.orchestrator.apiserver.authentication.ApiUserInfo;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;

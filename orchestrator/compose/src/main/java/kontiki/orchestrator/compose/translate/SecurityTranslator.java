@@ -63,7 +63,7 @@ final class SecurityTranslator {
                     value,
                     "Kontiki's kubelet rejects a pod with the unsafe sysctl "
                         + name
-                        + "; remove it, or set it from a privileged container");
+                        + "; remove it, or allow it with --kubelet-arg allowed-unsafe-sysctls=NAME");
           }
         });
   }

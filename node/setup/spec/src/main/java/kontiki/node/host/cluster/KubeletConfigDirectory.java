@@ -82,7 +82,9 @@ public final class KubeletConfigDirectory {
   /** Returns the kubelet flags that point to the files currently in this directory. */
   public List<String> flags() {
     List<String> flags =
-        new ArrayList<>(List.of("--config=" + defaults(), "--config-dir=" + dropIns()));
+        new ArrayList<>(
+            List.of(
+                "--config=" + defaults(), "--config-dir=" + dropIns(), "--exit-on-config-change"));
     Path providers = root.resolve("credential-providers.yaml");
     if (Files.exists(providers)) {
       flags.add("--image-credential-provider-config=" + providers);

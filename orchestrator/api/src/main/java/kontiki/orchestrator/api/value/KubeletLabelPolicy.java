@@ -1,4 +1,4 @@
-package kontiki.orchestrator.apiserver.admission;
+package kontiki.orchestrator.api.value;
 
 import java.util.List;
 import java.util.Objects;
@@ -11,7 +11,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * pod placement
  * (https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction).
  */
-final class KubeletLabelPolicy {
+public final class KubeletLabelPolicy {
   private static final Set<String> KUBELET_LABELS =
       Set.of(
           "kubernetes.io/hostname",
@@ -32,7 +32,7 @@ final class KubeletLabelPolicy {
   private KubeletLabelPolicy() {}
 
   /** Returns the added, changed or removed labels that a kubelet may not modify, sorted. */
-  static List<String> forbidden(JsonObject before, JsonObject after) {
+  public static List<String> forbidden(JsonObject before, JsonObject after) {
     Set<String> changed = new TreeSet<>(before.keys());
     changed.addAll(after.keys());
     return changed.stream()
@@ -41,11 +41,16 @@ final class KubeletLabelPolicy {
         .toList();
   }
 
-  private static boolean isAllowed(String label) {
+  /** Returns whether this is a standard label, which a kubelet also updates on an existing Node. */
+  public static boolean isWellKnown(String label) {
+    return KUBELET_LABELS.contains(label);
+  }
+
+  public static boolean isAllowed(String label) {
     String domain = label.substring(0, Math.max(0, label.indexOf('/')));
     boolean reserved = isInDomain(domain, "kubernetes.io") || isInDomain(domain, "k8s.io");
     return !reserved
-        || KUBELET_LABELS.contains(label)
+        || isWellKnown(label)
         || KUBELET_DOMAINS.stream().anyMatch(allowed -> isInDomain(domain, allowed));
   }
 
