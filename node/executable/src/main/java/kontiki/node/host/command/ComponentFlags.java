@@ -119,8 +119,10 @@ public final class ComponentFlags {
         ComponentFlagValidator.check(component, arguments.of(component.commandName()))
             .forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
       } catch (IllegalArgumentException invalid) {
-        throw new ParameterException(
-            spec.commandLine(), component.flag() + ": " + invalid.getMessage(), invalid);
+        // Labels and taints have their own flags.
+        boolean isOwnFlag = component == ConfigurableComponent.KUBELET && kubelet.isEmpty();
+        String prefix = isOwnFlag ? "" : component.flag() + ": ";
+        throw new ParameterException(spec.commandLine(), prefix + invalid.getMessage(), invalid);
       }
     }
     if (!isNew && !registrationFlags(arguments).equals(registrationFlags(cluster.arguments()))) {

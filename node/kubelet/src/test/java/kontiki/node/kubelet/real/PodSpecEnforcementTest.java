@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
-import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -20,7 +19,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import kontiki.node.cri.pb.PodSandboxFilter;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -254,5 +252,4 @@ class PodSpecEnforcementTest {
   private static int sandboxes() {
     return fixture.node().client().listPodSandboxes(PodSandboxFilter.getDefaultInstance()).size();
   }
-
 }

@@ -63,7 +63,8 @@ final class SecurityTranslator {
                     value,
                     "Kontiki's kubelet rejects a pod with the unsafe sysctl "
                         + name
-                        + "; remove it, or allow it with --kubelet-arg allowed-unsafe-sysctls=NAME");
+                        + "; remove it, or allow it with --kubelet-arg"
+                        + " allowed-unsafe-sysctls=NAME");
           }
         });
   }
