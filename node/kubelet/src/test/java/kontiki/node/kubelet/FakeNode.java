@@ -56,6 +56,17 @@ public record FakeNode(
     return new ContainerBuilder().withName("c").withImage(IMAGE);
   }
 
+  /** Returns the container with a mount, without which the kubelet does not set the volume up. */
+  public static Container mounting(String volume, Container container) {
+    return container
+        .edit()
+        .addNewVolumeMount()
+        .withName(volume)
+        .withMountPath("/" + volume)
+        .endVolumeMount()
+        .build();
+  }
+
   /** Creates a single-container pod and waits until it is ready. */
   public Pod ready(String name, Container container) {
     kubelet.create(name, new PodSpecBuilder().addToContainers(container).build());

@@ -35,7 +35,7 @@ class KubeletMetricsTest {
       kubelet.create(
           "web",
           new PodSpecBuilder()
-              .addToContainers(FakeNode.container().build())
+              .addToContainers(FakeNode.mounting("v", FakeNode.container().build()))
               .addNewVolume()
               .withName("v")
               .withNewEmptyDir()
@@ -88,7 +88,7 @@ class KubeletMetricsTest {
       kubelet.create(
           "no-secret",
           new PodSpecBuilder()
-              .addToContainers(FakeNode.container().build())
+              .addToContainers(FakeNode.mounting("v", FakeNode.container().build()))
               .addNewVolume()
               .withName("v")
               .withNewSecret()

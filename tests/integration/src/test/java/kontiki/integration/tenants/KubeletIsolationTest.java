@@ -367,6 +367,7 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
                 refusal.isPresent(),
                 refusal.orElse(null),
                 NODE_IPS,
+                () -> false,
                 NOW),
             "containerd");
     assertThat(Json.write(status).length).isLessThan(MAX_STATUS_BYTES);

@@ -5,9 +5,13 @@ import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeMountStatus;
+import io.fabric8.kubernetes.api.model.VolumeMountStatusBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
@@ -27,36 +31,48 @@ final class ContainerStatusGenerator {
     this.runtime = runtime;
   }
 
-  /** Returns a regular or sidecar container's status, during or after the pod's initialization. */
-  ContainerStatus ofMain(Container container, boolean initialized) {
+  /** Returns a regular or sidecar container's status. */
+  ContainerStatus ofMain(Container container) {
     ContainerInstance run = inputs.runs().newest(container.getName());
     boolean started = run != null && run.running() && inputs.probeResults().started(run.id());
     boolean ready = run != null && run.running() && inputs.probeResults().ready(run.id());
-    return status(container, run, initialized ? CREATING : INITIALIZING, started, ready);
+    RestartPolicy policy =
+        PodSpecContainers.isSidecar(container) ? RestartPolicy.ALWAYS : podPolicy();
+    return status(container, run, policy, started, ready);
   }
 
   ContainerStatus ofInit(Container init) {
     if (PodSpecContainers.isSidecar(init)) {
-      return ofMain(init, false);
+      return ofMain(init);
     }
     ContainerInstance run = inputs.runs().newest(init.getName());
     boolean ready = run != null && run.succeeded();
-    return status(init, run, INITIALIZING, run != null && run.running(), ready);
+    RestartPolicy policy =
+        podPolicy() == RestartPolicy.NEVER ? RestartPolicy.NEVER : RestartPolicy.ON_FAILURE;
+    return status(init, run, policy, run != null && run.running(), ready);
   }
 
   /** Returns the status of an ephemeral container, which is never ready. */
   ContainerStatus ofEphemeral(Container container) {
-    ContainerInstance run = inputs.runs().newest(container.getName());
-    return status(container, run, CREATING, null, false);
+    return status(
+        container, inputs.runs().newest(container.getName()), RestartPolicy.NEVER, null, false);
+  }
+
+  private RestartPolicy podPolicy() {
+    return PodSpecContainers.restartPolicy(inputs.pod().getSpec());
   }
 
   private ContainerStatus status(
       Container container,
       @Nullable ContainerInstance run,
-      String defaultReason,
+      RestartPolicy policy,
       @Nullable Boolean started,
       boolean ready) {
     String name = container.getName();
+    String defaultReason =
+        PodSpecContainers.initContainers(inputs.pod().getSpec()).isEmpty()
+            ? CREATING
+            : INITIALIZING;
     ContainerStatusBuilder status =
         new ContainerStatusBuilder()
             .withName(name)
@@ -65,6 +81,7 @@ final class ContainerStatusGenerator {
             .withRestartCount(run == null ? 0 : run.attempt())
             .withStarted(started)
             .withReady(ready)
+            .withVolumeMounts(container.getVolumeMounts().stream().map(this::mountStatus).toList())
             .withLastState(new ContainerState());
     if (run != null) {
       status.withContainerID(runtime + "://" + run.id());
@@ -73,15 +90,36 @@ final class ContainerStatusGenerator {
         status.withLastState(terminated(previous));
       }
     }
-    if (run != null && run.exited() && isWaiting(name)) {
+    if (run != null && run.exited() && isWaiting(run, policy)) {
       return status.withLastState(terminated(run)).withState(waiting(name, defaultReason)).build();
     }
     return status.withState(state(name, run, defaultReason)).build();
   }
 
-  private boolean isWaiting(String name) {
-    return !inputs.stopping()
-        && (inputs.backingOff().containsKey(name) || inputs.waiting().containsKey(name));
+  private VolumeMountStatus mountStatus(VolumeMount mount) {
+    var status =
+        new VolumeMountStatusBuilder()
+            .withName(mount.getName())
+            .withMountPath(mount.getMountPath());
+    if (Boolean.TRUE.equals(mount.getReadOnly())) {
+      boolean recursive =
+          "Enabled".equals(mount.getRecursiveReadOnly())
+              || ("IfPossible".equals(mount.getRecursiveReadOnly())
+                  && inputs.recursiveReadOnly().getAsBoolean());
+      status.withReadOnly(true).withRecursiveReadOnly(recursive ? "Enabled" : "Disabled");
+    }
+    return status.build();
+  }
+
+  /** Returns whether an exited container will run again, and something keeps it from starting. */
+  private boolean isWaiting(ContainerInstance run, RestartPolicy policy) {
+    boolean held =
+        inputs.backingOff().containsKey(run.name()) || inputs.waiting().containsKey(run.name());
+    SandboxInstance sandbox = inputs.runs().newestSandbox();
+    // A pod that never restarts gets no second sandbox.
+    boolean canRun = podPolicy() != RestartPolicy.NEVER || (sandbox != null && sandbox.ready());
+    boolean restarting = canRun && inputs.runs().restarting().contains(run.id());
+    return !inputs.stopping() && (restarting || (held && policy.restarts(run.exitCode())));
   }
 
   private ContainerState state(String name, @Nullable ContainerInstance run, String defaultReason) {
@@ -102,7 +140,7 @@ final class ContainerStatusGenerator {
 
   private ContainerState waiting(String name, String defaultReason) {
     Duration backOff = inputs.backingOff().get(name);
-    PodStatusInputs.StatusReason waiting = inputs.waiting().get(name);
+    PodStatusInputs.StatusReason waiting = inputs.stopping() ? null : inputs.waiting().get(name);
     String reason = defaultReason;
     String message = null;
     if (backOff != null) {
@@ -140,7 +178,7 @@ final class ContainerStatusGenerator {
         .withExitCode(run.exitCode())
         .withReason(reason)
         .withMessage(message.isEmpty() ? null : message)
-        .withStartedAt(time(run.startedAt()))
+        .withStartedAt(time(Objects.requireNonNullElse(run.startedAt(), Instant.EPOCH)))
         .withFinishedAt(time(run.finishedAt()))
         .endTerminated()
         .build();

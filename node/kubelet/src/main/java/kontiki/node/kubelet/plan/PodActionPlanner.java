@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Exited containers restart according to the restart policy, with exponential backoff, or
  *       immediately if the image changed.
  *   <li>A container whose image changed, or whose startup or liveness probe failed, is stopped; the
- *       next sync restarts it.
+ *       next sync restarts it, even if it exits with 0. Only a failed probe heeds the policy Never.
  *   <li>An ephemeral container (KEP-277) starts once, independently of the others, as soon as its
  *       target is running. It does not keep the pod alive.
  *   <li>When no container will run again, the pod is stopped.
@@ -184,7 +184,8 @@ public final class PodActionPlanner {
               run.id(),
               name,
               "Container " + name + " definition changed, will be restarted",
-              null));
+              null,
+              true));
       return true;
     }
     String probe = input.probeResults.failed().get(run.id());
@@ -200,7 +201,8 @@ public final class PodActionPlanner {
             gracePeriodOf(
                 probe.equals("startup")
                     ? container.getStartupProbe()
-                    : container.getLivenessProbe())));
+                    : container.getLivenessProbe()),
+            restarts));
     return true;
   }
 
@@ -209,14 +211,10 @@ public final class PodActionPlanner {
   }
 
   private boolean shouldRun(@Nullable ContainerInstance newest) {
-    if (newest == null || !newest.exited()) {
+    if (newest == null || !newest.exited() || input.runs.restarting().contains(newest.id())) {
       return true;
     }
-    return switch (PodSpecContainers.restartPolicy(input.spec)) {
-      case ALWAYS -> true;
-      case ON_FAILURE -> newest.exitCode() != 0;
-      case NEVER -> false;
-    };
+    return PodSpecContainers.restartPolicy(input.spec).restarts(newest.exitCode());
   }
 
   private void planStart(Container container, @Nullable ContainerInstance inSandbox) {

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SecurityContext;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -248,7 +249,11 @@ public final class PodAdmissionChecks {
             new StatusReason(
                 "OutOf" + name,
                 "Node didn't have enough resource: %s, requested: %s, used: %s, capacity: %s"
-                    .formatted(name, requested, inUse, capacity)));
+                    .formatted(
+                        name,
+                        number(name, requested),
+                        number(name, inUse),
+                        number(name, capacity))));
       }
     }
     boolean collides =
@@ -259,6 +264,15 @@ public final class PodAdmissionChecks {
         collides,
         "NodePorts",
         "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports");
+  }
+
+  /** Kubernetes' message has CPU in millicores, and other resources in whole units. */
+  private static String number(String resource, Quantity amount) {
+    return amount
+        .value()
+        .movePointRight(resource.equals("cpu") ? 3 : 0)
+        .setScale(0, RoundingMode.CEILING)
+        .toPlainString();
   }
 
   private static Optional<StatusReason> rejectIf(boolean failed, String reason, String message) {

@@ -69,7 +69,13 @@ public final class PodPhase {
     return switch (PodSpecContainers.restartPolicy(spec)) {
       case ALWAYS -> RUNNING;
       case ON_FAILURE -> allSucceeded ? SUCCEEDED : RUNNING;
-      case NEVER -> allSucceeded ? SUCCEEDED : FAILED;
+      case NEVER -> {
+        // A container whose image has changed runs again.
+        if (mains.stream().anyMatch(status -> status.getState().getWaiting() != null)) {
+          yield RUNNING;
+        }
+        yield allSucceeded ? SUCCEEDED : FAILED;
+      }
     };
   }
 

@@ -9,8 +9,11 @@ import org.jspecify.annotations.Nullable;
  * The sandboxes and containers that the container runtime has for one pod, newest first. The
  * attempt number decides the order: the clock can be set back, and containerd 1.6 reports no
  * creation time for a sandbox whose network setup failed.
+ *
+ * @param restarting the IDs of containers that the kubelet stopped in order to restart them
  */
-public record PodRuntimeState(List<SandboxInstance> sandboxes, List<ContainerInstance> containers) {
+public record PodRuntimeState(
+    List<SandboxInstance> sandboxes, List<ContainerInstance> containers, Set<String> restarting) {
   public static final PodRuntimeState NONE = new PodRuntimeState(List.of(), List.of());
 
   public PodRuntimeState {
@@ -28,6 +31,14 @@ public record PodRuntimeState(List<SandboxInstance> sandboxes, List<ContainerIns
                     .thenComparing(ContainerInstance::createdAt)
                     .reversed())
             .toList();
+  }
+
+  public PodRuntimeState(List<SandboxInstance> sandboxes, List<ContainerInstance> containers) {
+    this(sandboxes, containers, Set.of());
+  }
+
+  public PodRuntimeState withRestarting(Set<String> ids) {
+    return new PodRuntimeState(sandboxes, containers, Set.copyOf(ids));
   }
 
   public @Nullable SandboxInstance newestSandbox() {
@@ -58,7 +69,8 @@ public record PodRuntimeState(List<SandboxInstance> sandboxes, List<ContainerIns
         sandboxes,
         containers.stream()
             .map(run -> run.running() && ids.contains(run.id()) ? run.asCreated() : run)
-            .toList());
+            .toList(),
+        restarting);
   }
 
   public boolean anyRunning() {

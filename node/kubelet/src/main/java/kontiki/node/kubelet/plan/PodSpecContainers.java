@@ -3,10 +3,13 @@ package kontiki.node.kubelet.plan;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EphemeralContainer;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,20 @@ public final class PodSpecContainers {
   public static List<Container> concurrent(PodSpec spec) {
     Stream<Container> sidecars = initContainers(spec).stream().filter(PodSpecContainers::isSidecar);
     return Stream.concat(sidecars, spec.getContainers().stream()).toList();
+  }
+
+  /** Returns the names of the volumes that any container mounts, or reads variables from. */
+  public static Set<String> usedVolumes(PodSpec spec) {
+    Set<String> names = new HashSet<>();
+    for (Container container : allWithEphemeral(spec)) {
+      container.getVolumeMounts().forEach(mount -> names.add(mount.getName()));
+      container.getVolumeDevices().forEach(device -> names.add(device.getName()));
+      container.getEnv().stream()
+          .map(EnvVar::getValueFrom)
+          .filter(source -> source != null && source.getFileKeyRef() != null)
+          .forEach(source -> names.add(source.getFileKeyRef().getVolumeName()));
+    }
+    return names;
   }
 
   /** Returns the ports of these containers that are published on the host. */

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -87,11 +88,13 @@ public final class PodStatusGenerator {
         notInitialized.isEmpty()
             || spec.getContainers().stream()
                 .anyMatch(container -> inputs.runs().newest(container.getName()) != null);
-    List<ContainerStatus> mains =
-        spec.getContainers().stream()
-            .map(container -> statuses.ofMain(container, initialized))
-            .toList();
+    List<ContainerStatus> mains = spec.getContainers().stream().map(statuses::ofMain).toList();
     String phase = phase(inits, mains);
+    // A pod that is deleted before it has started fails, but not because of its containers.
+    boolean neverStarted =
+        inputs.failure() == null
+            && !Pods.isFinished(inputs.pod())
+            && PodPhase.of(spec, inits, mains, inputs.stopping()).equals(PodPhase.PENDING);
     PodStatusBuilder status =
         (previous == null ? new PodStatusBuilder() : new PodStatusBuilder(previous))
             .withObservedGeneration(inputs.pod().getMetadata().getGeneration())
@@ -99,20 +102,38 @@ public final class PodStatusGenerator {
             .withHostIP(inputs.hostIps().getFirst())
             .withHostIPs(inputs.hostIps().stream().map(HostIP::new).toList())
             .withInitContainerStatuses(inits)
-            .withContainerStatuses(mains)
+            .withContainerStatuses(byName(mains))
             .withEphemeralContainerStatuses(
-                PodSpecContainers.ephemeral(spec).stream().map(statuses::ofEphemeral).toList())
+                byName(
+                    PodSpecContainers.ephemeral(spec).stream().map(statuses::ofEphemeral).toList()))
             .withConditions(
-                conditions(phase, initialized ? List.of() : notInitialized, inits, mains));
+                conditions(
+                    neverStarted ? PodPhase.PENDING : phase,
+                    initialized ? List.of() : notInitialized,
+                    inits,
+                    mains));
     if (previous == null || previous.getStartTime() == null) {
       status.withStartTime(Timestamps.format(inputs.now()));
     }
     if (inputs.failure() != null) {
       status.withReason(inputs.failure().reason()).withMessage(inputs.failure().message());
     }
-    if (phase.equals(PodPhase.FAILED) && status.hasReason() && neverRan(inits) && neverRan(mains)) {
+    boolean admitted =
+        !inputs.runs().sandboxes().isEmpty()
+            || (previous != null && !previous.getContainerStatuses().isEmpty());
+    if (phase.equals(PodPhase.FAILED) && status.hasReason() && !admitted) {
       // Otherwise kubectl would show ContainerCreating forever instead of the rejection reason.
       status.withInitContainerStatuses(List.of()).withContainerStatuses(List.of());
+      status
+          .withHostIP(null)
+          .withHostIPs(List.of())
+          .removeMatchingFromConditions(one -> KUBELET_CONDITIONS.contains(one.getType()));
+      return status.build();
+    } else if (inputs.stopping()) {
+      PodStatus before = Objects.requireNonNullElseGet(previous, PodStatus::new);
+      status
+          .withInitContainerStatuses(TerminatedContainers.finalInitStatuses(before, inits))
+          .withContainerStatuses(TerminatedContainers.finalStatuses(before, inits, byName(mains)));
     }
     setPodIps(status);
     return status.build();
@@ -139,9 +160,8 @@ public final class PodStatusGenerator {
     return phase;
   }
 
-  private static boolean neverRan(List<ContainerStatus> containers) {
-    return containers.stream()
-        .allMatch(one -> one.getContainerID() == null && one.getState().getWaiting() != null);
+  private static List<ContainerStatus> byName(List<ContainerStatus> containers) {
+    return containers.stream().sorted(Comparator.comparing(ContainerStatus::getName)).toList();
   }
 
   private void setPodIps(PodStatusBuilder status) {

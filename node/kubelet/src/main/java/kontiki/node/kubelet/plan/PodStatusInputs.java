@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param stopping whether the pod is terminating, so that nothing restarts
  * @param failure why the kubelet terminated the pod, or null if it did not
  * @param hostIps the node's addresses, one per IP family
+ * @param recursiveReadOnly whether the container runtime supports recursive read-only mounts
  */
 public record PodStatusInputs(
     Pod pod,
@@ -28,6 +30,7 @@ public record PodStatusInputs(
     boolean stopping,
     @Nullable StatusReason failure,
     List<String> hostIps,
+    BooleanSupplier recursiveReadOnly,
     Instant now) {
 
   /**

@@ -4,5 +4,9 @@ package kontiki.node.kubelet.plan;
 public enum RestartPolicy {
   ALWAYS,
   ON_FAILURE,
-  NEVER
+  NEVER;
+
+  boolean restarts(int exitCode) {
+    return this == ALWAYS || (this == ON_FAILURE && exitCode != 0);
+  }
 }

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,49 @@ public final class TerminatedContainers {
                 status.getEphemeralContainerStatuses(),
                 "Never"))
         .build();
+  }
+
+  /** In a stopped pod, the init container whose turn it was counts as failed if it never ran. */
+  static List<ContainerStatus> finalInitStatuses(PodStatus before, List<ContainerStatus> inits) {
+    List<ContainerStatus> statuses =
+        new ArrayList<>(keep(before.getInitContainerStatuses(), inits, "Never"));
+    boolean reached = false;
+    for (int i = statuses.size() - 1; i >= 0; i--) {
+      reached |= i == 0 || PodPhase.everRan(statuses.get(i));
+      statuses.set(i, reached ? terminated(statuses.get(i)) : statuses.get(i));
+    }
+    return statuses;
+  }
+
+  /**
+   * In a stopped pod that was initialized, each container without an exit code counts as failed.
+   */
+  static List<ContainerStatus> finalStatuses(
+      PodStatus before, List<ContainerStatus> inits, List<ContainerStatus> mains) {
+    List<ContainerStatus> statuses = keep(before.getContainerStatuses(), mains, "Never");
+    List<ContainerStatus> earlier = before.getInitContainerStatuses();
+    boolean initialized =
+        inits.isEmpty()
+            || statuses.stream().anyMatch(PodPhase::everRan)
+            || (!earlier.isEmpty() && Boolean.TRUE.equals(earlier.getLast().getReady()));
+    return initialized
+        ? statuses.stream().map(TerminatedContainers::terminated).toList()
+        : statuses;
+  }
+
+  private static ContainerStatus terminated(ContainerStatus status) {
+    return isTerminated(status)
+        ? status
+        : status
+            .edit()
+            .withNewState()
+            .withNewTerminated()
+            .withReason("ContainerStatusUnknown")
+            .withMessage("The container could not be located when the pod was terminated")
+            .withExitCode(137)
+            .endTerminated()
+            .endState()
+            .build();
   }
 
   private static List<ContainerStatus> keep(

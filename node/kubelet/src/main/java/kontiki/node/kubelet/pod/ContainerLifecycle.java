@@ -20,6 +20,7 @@ import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.plan.SandboxInstance;
 import kontiki.node.kubelet.probe.ProbeAndHookRunner;
 import kontiki.node.kubelet.probe.ProbeOrHookResult;
 
@@ -156,7 +157,11 @@ final class ContainerLifecycle {
     }
     PodRuntimeManager.checkInterrupted("stopping");
     stops.forEach(PodTaskRunner::throwIfFailed);
-    runs.sandboxes().forEach(sandbox -> runtime.stopPodSandbox(sandbox.id()));
+    runs.sandboxes().forEach(this::stopSandbox);
+  }
+
+  void stopSandbox(SandboxInstance sandbox) {
+    runtime.stopPodSandbox(sandbox.id());
   }
 
   /** Returns the non-empty groups of containers that stop together, in order. */

@@ -130,6 +130,7 @@ public final class ImagePullManager {
     if (!ImageNames.isValid(name)) {
       String message = "couldn't parse image name \"" + name + "\": invalid reference format";
       events.warning(pod, container.getName(), "InspectFailed", message);
+      events.warning(pod, container.getName(), "Failed", "Error: InvalidImageName");
       return new State.Absent("InvalidImageName", message);
     }
     Boolean pulled = pulls.get(pullKey);
@@ -155,6 +156,7 @@ public final class ImagePullManager {
     if (policy.equals("Never")) {
       String message = "Container image \"" + name + "\" is not present with pull policy of Never";
       events.warning(pod, container.getName(), "ErrImageNeverPull", message);
+      events.warning(pod, container.getName(), "Failed", "Error: ErrImageNeverPull");
       return new State.Absent("ErrImageNeverPull", message);
     }
     PodImage key = new PodImage(uid, name);

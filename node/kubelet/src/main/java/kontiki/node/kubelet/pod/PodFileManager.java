@@ -1,6 +1,7 @@
 package kontiki.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,7 +10,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.SandboxInstance;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
@@ -22,6 +26,7 @@ final class PodFileManager {
   private final PodWorkerServices services;
   private Map<String, Path> volumes = Map.of();
   private Instant preparedAt = Instant.MIN;
+  private List<Object> preparedInputs = List.of();
   private boolean preparedForSandbox;
 
   PodFileManager(PodWorkerServices services) {
@@ -33,13 +38,28 @@ final class PodFileManager {
     return volumes;
   }
 
-  boolean preparedBefore(Instant time) {
-    return preparedAt.isBefore(time);
+  /**
+   * Refreshes the volumes periodically, and at once after a change to the pod's spec or metadata.
+   */
+  void refreshIfDue(Pod pod, @Nullable SandboxInstance sandbox, Instant now) {
+    boolean changed = !preparedInputs.equals(inputs(pod));
+    if (changed && !preparedInputs.isEmpty()) {
+      services.objects().invalidate(pod.getMetadata().getNamespace());
+    }
+    if (changed || preparedAt.plus(KubeletConfig.RESYNC_PERIOD).isBefore(now)) {
+      prepare(pod, sandbox);
+    }
+  }
+
+  private static List<Object> inputs(Pod pod) {
+    return List.of(
+        pod.getMetadata().getLabels(), pod.getMetadata().getAnnotations(), pod.getSpec());
   }
 
   /** Sets up the volumes and refreshes their contents. */
   void prepare(Pod pod, @Nullable SandboxInstance sandbox) {
-    VolumeManager.PreparedVolumes prepared = services.volumes().prepare(pod, fields(pod, sandbox));
+    VolumeManager.PreparedVolumes prepared =
+        services.volumes().prepare(withUsedVolumes(pod), fields(pod, sandbox));
     volumes = prepared.hostPathsByName();
     for (VolumeException outdated : prepared.refreshFailures()) {
       services
@@ -51,7 +71,18 @@ final class PodFileManager {
               outdated.getMessage() + "; the volume keeps its last content");
     }
     preparedAt = services.clock().instant();
+    preparedInputs = inputs(pod);
     preparedForSandbox = sandbox == null;
+  }
+
+  /** A volume that no container uses is not set up, so its source need not exist. */
+  private static Pod withUsedVolumes(Pod pod) {
+    Set<String> used = PodSpecContainers.usedVolumes(pod.getSpec());
+    List<Volume> volumes =
+        pod.getSpec().getVolumes().stream().filter(one -> used.contains(one.getName())).toList();
+    return volumes.size() == pod.getSpec().getVolumes().size()
+        ? pod
+        : pod.edit().editSpec().withVolumes(volumes).endSpec().build();
   }
 
   /** Prepares the files for a container start, except volumes just prepared for the sandbox. */

@@ -3,7 +3,8 @@ package kontiki.node.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
-import java.util.OptionalLong;
+import java.util.List;
+import java.util.Optional;
 import kontiki.node.cri.pb.ContainerStats;
 import kontiki.node.cri.pb.ContainerStatsFilter;
 import kontiki.node.cri.pb.LinuxContainerResources;
@@ -40,41 +41,53 @@ final class PodResizeActuator {
     if (limits.equals(written)) {
       return;
     }
-    String cgroup = executor.sandboxes().cgroups().pod(desired);
-    Long memory = limits.memoryBytes();
-    if (memory != null) {
-      OptionalLong usage = executor.cgroups().memoryUsageAbove(cgroup, memory);
-      if (usage.isPresent()) {
-        throw belowUsage("pod", memory, usage.getAsLong());
-      }
-    }
+    requireNone(memoryError(desired, limits).stream().toList());
     written = null;
-    executor.cgroups().create(cgroup, limits);
+    executor.cgroups().create(executor.sandboxes().cgroups().pod(desired), limits);
     written = limits;
   }
 
-  /** Throws if the container uses more memory than its new, lower limit. */
-  void checkMemory(Pod pod, ContainerInstance run, Container desired, Container current)
-      throws IOException {
+  /** Returns an error if the pod uses more memory than its new, lower limit. */
+  Optional<String> podMemoryError(Pod pod) throws IOException {
+    return memoryError(pod, executor.containers().podLimits(pod));
+  }
+
+  private Optional<String> memoryError(Pod pod, PodLimits limits) throws IOException {
+    Long limit = limits.memoryBytes();
+    return limit == null
+        ? Optional.empty()
+        : executor
+            .cgroups()
+            .memoryUsageAbove(executor.sandboxes().cgroups().pod(pod), limit)
+            .stream()
+            .mapToObj(usage -> belowUsage("pod", limit, usage))
+            .findFirst();
+  }
+
+  /** Returns an error if the container uses more memory than its new, lower limit. */
+  Optional<String> memoryError(
+      Pod pod, ContainerInstance run, Container desired, Container current) {
     long limit = resources(pod, desired).getMemoryLimitInBytes();
     long before = resources(pod, current).getMemoryLimitInBytes();
     if (limit == 0 || (before != 0 && limit >= before)) {
-      return;
+      return Optional.empty();
     }
     String subject = "container \"" + run.name() + "\"";
-    long usage =
+    List<ContainerStats> stats =
         executor
             .runtime()
-            .listContainerStats(ContainerStatsFilter.newBuilder().setId(run.id()).build())
-            .stream()
-            .map(ContainerStats::getMemory)
-            .mapToLong(memory -> memory.getUsageBytes().getValue())
-            .findFirst()
-            .orElseThrow(() ->
-                new IOException(
-                    "cannot decrease memory limits: missing " + subject + " memory usage"));
-    if (usage >= limit) {
-      throw belowUsage(subject, limit, usage);
+            .listContainerStats(ContainerStatsFilter.newBuilder().setId(run.id()).build());
+    if (stats.isEmpty() || !stats.getFirst().getMemory().hasUsageBytes()) {
+      return Optional.of("missing " + subject + " memory usage");
+    }
+    long usage = stats.getFirst().getMemory().getUsageBytes().getValue();
+    return usage < limit ? Optional.empty() : Optional.of(belowUsage(subject, limit, usage));
+  }
+
+  static void requireNone(List<String> errors) throws IOException {
+    if (!errors.isEmpty()) {
+      throw new IOException(
+          "cannot decrease memory limits: " + (errors.size() == 1 ? errors.getFirst() : errors));
     }
   }
 
@@ -86,9 +99,8 @@ final class PodResizeActuator {
     return executor.containers().resources(pod, container);
   }
 
-  private static IOException belowUsage(String subject, long limit, long usage) {
-    return new IOException(
-        "cannot decrease memory limits: attempting to set %s memory limit (%d) below current usage (%d)"
-            .formatted(subject, limit, usage));
+  private static String belowUsage(String subject, long limit, long usage) {
+    return "attempting to set %s memory limit (%d) below current usage (%d)"
+        .formatted(subject, limit, usage);
   }
 }

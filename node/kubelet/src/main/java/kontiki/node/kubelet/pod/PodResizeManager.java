@@ -178,9 +178,16 @@ final class PodResizeManager {
       Map<String, ResourceRequirements> applied)
       throws IOException {
     Pod before = withApplied(pod, runs, applied);
-    for (ContainerInstance run : inPlace) {
-      actuator.checkMemory(pod, run, container(pod, run), container(before, run));
+    List<String> errors = new ArrayList<>();
+    if (!inPlace.isEmpty()) {
+      actuator.podMemoryError(pod).ifPresent(errors::add);
     }
+    for (ContainerInstance run : inPlace) {
+      actuator
+          .memoryError(pod, run, container(pod, run), container(before, run))
+          .ifPresent(errors::add);
+    }
+    PodResizeActuator.requireNone(errors);
     actuator.limitPod(pod, before);
     for (ContainerInstance run : inPlace) {
       actuator.update(pod, run, container(pod, run));
@@ -215,7 +222,8 @@ final class PodResizeManager {
 
   /** Adds the resize conditions and the container resources to a status. */
   PodStatus applyToStatus(PodStatus status, @Nullable Long generation) {
-    Allocation current = allocation;
+    // After a kubelet restart, a finished pod has no allocation in memory.
+    Allocation current = allocation == null ? load().orElse(null) : allocation;
     if (current == null) {
       return status;
     }
@@ -233,6 +241,7 @@ final class PodResizeManager {
               .withReason(condition.reason.isEmpty() ? null : condition.reason)
               .withMessage(condition.message.isEmpty() ? null : condition.message)
               .withObservedGeneration(generation)
+              .withLastProbeTime(Timestamps.format(condition.since))
               .withLastTransitionTime(Timestamps.format(condition.since))
               .build());
     }
@@ -247,13 +256,14 @@ final class PodResizeManager {
 
   private static ContainerStatus of(ContainerStatus status, Allocation current) {
     ResourceRequirements allocated = current.allocated.get(status.getName());
-    if (allocated == null) {
+    if (allocated == null || status.getContainerID() == null) {
       return status;
     }
-    String id = Objects.requireNonNullElse(status.getContainerID(), "").replaceFirst("^.*://", "");
+    String id = status.getContainerID().replaceFirst("^.*://", "");
+    boolean running = status.getState().getRunning() != null;
     return new ContainerStatusBuilder(status)
         .withAllocatedResources(allocated.getRequests())
-        .withResources(current.applied.getOrDefault(id, allocated))
+        .withResources(running ? current.applied.getOrDefault(id, allocated) : allocated)
         .build();
   }
 

@@ -115,6 +115,14 @@ record PodRuntimeManager(
     }
   }
 
+  boolean supportsRecursiveReadOnly(Pod pod) {
+    try {
+      return features.supportsRecursiveReadOnly(runtimeHandler(pod));
+    } catch (IllegalArgumentException noRuntimeClass) {
+      return false; // The sandbox reports this.
+    }
+  }
+
   /** Returns the pod's runtime handler, or an empty string for the default. */
   private String runtimeHandler(Pod pod) {
     String name = pod.getSpec().getRuntimeClassName();
@@ -157,7 +165,7 @@ record PodRuntimeManager(
                   request.image(),
                   request.start().attempt(),
                   request.start().target(),
-                  () -> features.supportsRecursiveReadOnly(runtimeHandler(pod))),
+                  () -> supportsRecursiveReadOnly(pod)),
               config ->
                   runtime.createContainer(
                       request.sandbox().id(),

@@ -1,9 +1,12 @@
 package kontiki.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodRuntimeState;
+import kontiki.node.kubelet.plan.SandboxInstance;
 
 /** Stops a pod or some of its containers in the background. Used only by the pod worker thread. */
 final class PodStopper implements AutoCloseable {
@@ -14,6 +17,8 @@ final class PodStopper implements AutoCloseable {
 
   /** At most one task, keyed by its grace period in seconds. */
   private final PodTaskRunner<Long> podStop;
+
+  private final Set<String> releasedSandboxes = new HashSet<>();
 
   /**
    * Creates a stopper.
@@ -51,6 +56,19 @@ final class PodStopper implements AutoCloseable {
       containerStops.cancel();
       podStop.cancel();
       podStop.start(graceSeconds, () -> lifecycle.stopPod(pod, runs, graceSeconds, podIp));
+    }
+  }
+
+  /**
+   * Stops the sandboxes of a stopped pod. One that has died still holds its address and host ports.
+   */
+  void releaseSandboxes(PodRuntimeState runs) {
+    releasedSandboxes.retainAll(runs.sandboxes().stream().map(SandboxInstance::id).toList());
+    for (SandboxInstance sandbox : runs.sandboxes()) {
+      if (!releasedSandboxes.contains(sandbox.id())) {
+        lifecycle.stopSandbox(sandbox);
+        releasedSandboxes.add(sandbox.id());
+      }
     }
   }
 

@@ -23,6 +23,7 @@ final class PodTerminator {
   private final PodStatusReporter reporter;
   private final PodFileManager files;
   private final PodStopper stopper;
+  private boolean finalStatusReported;
 
   PodTerminator(
       PodWorkerServices services,
@@ -53,6 +54,7 @@ final class PodTerminator {
     String uid = pod.getMetadata().getUid();
     services.pulls().forget(uid);
     if (!runs.isStopped() || stopper.isStoppingPod()) {
+      finalStatusReported = false;
       String podIp = files.podIp(pod, runs.newestSandbox());
       probes.stopLivenessAndStartup();
       stopper.stopPod(pod, runs, desired.graceSeconds(), podIp);
@@ -69,11 +71,14 @@ final class PodTerminator {
     // Free the space before reporting termination, or a node under pressure would evict another
     // pod.
     cleanUpVolumes(pod, services.volumes()::deleteEmptyDirs);
-    if (!runs.containers().isEmpty() || failure != null || !reporter.isTerminal(pod)) {
+    if (!finalStatusReported
+        && (!runs.containers().isEmpty() || failure != null || !reporter.isTerminal(pod))) {
       reporter.report(pod, runs, null, true, failure);
+      finalStatusReported = true;
     }
     cleanUpVolumes(pod, services.volumes()::release);
     if (!desired.deleted()) {
+      stopper.releaseSandboxes(runs);
       return now.plus(KubeletConfig.RESYNC_PERIOD);
     }
     if (!removed && !services.statuses().settled(uid)) {

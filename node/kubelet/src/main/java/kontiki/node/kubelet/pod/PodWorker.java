@@ -44,6 +44,7 @@ final class PodWorker implements AutoCloseable {
   private final PodFileManager files;
   private final PodTerminator end;
   private final PodStopper stopper;
+  private final PendingRestarts restarts;
   private final PodWorkerMailbox mailbox;
 
   // Confined to the worker thread.
@@ -79,6 +80,7 @@ final class PodWorker implements AutoCloseable {
     this.reporter = new PodStatusReporter(services, probes, starter, resizer);
     this.files = new PodFileManager(services);
     this.stopper = new PodStopper(services.lifecycle(), this::wake);
+    this.restarts = new PendingRestarts(services.paths().pod(uid));
     this.end = new PodTerminator(services, probes, reporter, files, stopper);
     this.thread =
         Thread.ofVirtual().name("pod-" + pod.getMetadata().getName()).unstarted(this::run);
@@ -91,6 +93,11 @@ final class PodWorker implements AutoCloseable {
   /** Returns the latest known pod, with its allocated resources. */
   Pod pod() {
     return resizer.withAllocatedResources(mailbox.desired().pod());
+  }
+
+  /** Returns the latest status, which the API server may not have yet. */
+  @Nullable PodStatus status() {
+    return reporter.latestStatus(pod());
   }
 
   /** Handles an update from the pod's source. */
@@ -207,7 +214,7 @@ final class PodWorker implements AutoCloseable {
       services.admissions().warnAboutIgnoredFields(pod);
       ephemeralContainerCount = pod.getSpec().getEphemeralContainers().size();
     }
-    Instant next = run(resizer.allocated(pod, runs), runs);
+    Instant next = run(resizer.allocated(pod, runs), runs.withRestarting(restarts.ids()));
     metrics.recordStart(runs, reporter.latestStatus(pod));
     return earliest(deadline(pod), next);
   }
@@ -232,6 +239,7 @@ final class PodWorker implements AutoCloseable {
     }
     PodActions actions =
         planned.sandboxAttempt() == null ? resizer.apply(pod, runs, planned) : planned;
+    restarts.add(actions.kills(), runs);
     stopper.stopContainers(pod, actions.kills(), podIp);
     starter.markBackingOff(actions.backingOff().keySet());
     if (actions.sandboxAttempt() == null && (actions.starts().isEmpty() || starter.hookRunning())) {
@@ -271,7 +279,7 @@ final class PodWorker implements AutoCloseable {
 
   /** Updates probes first, so that a new container is not reported ready before they succeed. */
   private void reportAndCollect(Pod pod, PodActions actions, String podIp) {
-    PodRuntimeState runs = services.reader().read(uid);
+    PodRuntimeState runs = services.reader().read(uid).withRestarting(restarts.ids());
     reporter.updateProbes(pod, runs, podIp);
     reporter.report(pod, runs, actions, false, null);
     services.executor().removeOldInstances(pod, runs);
@@ -295,8 +303,8 @@ final class PodWorker implements AutoCloseable {
                             pod.getMetadata().getNamespace(),
                             uid)));
     services.executor().removeOldInstances(pod, runs);
-    if (runs.anyRunning() && files.preparedBefore(now.minus(KubeletConfig.RESYNC_PERIOD))) {
-      files.prepare(pod, runs.newestSandbox());
+    if (runs.anyRunning()) {
+      files.refreshIfDue(pod, runs.newestSandbox(), now);
     }
     return earliest(actions.requeueAt(), now.plus(KubeletConfig.RESYNC_PERIOD));
   }
@@ -317,6 +325,16 @@ final class PodWorker implements AutoCloseable {
       if (!awaitStartSlot(pod)) {
         return true;
       }
+      if (!runs.containers().isEmpty()) {
+        services
+            .events()
+            .normal(
+                pod,
+                null,
+                "SandboxChanged",
+                "Pod sandbox changed, it will be killed and re-created.");
+      }
+      stopper.releaseSandboxes(runs);
       services.executor().removeFailedSandboxes(pod, runs);
       files.prepare(pod, null);
       services

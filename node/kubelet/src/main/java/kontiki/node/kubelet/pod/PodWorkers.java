@@ -2,6 +2,7 @@ package kontiki.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,6 +136,11 @@ public final class PodWorkers implements AutoCloseable {
             pod.getMetadata().getNamespace().equals(namespace)
                 && pod.getMetadata().getName().equals(name))
         .reduce((older, newer) -> newer);
+  }
+
+  /** Returns the status that a pod's worker reported last. */
+  public Optional<PodStatus> status(String uid) {
+    return worker(uid).map(PodWorker::status);
   }
 
   /** Removes the containers of terminated pods, including their files. Logs are kept. */

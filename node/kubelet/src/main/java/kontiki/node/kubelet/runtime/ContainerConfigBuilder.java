@@ -174,8 +174,7 @@ public final class ContainerConfigBuilder {
                 .setSecurityContext(
                     SecurityContextConverter.withTargetPidNamespace(
                         context.target(),
-                        SecurityContextConverter.of(
-                            pod.getSpec(), container, context.image(), node))))
+                        SecurityContextConverter.of(pod, container, context.image(), node))))
         .build();
   }
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import kontiki.node.cri.pb.LinuxContainerResources;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
+import kontiki.node.kubelet.settings.CgroupSettings;
 import org.jspecify.annotations.Nullable;
 
 /** Computes cgroup values, QoS classes and OOM score adjustments from requests and limits. */
@@ -123,16 +124,12 @@ public final class PodCgroupResourceCalculator {
     Quantity memoryLimit =
         orElse(unlessZero(limit(container, "memory")), podLevelLimit(spec, "memory"));
     LinuxContainerResources.Builder resources =
-        LinuxContainerResources.newBuilder()
-            .setCpuPeriod(node.settings().cpuCfsQuota() ? CPU_PERIOD_MICROS : 0)
-            .setCpuShares(shares(millis(cpuRequest == null ? cpuLimit : cpuRequest)))
+        criResources(
+                millis(orElse(cpuRequest, cpuLimit)),
+                millis(cpuLimit),
+                bytes(memoryLimit),
+                node.settings())
             .setOomScoreAdj(oomScore(spec, container, node.memoryBytes()));
-    if (cpuLimit != null && node.settings().cpuCfsQuota()) {
-      resources.setCpuQuota(quota(millis(cpuLimit)));
-    }
-    if (memoryLimit != null) {
-      resources.setMemoryLimitInBytes(bytes(memoryLimit));
-    }
     if (node.unifiedCgroups() && !node.settings().singleProcessOomKill()) {
       // An OOM kill terminates the whole container, not just one of its processes.
       resources.putUnified("memory.oom.group", "1");
@@ -157,6 +154,40 @@ public final class PodCgroupResourceCalculator {
             && request != bytes(limit(container, "memory"))
             && request <= node.memoryBytes();
     return maySwap ? (long) ((double) request / node.memoryBytes() * node.swapBytes()) : 0;
+  }
+
+  /** Returns what the pod's containers need together, by which a runtime may size the sandbox. */
+  static LinuxContainerResources ofSandbox(PodSpec spec, CgroupSettings settings) {
+    Quantity cpu = podLevelLimit(spec, "cpu");
+    Quantity memory = podLevelLimit(spec, "memory");
+    return criResources(
+            cpuRequestMillis(spec) - millis(of(spec.getOverhead(), "cpu")),
+            cpu == null ? sum(spec, one -> millis(limit(one, "cpu"))) : millis(cpu),
+            memory == null ? sum(spec, one -> bytes(limit(one, "memory"))) : bytes(memory),
+            settings)
+        .build();
+  }
+
+  static LinuxContainerResources ofOverhead(PodSpec spec, CgroupSettings settings) {
+    long cpu = millis(of(spec.getOverhead(), "cpu"));
+    long memory = bytes(of(spec.getOverhead(), "memory"));
+    return cpu + memory == 0
+        ? LinuxContainerResources.getDefaultInstance()
+        : criResources(cpu, cpu, memory, settings).build();
+  }
+
+  /** A limit of zero is no limit. */
+  private static LinuxContainerResources.Builder criResources(
+      long requestMillis, long limitMillis, long memoryBytes, CgroupSettings settings) {
+    var resources =
+        LinuxContainerResources.newBuilder()
+            .setCpuShares(shares(requestMillis))
+            .setMemoryLimitInBytes(memoryBytes);
+    return settings.cpuCfsQuota()
+        ? resources
+            .setCpuPeriod(CPU_PERIOD_MICROS)
+            .setCpuQuota(limitMillis == 0 ? 0 : quota(limitMillis))
+        : resources;
   }
 
   /** Returns the pod-level limit if set, otherwise the sum if every container has a limit. */

@@ -74,6 +74,10 @@ public final class SandboxConfigBuilder {
             .setLinux(
                 LinuxPodSandboxConfig.newBuilder()
                     .setCgroupParent(cgroups().pod(pod))
+                    .setResources(
+                        PodCgroupResourceCalculator.ofSandbox(spec, config.settings().cgroups()))
+                    .setOverhead(
+                        PodCgroupResourceCalculator.ofOverhead(spec, config.settings().cgroups()))
                     .setSecurityContext(SecurityContextConverter.ofSandbox(spec))
                     .putAllSysctls(SecurityContextConverter.sysctls(spec)));
     if (!hostNetwork) {

@@ -3,6 +3,7 @@ package kontiki.node.kubelet.runtime;
 import io.fabric8.kubernetes.api.model.AppArmorProfile;
 import io.fabric8.kubernetes.api.model.Capabilities;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SELinuxOptions;
@@ -101,7 +102,8 @@ public final class SecurityContextConverter {
    * @throws ContainerConfigException if the container would run as root despite runAsNonRoot
    */
   static LinuxContainerSecurityContext of(
-      PodSpec spec, Container container, Image image, ContainerConfigBuilder.NodeInfo node) {
+      Pod owner, Container container, Image image, ContainerConfigBuilder.NodeInfo node) {
+    PodSpec spec = owner.getSpec();
     SecurityContext containerContext = contextOf(container);
     PodSecurityContext pod = contextOf(spec);
     boolean privileged = Boolean.TRUE.equals(containerContext.getPrivileged());
@@ -119,7 +121,7 @@ public final class SecurityContextConverter {
     applyAppArmor(context, PodAdmissionChecks.appArmorProfile(spec, container));
     seLinux(effective(containerContext.getSeLinuxOptions(), pod.getSeLinuxOptions()))
         .ifPresent(context::setSelinuxOptions);
-    applyUser(context, spec, container, image);
+    applyUser(context, owner, container, image);
     Capabilities capabilities = containerContext.getCapabilities();
     if (capabilities != null) {
       context.setCapabilities(
@@ -154,12 +156,9 @@ public final class SecurityContextConverter {
   }
 
   private static void applyUser(
-      LinuxContainerSecurityContext.Builder context,
-      PodSpec spec,
-      Container container,
-      Image image) {
+      LinuxContainerSecurityContext.Builder context, Pod owner, Container container, Image image) {
     SecurityContext containerContext = contextOf(container);
-    PodSecurityContext pod = contextOf(spec);
+    PodSecurityContext pod = contextOf(owner.getSpec());
     Long user = effective(containerContext.getRunAsUser(), pod.getRunAsUser());
     Long group = effective(containerContext.getRunAsGroup(), pod.getRunAsGroup());
     Boolean runAsNonRoot = effective(containerContext.getRunAsNonRoot(), pod.getRunAsNonRoot());
@@ -173,7 +172,12 @@ public final class SecurityContextConverter {
       }
     }
     if (Boolean.TRUE.equals(runAsNonRoot)) {
-      checkNotRoot(user, image, container.getName());
+      var meta = owner.getMetadata();
+      checkNotRoot(
+          user,
+          image,
+          "(pod: \"%s_%s(%s)\", container: %s)"
+              .formatted(meta.getName(), meta.getNamespace(), meta.getUid(), container.getName()));
     }
     if (user != null) {
       context.setRunAsUser(value(user));
@@ -200,22 +204,17 @@ public final class SecurityContextConverter {
     return ofContainer == null ? ofPod : ofContainer;
   }
 
-  private static void checkNotRoot(@Nullable Long user, Image image, String container) {
+  private static void checkNotRoot(@Nullable Long user, Image image, String subject) {
     if (user == null && !image.getUsername().isEmpty()) {
       throw new ContainerConfigException(
-          "container has runAsNonRoot and image has non-numeric user (%s), cannot verify user is"
-                  .formatted(image.getUsername())
-              + " non-root (container: "
-              + container
-              + ")");
+          "container has runAsNonRoot and image has non-numeric user (%s), cannot verify user is non-root %s"
+              .formatted(image.getUsername(), subject));
     }
     if (user == null || user == 0) {
       throw new ContainerConfigException(
           user == null || image.hasUid() && image.getUid().getValue() == 0
-              ? "container has runAsNonRoot and image will run as root (container: "
-                  + container
-                  + ")"
-              : "container's runAsUser breaks non-root policy (container: " + container + ")");
+              ? "container has runAsNonRoot and image will run as root " + subject
+              : "container's runAsUser breaks non-root policy " + subject);
     }
   }
 

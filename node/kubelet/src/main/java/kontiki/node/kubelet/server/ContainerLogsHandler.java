@@ -1,6 +1,7 @@
 package kontiki.node.kubelet.server;
 
 import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -11,9 +12,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.pod.PodWorkers;
@@ -52,8 +53,11 @@ public final class ContainerLogsHandler {
     String container = path[3];
     String uid = pod.getMetadata().getUid();
     PodRuntimeState runs = pods.runtimeState(uid);
-    boolean previous = exchange.query("previous").map("true"::equals).orElse(false);
-    ContainerInstance run = selectRun(pod, runs, container, previous);
+    Optional<ContainerStatus> status = pods.status(uid).flatMap(all -> statusOf(all, container));
+    ContainerInstance run =
+        flag(exchange, "previous")
+            ? previousRun(pod, runs, container, status)
+            : currentRun(pod, runs, container, status);
     ContainerLogStreamer.Options options = options(exchange);
     Path file = paths.logs(pod.getMetadata()).resolve(PodPaths.logFile(container, run.attempt()));
     if (Files.notExists(file) && PodPaths.rotatedLogs(file).isEmpty() && run.exited()) {
@@ -76,46 +80,62 @@ public final class ContainerLogsHandler {
     }
   }
 
+  /** A container keeps running while the container runtime restarts. */
   private boolean mayStillWrite(String uid, ContainerInstance run) {
-    return pods.runtimeState(uid).containers().stream()
-        .anyMatch(now -> now.id().equals(run.id()) && !now.exited());
+    try {
+      return pods.runtimeState(uid).containers().stream()
+          .anyMatch(now -> now.id().equals(run.id()) && !now.exited());
+    } catch (CriException unavailable) {
+      LOG.debug("container={} event=state-unknown error={}", run.name(), unavailable.getMessage());
+      return true;
+    }
   }
 
-  private static ContainerInstance selectRun(
-      Pod pod, PodRuntimeState runs, String container, boolean previous) {
-    List<ContainerInstance> all = runs.instancesOf(container);
-    String name = pod.getMetadata().getName();
-    if (previous) {
-      return all.stream()
-          .filter(ContainerInstance::exited)
-          .filter(run -> all.size() == 1 || !run.equals(all.getFirst()))
-          .findFirst()
-          .orElseThrow(() ->
-              new KubeletHttpException(
-                  400,
-                  "previous terminated container \"%s\" in pod \"%s\" not found"
-                      .formatted(container, name)));
-    }
-    if (all.isEmpty()) {
+  /** Returns the run in {@code lastState}. During a restart backoff, that is the newest run. */
+  private static ContainerInstance previousRun(
+      Pod pod, PodRuntimeState runs, String container, Optional<ContainerStatus> status) {
+    String id =
+        status
+            .map(ContainerStatus::getLastState)
+            .map(ContainerState::getTerminated)
+            .map(ContainerStateTerminated::getContainerID)
+            .orElse("");
+    return runs.instancesOf(container).stream()
+        .filter(run -> id.endsWith("://" + run.id()))
+        .findFirst()
+        .orElseThrow(() ->
+            new KubeletHttpException(
+                400,
+                "previous terminated container \"%s\" in pod \"%s\" not found"
+                    .formatted(container, pod.getMetadata().getName())));
+  }
+
+  private static ContainerInstance currentRun(
+      Pod pod, PodRuntimeState runs, String container, Optional<ContainerStatus> status) {
+    ContainerInstance newest = runs.newest(container);
+    if (newest == null) {
       throw new KubeletHttpException(
           400,
           "container \"%s\" in pod \"%s\" is waiting to start: %s"
-              .formatted(container, name, waitingReason(pod, container)));
+              .formatted(container, pod.getMetadata().getName(), waitingReason(status)));
     }
-    return all.getFirst();
+    return newest;
   }
 
-  /** Returns the waiting reason from the pod's status, worded as in the upstream kubelet. */
-  private static String waitingReason(Pod pod, String container) {
-    PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+  private static Optional<ContainerStatus> statusOf(PodStatus status, String container) {
+    return Stream.of(
+            status.getInitContainerStatuses(),
+            status.getContainerStatuses(),
+            status.getEphemeralContainerStatuses())
+        .flatMap(List::stream)
+        .filter(one -> container.equals(one.getName()))
+        .findFirst();
+  }
+
+  /** Returns the waiting reason, worded as in the upstream kubelet. */
+  private static String waitingReason(Optional<ContainerStatus> status) {
     String reason =
-        Stream.of(
-                status.getInitContainerStatuses(),
-                status.getContainerStatuses(),
-                status.getEphemeralContainerStatuses())
-            .flatMap(List::stream)
-            .filter(one -> container.equals(one.getName()))
-            .findFirst()
+        status
             .map(ContainerStatus::getState)
             .map(ContainerState::getWaiting)
             .map(ContainerStateWaiting::getReason)

@@ -17,7 +17,11 @@ final class VolumeStatsProvider {
    * an NFS server may never respond.
    */
   private static final Set<String> EXCLUDED_PLUGINS =
-      Set.of("kubernetes.io~csi", "kubernetes.io~image", "kubernetes.io~nfs");
+      Set.of(
+          "kubernetes.io~csi",
+          "kubernetes.io~image",
+          "kubernetes.io~local-volume",
+          "kubernetes.io~nfs");
 
   private final VolumeUsageCache counts = new VolumeUsageCache();
 

@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import kontiki.node.kubelet.files.DirectoryReader;
 import kontiki.node.kubelet.files.FileStatus;
 import kontiki.node.kubelet.files.PathHandle;
@@ -30,6 +33,8 @@ final class AtomicWriter {
   private static final String HIDDEN = "..";
   private static final RawFileNameBytes DATA = new RawFileNameBytes("..data");
   private static final RawFileNameBytes NEXT_DATA = new RawFileNameBytes("..data_tmp");
+  private static final DateTimeFormatter TIMESTAMP =
+      DateTimeFormatter.ofPattern("yyyy_MM_dd_HH_mm_ss.").withZone(ZoneOffset.UTC);
   private static final int DIRECTORY_MODE = 0755;
 
   /** A file to write, with its permission bits and its owner's UID (null for the kubelet's). */
@@ -74,7 +79,11 @@ final class AtomicWriter {
     RawFileNameBytes current = linkTarget(DATA);
     if (current == null || !isUpToDate(current)) {
       boolean replacesLink = current != null;
-      current = new RawFileNameBytes(HIDDEN + UUID.randomUUID());
+      current =
+          new RawFileNameBytes(
+              HIDDEN
+                  + TIMESTAMP.format(Instant.now())
+                  + (ThreadLocalRandom.current().nextLong() >>> 1));
       create(current);
       TreeDeleter.delete(volume, NEXT_DATA);
       volume.createLink(NEXT_DATA, current);

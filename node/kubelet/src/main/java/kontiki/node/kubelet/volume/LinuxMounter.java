@@ -32,6 +32,7 @@ public final class LinuxMounter implements Mounter {
   private static final long READ_ONLY = 1;
   private static final long REMOUNT = 32;
   private static final long BIND = 4096;
+  private static final long PRIVATE = 1 << 18;
   private static final long SHARED = 1 << 20;
 
   /** MNT_DETACH and UMOUNT_NOFOLLOW. */
@@ -101,6 +102,12 @@ public final class LinuxMounter implements Mounter {
   @Override
   public void bind(Path source, Path target) throws IOException {
     mount("none", source.toString(), target, BIND, "");
+  }
+
+  @Override
+  public void bindPrivate(Path source, Path target) throws IOException {
+    bind(source, target);
+    mount("none", "none", target, PRIVATE, "");
   }
 
   @Override

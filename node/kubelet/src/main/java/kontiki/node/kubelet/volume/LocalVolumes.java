@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * empty marker file in the pod's directory records that a volume is set up, so that its ownership
  * is changed only once per pod.
  */
-record LocalVolumes(PodPaths paths) {
+record LocalVolumes(PodPaths paths, Mounter mounts) {
+  private static final String PLUGIN = "kubernetes.io/local-volume";
   private static final String MARKER_DIRECTORY = "local-volumes";
 
   /** Returns the directory or device to mount into containers. The group is the fsGroup or null. */
@@ -42,6 +43,11 @@ record LocalVolumes(PodPaths paths) {
               : FsGroupChangePolicy.of(pod, FsGroupChangePolicy.ALWAYS);
       policy.apply(path, group);
       Files.createFile(podDirectory.resolve(marker));
+    }
+    // Backup tools look for a pod's volumes in its directory.
+    Path inPod = paths.volume(pod.getMetadata().getUid(), PLUGIN, volume.getMetadata().getName());
+    if (!mounts.isMounted(inPod)) {
+      mounts.bindPrivate(path, Files.createDirectories(inPod));
     }
     return path;
   }
@@ -72,8 +78,12 @@ record LocalVolumes(PodPaths paths) {
     }
   }
 
-  /** Deletes the markers of a pod whose containers have stopped. Idempotent. */
+  /** Unmounts the volumes of a pod whose containers have stopped. Idempotent. */
   void release(String uid) throws IOException {
+    Path volumes = paths.volume(uid, PLUGIN, "");
+    if (Files.exists(volumes)) {
+      mounts.unmountBelow(volumes);
+    }
     TreeDeleter.delete(paths.pod(uid).resolve(MARKER_DIRECTORY));
   }
 }

@@ -19,6 +19,13 @@ public interface Mounter {
   /** Bind-mounts a file or directory on a target of the same type. */
   void bind(Path source, Path target) throws IOException;
 
+  /**
+   * Like {@link #bind}, but mounts and unmounts below either path do not propagate to the other.
+   */
+  default void bindPrivate(Path source, Path target) throws IOException {
+    bind(source, target);
+  }
+
   /** Mounts an image's file system read-only on a directory. */
   void mountImage(ImageMount source, Path directory) throws IOException;
 

@@ -71,7 +71,7 @@ public final class VolumeManager {
     this.mounts = mounts;
     this.drivers = drivers;
     this.images = images;
-    this.localVolumes = new LocalVolumes(paths);
+    this.localVolumes = new LocalVolumes(paths, mounts);
     this.hostPaths = new HostPathVolumes(new KubeletRootDir(paths.rootDir()));
   }
 
@@ -323,7 +323,7 @@ public final class VolumeManager {
     }
     if (created) {
       // Writable by any container user.
-      FileModeAndGroup.mode(directory, 0777);
+      FileModeAndGroup.mode(directory, memory ? 01777 : 0777);
       FsGroupChangePolicy.ALWAYS.apply(directory, fsGroup(pod));
     }
   }

@@ -126,8 +126,8 @@ class PodAdmissionChecksTest {
         .contains(
             new StatusReason(
                 "OutOfcpu",
-                "Node didn't have enough resource: cpu, requested: 501m, used: 1500m, capacity:"
-                    + " 2"));
+                "Node didn't have enough resource: cpu, requested: 501, used: 1500, capacity:"
+                    + " 2000"));
     PodResourceRequests none = needs("0", "");
     assertThat(PodAdmissionChecks.checkResources(none, List.of(none, none), node))
         .get()

@@ -87,6 +87,7 @@ class PodStatusGeneratorTest {
             false,
             null,
             List.of("192.0.2.1", "fd00::1"),
+            () -> false,
             NOW),
         "containerd");
   }

@@ -117,7 +117,7 @@ class ImagePullManagerTest {
             absent ->
                 assertThat(absent.reason())
                     .isEqualTo(good ? "ErrImageNeverPull" : "InvalidImageName"));
-    assertThat(events).containsExactly(good ? "ErrImageNeverPull" : "InspectFailed");
+    assertThat(events).containsExactly(good ? "ErrImageNeverPull" : "InspectFailed", "Failed");
   }
 
   @ParameterizedTest

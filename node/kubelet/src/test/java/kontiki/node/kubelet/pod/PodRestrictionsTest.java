@@ -76,7 +76,7 @@ class PodRestrictionsTest {
           class    | 'runtimeClassName':'gvisor' | | RuntimeClass "gvisor" not found
           windows  | 'os':{'name':'windows'} | | OS field
           claims   | 'resourceClaims':[{'name':'gpu'}] | | resource claims
-          iscsi    | 'volumes':[{'name':'v','iscsi':{'iqn':'a'}}] | | volume "v"
+          iscsi    | 'volumes':[{'name':'v','iscsi':{'iqn':'a'}}] | 'volumeMounts':[{'name':'v','mountPath':'/v'}] | volume "v"
           pages    | 'resources':{'requests':{'hugepages-2Mi':'2Mi'}} | | hugepages-2Mi
           groups   | 'securityContext':{'supplementalGroupsPolicy':'Strict'} | | Strict
           sysctl   | 'securityContext':{'sysctls':[{'name':'vm.swappiness'}]} | | forbidden sysctl

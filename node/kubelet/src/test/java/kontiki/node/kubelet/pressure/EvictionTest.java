@@ -34,7 +34,7 @@ class EvictionTest {
     kubelet.create(
         name,
         new PodSpecBuilder()
-            .addToContainers(container)
+            .addToContainers(FakeNode.mounting("scratch", container))
             .addNewVolume()
             .withName("scratch")
             .withNewEmptyDir()
@@ -95,7 +95,7 @@ class EvictionTest {
       kubelet.create(
           "talkative",
           new PodSpecBuilder()
-              .addToContainers(FakeNode.container().build())
+              .addToContainers(FakeNode.mounting("scratch", FakeNode.container().build()))
               .addNewVolume()
               .withName("scratch")
               .withNewEmptyDir()

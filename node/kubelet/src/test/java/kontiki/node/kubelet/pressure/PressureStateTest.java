@@ -119,6 +119,11 @@ class PressureStateTest {
                 EvictionSignal.MEMORY,
                 new ThresholdValue(0, 0.05),
                 Duration.ZERO,
+                ThresholdValue.NONE),
+            new EvictionThreshold(
+                EvictionSignal.ALLOCATABLE_MEMORY,
+                new ThresholdValue(0, 0.05),
+                Duration.ZERO,
                 ThresholdValue.NONE));
     assertThat(settings.hardThreshold(EvictionSignal.MEMORY, 1000)).isEqualTo(50);
   }

@@ -60,9 +60,26 @@ class BuiltInVolumesTest {
     FileModeAndGroup.mode(place, 0750);
     assertThat(ownership(node.prepare(pod))).as("the value set by the pod").isEqualTo("0:7 750");
     new LinuxMounter().unmountBelow(place);
-    assertThat(ownership(node.prepare(pod))).isEqualTo("0:7 2777");
+    assertThat(ownership(node.prepare(pod))).isEqualTo("0:7 3777");
     assertThatThrownBy(() -> Files.write(place.resolve("large"), new byte[2 << 20]))
         .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void localVolumeIsInThePodsDirectoryAndOutlivesIt() throws IOException {
+    Path data = Files.createDirectory(directory.resolve("data"));
+    Files.writeString(data.resolve("file"), "kept");
+    node.createBoundClaim("", "v", "{'csi':null,'local':{'path':'%s'}}".formatted(data));
+    Pod pod = node.pod("p", "v", "{}");
+    Path podDirectory = directory.resolve("pods").resolve(pod.getMetadata().getUid());
+
+    assertThat(node.prepare(pod)).isEqualTo(data);
+    assertThat(podDirectory.resolve("volumes/kubernetes.io~local-volume/v/file"))
+        .hasContent("kept");
+    node.tearDown(pod);
+
+    assertThat(podDirectory).doesNotExist();
+    assertThat(data.resolve("file")).hasContent("kept");
   }
 
   @Test

@@ -101,7 +101,7 @@ class EmptyDirTest {
                 ROOT,
                 "{medium: Memory}",
                 "stat -c %a /dir; grep -c \"^tmpfs /dir \" /proc/mounts"))
-        .isEqualTo("777\n1\n");
+        .isEqualTo("1777\n1\n");
   }
 
   @Test

@@ -1,0 +1,59 @@
+package kontiki.node.kubelet.pod;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import kontiki.base.files.DurableFiles;
+import kontiki.node.kubelet.plan.ContainerInstance;
+import kontiki.node.kubelet.plan.PodActions;
+import kontiki.node.kubelet.plan.PodRuntimeState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The containers of one pod that the kubelet stops in order to restart them. Their exit code must
+ * not complete the pod, even if the kubelet restarts in between, so their IDs are kept in a file.
+ * Used only by the pod worker thread.
+ */
+final class PendingRestarts {
+  private final Path file;
+  private @Nullable Set<String> ids;
+
+  PendingRestarts(Path podDirectory) {
+    this.file = podDirectory.resolve("pending-restarts");
+  }
+
+  /** Call this before the containers are stopped. */
+  void add(List<PodActions.Kill> kills, PodRuntimeState runs) {
+    Set<String> next = new HashSet<>(ids());
+    kills.stream().filter(PodActions.Kill::restart).forEach(kill -> next.add(kill.containerId()));
+    if (next.equals(ids)) {
+      return;
+    }
+    next.retainAll(runs.containers().stream().map(ContainerInstance::id).toList());
+    try {
+      DurableFiles.writeUnsynced(file, String.join("\n", next).getBytes(StandardCharsets.UTF_8));
+    } catch (IOException failure) {
+      throw new UncheckedIOException("cannot write " + file, failure);
+    }
+    ids = next;
+  }
+
+  Set<String> ids() {
+    try {
+      if (ids == null) {
+        ids =
+            Files.exists(file)
+                ? Set.copyOf(Files.readAllLines(file, StandardCharsets.ISO_8859_1))
+                : Set.of();
+      }
+      return ids;
+    } catch (IOException failure) {
+      throw new UncheckedIOException("cannot read " + file, failure);
+    }
+  }
+}
