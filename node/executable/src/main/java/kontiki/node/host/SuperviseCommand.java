@@ -21,6 +21,7 @@ import kontiki.node.host.images.SupervisorContainerdSync;
 import kontiki.node.host.join.CsrCertificateRenewer;
 import kontiki.node.host.outbound.SupervisorNetworkReconciler;
 import kontiki.node.host.plane.KubeconfigApiServerUpdater;
+import kontiki.node.host.service.SystemdCgroups;
 import kontiki.node.host.supervise.CertificateRenewer;
 import kontiki.node.host.supervise.ClusterSpecWatcher;
 import kontiki.node.host.supervise.LocalCertificateRenewer;
@@ -69,6 +70,7 @@ public final class SuperviseCommand implements Callable<Integer> {
       if (lock == null) {
         throw new IOException("the cluster in " + layout.root() + " already has a supervisor");
       }
+      SystemdCgroups.moveIntoUnit(spec.id());
       PkiDirectory pki = PkiDirectory.open(layout.pki());
       InstantSource clock = InstantSource.system();
       NetworkSpec networkSpec = spec.network();

@@ -10,6 +10,7 @@ import java.util.Optional;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.service.SystemdCgroups;
 import kontiki.node.host.service.SystemdServiceControl;
 
 /**
@@ -53,6 +54,7 @@ public final class SupervisorProcess implements AutoCloseable {
         ComponentLauncher.command(
             JvmRole.SUPERVISOR.options(spec),
             List.of("supervise", "--data-dir", spec.dataDirectory().toString())));
+    command.addAll(0, SystemdCgroups.scopePrefix(command));
     ProcessBuilder builder = new ProcessBuilder(command);
     builder
         .environment()
