@@ -1,0 +1,151 @@
+package kontiki.e2e.kubelet;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+
+/**
+ * Plays one story on both nodes. The kubelets are not equally fast, so each step waits until both
+ * pods have stopped changing, and a difference counts only if it stays.
+ */
+final class StoryRun {
+  /** Longer than the first restart backoff. */
+  private static final Duration QUIET = Duration.ofSeconds(14);
+
+  /** A difference has stayed if neither pod has changed for this long. */
+  private static final Duration SETTLED = Duration.ofSeconds(35);
+
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+  private static final Duration OBSERVATION_INTERVAL = Duration.ofSeconds(12);
+
+  private final Story story;
+  private final StoryPod ours;
+  private final StoryPod upstream;
+  private final List<Difference> differences = new ArrayList<>();
+
+  /** Whether the pods are in the same state, and will stay in it until the next step. */
+  private boolean comparable;
+
+  private int version;
+  private Instant changedAt;
+  private Instant observedAt;
+  private List<Difference> closest;
+
+  /** Creates the pods. */
+  StoryRun(NodePair pair, Story story) {
+    this.story = story;
+    ours = new StoryPod(pair, pair.ours, story);
+    upstream = new StoryPod(pair, pair.upstream, story);
+  }
+
+  List<Difference> differences() {
+    return differences;
+  }
+
+  void start() {
+    if (story.deletion() == Feature.Deletion.EARLY) {
+      Instant at = Instant.now().plusMillis(new Random(story.number()).nextInt(8000));
+      poll(() -> Instant.now().isAfter(at));
+      delete();
+    } else {
+      compare("started");
+    }
+  }
+
+  void act() {
+    if (comparable) {
+      ours.act();
+      upstream.act();
+      compare("changed");
+    }
+  }
+
+  void delete() {
+    if (ours.isDeleted()) {
+      return;
+    }
+    Map<String, ApiProxy.Stream> ourLogs = ours.delete();
+    Map<String, ApiProxy.Stream> upstreamLogs = upstream.delete();
+    Instant deadline = Instant.now().plus(TIMEOUT);
+    poll(() -> (ours.isDeleted() && upstream.isDeleted()) || Instant.now().isAfter(deadline));
+    if (!ours.isDeleted() || !upstream.isDeleted()) {
+      differences.add(new Difference("deleted", "" + ours.isDeleted(), "" + upstream.isDeleted()));
+      return;
+    }
+    List<Difference> found =
+        compare(
+            "deleted", finalObservation(ours, ourLogs), finalObservation(upstream, upstreamLogs));
+    if (comparable && story.deletion() == Feature.Deletion.GRACEFUL) {
+      found.forEach(one -> differences.add(one.after("deleted")));
+    }
+  }
+
+  private static Observation finalObservation(StoryPod pod, Map<String, ApiProxy.Stream> logs) {
+    Observation seen = pod.observeStatus();
+    logs.forEach((name, log) -> seen.add("logs." + name + "?follow=true", log.readAll().body()));
+    return seen;
+  }
+
+  private void compare(String step) {
+    Instant deadline = Instant.now().plus(TIMEOUT);
+    changedAt = Instant.now();
+    observedAt = Instant.EPOCH;
+    closest = null;
+    poll(() -> hasOutcome(step, Instant.now().isAfter(deadline)));
+    closest.forEach(one -> differences.add(one.after(step)));
+    comparable =
+        ours.summary().equals(upstream.summary()) && !ours.isCrashLooping() && !ours.isRejected();
+  }
+
+  /** Observes both pods if it is time, and returns whether {@link #closest} is final. */
+  private boolean hasOutcome(String step, boolean timedOut) {
+    Instant now = Instant.now();
+    if (ours.version() + upstream.version() != version) {
+      version = ours.version() + upstream.version();
+      changedAt = now;
+    }
+    boolean alike = ours.summary().equals(upstream.summary());
+    boolean last =
+        timedOut || (changedAt.plus(SETTLED).isBefore(now) && (alike || !ours.isCrashLooping()));
+    if (!last
+        && !(alike
+            && changedAt.plus(QUIET).isBefore(now)
+            && observedAt.plus(OBSERVATION_INTERVAL).isBefore(now))) {
+      return false;
+    }
+    Observation theirs = alike ? upstream.observe() : upstream.observeStatus();
+    Observation own = alike ? ours.observe() : ours.observeStatus();
+    if (own.count("content.", "updated") < theirs.count("content.", "updated") && closest == null) {
+      differences.add(new Difference("update of files", "not yet", "arrived"));
+    }
+    List<Difference> found = compare(step, own, theirs);
+    observedAt = Instant.now();
+    if (closest == null || found.size() <= closest.size()) {
+      closest = found;
+    }
+    return last || (found.isEmpty() && ours.version() + upstream.version() == version);
+  }
+
+  private List<Difference> compare(String step, Observation own, Observation theirs) {
+    if (own.has("events.incomplete") || theirs.has("events.incomplete")) {
+      own.remove("events.");
+      theirs.remove("events.");
+    }
+    return own.differences(theirs, step + " " + ours.state());
+  }
+
+  /** Each condition has its own deadline. */
+  private static void poll(Callable<Boolean> condition) {
+    Awaitility.await()
+        .dontCatchUncaughtExceptions()
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(250))
+        .forever()
+        .until(condition);
+  }
+}
