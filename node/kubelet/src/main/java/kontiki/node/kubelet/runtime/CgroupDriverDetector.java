@@ -15,7 +15,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 public final class CgroupDriverDetector {
   private CgroupDriverDetector() {}
 
-  /** Returns the driver, or empty if the runtime does not tell. */
+  /** Returns the driver, or empty if the runtime does not report it. */
   public static Optional<Driver> detect(CriRuntime runtime) {
     try {
       RuntimeConfigResponse config = runtime.runtimeConfig();
