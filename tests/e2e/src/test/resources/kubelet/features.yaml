@@ -122,8 +122,9 @@
 - {name: host-file, chance: 3, volume: {hostPath: {path: '/var/lib/@STORY', type: FileOrCreate}}}
 - {name: propagation, chance: 3, volume: {emptyDir: {}}, mount: {mountPropagation: HostToContainer}}
 - {name: recursive-read-only, chance: 3, volume: {emptyDir: {}}, mount: {readOnly: true, recursiveReadOnly: IfPossible}}
-- {name: wrong-host-path, chance: 1, volume: {hostPath: {path: /none, type: Directory}}}
-- {name: missing-volume, chance: 2, volume: {secret: {secretName: none}}}
+# Kubernetes' kubelet sees no update of a pod while it waits two minutes for a volume.
+- {name: wrong-host-path, chance: 1, group: [action], volume: {hostPath: {path: /none, type: Directory}}}
+- {name: missing-volume, chance: 2, group: [action], volume: {secret: {secretName: none}}}
 - {name: unused-volume, chance: 4, pod: {volumes: [{name: unused, secret: {secretName: none}}]}}
 
 # Security
