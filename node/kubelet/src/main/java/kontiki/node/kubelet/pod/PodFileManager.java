@@ -27,6 +27,7 @@ final class PodFileManager {
   private Map<String, Path> volumes = Map.of();
   private Instant preparedAt = Instant.MIN;
   private List<Object> preparedInputs = List.of();
+  private Instant invalidatedAt = Instant.MIN;
   private boolean preparedForSandbox;
 
   PodFileManager(PodWorkerServices services) {
@@ -43,7 +44,11 @@ final class PodFileManager {
    */
   void refreshIfDue(Pod pod, @Nullable SandboxInstance sandbox, Instant now) {
     boolean changed = !preparedInputs.equals(inputs(pod));
-    if (changed && !preparedInputs.isEmpty()) {
+    // A pod that changes all the time must not multiply the requests to the API server.
+    if (changed
+        && !preparedInputs.isEmpty()
+        && invalidatedAt.plus(KubeletApiObjectCache.CACHE_TTL).isBefore(now)) {
+      invalidatedAt = now;
       services.objects().invalidate(pod.getMetadata().getNamespace());
     }
     if (changed || preparedAt.plus(KubeletConfig.RESYNC_PERIOD).isBefore(now)) {
