@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * a pod admitted before a kubelet restart stays admitted. Thread-safe.
  */
 final class PodAdmissionManager {
+  static final StatusReason STARTING =
+      new StatusReason("Deferred", "The node has not finished syncing its pods");
+
   private final RuntimeFeatureDetector features;
   private final PodAdmitHandler admitHandler;
   private final PodEventSink events;
@@ -42,8 +45,7 @@ final class PodAdmissionManager {
   private final Map<String, Runnable> deferred = new LinkedHashMap<>();
 
   /** Defers all resizes until every pod on the node is known. Guarded by {@link #decisions}. */
-  private Optional<StatusReason> startupDeferral =
-      Optional.of(new StatusReason("Deferred", "The node has not finished syncing its pods"));
+  private Optional<StatusReason> startupDeferral = Optional.of(STARTING);
 
   /** An admission decision and the resources that the pod holds, or null if it holds none. */
   private record Decision(

@@ -93,7 +93,8 @@ final class PodResizeManager {
         allocated = desired;
         inProgress = Optional.of(condition(inProgress, IN_PROGRESS, "", ""));
         services.events().normal(pod, null, "ResizeStarted", "Pod resize started");
-      } else if (pending.filter(old -> old.reason.equals(reason.get().reason())).isEmpty()) {
+      } else if (!reason.get().equals(PodAdmissionManager.STARTING)
+          && pending.filter(old -> old.message.equals(reason.get().message())).isEmpty()) {
         services
             .events()
             .warning(pod, null, "Resize" + reason.get().reason(), reason.get().message());
