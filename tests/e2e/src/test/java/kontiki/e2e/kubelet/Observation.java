@@ -27,7 +27,9 @@ final class Observation {
           rule("kube-api-access-\\w+", "kube-api-access"),
           rule("/proc/\\d+/ns", "/proc/PID/ns"),
           rule("(UID/containers/\\w+)/[\\w-]+", "$1/FILE"),
-          rule("usage \\(\\d+\\)", "usage (BYTES)"));
+          rule("usage \\(\\d+\\)", "usage (BYTES)"),
+          // It depends on which pods of other stories the node has admitted by then.
+          rule("used: \\d+, capacity", "used: AMOUNT, capacity"));
 
   /** The fields that identify an item of a list whose order means nothing. */
   private static final List<String> ITEM_KEYS = List.of("destination", "name", "type", "path");
