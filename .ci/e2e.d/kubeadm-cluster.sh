@@ -4,10 +4,8 @@
 kubeadm_kubectl() { in_machine alpha kubectl --kubeconfig /var/lib/user.conf --cache-dir /run/kubectl "$@"; }
 kubeadm_phase() { in_machine alpha kubeadm init phase "$@" --config /var/lib/kubeadm.yaml; }
 
-kubeadm_machine() { # kubeadm_machine NAME ADDRESS: a machine with its own /etc
+kubeadm_machine() { # kubeadm_machine NAME ADDRESS
   new_machine "$1" "$2" && in_machine "$1" sh -ec '
-    mkdir /run/etc /run/etc.work
-    mount -t overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/etc.work etc /etc
     rm -rf /etc/kubernetes /etc/cni
     mkdir -p /etc/kubernetes/manifests.stopped /etc/cni/net.d' && guard_sysctls "$1"
 }

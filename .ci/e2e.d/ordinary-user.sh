@@ -55,8 +55,6 @@ create_ordinary_user() {
     'clusters: [{name: work, cluster: {server: "https://127.0.0.1:7443", insecure-skip-tls-verify: true}}]' |
     tee "$work/work.kubeconfig" >"$files/work.kubeconfig"
   chown -hR 5150:5150 "$files" && on_laptop bash -ec '
-    mkdir /run/etc /run/etc.work
-    mount -t overlay -o lowerdir=/etc,upperdir=/run/etc,workdir=/run/etc.work etc /etc
     mount --bind /var/lib/resolv.conf /etc/resolv.conf
     sed -i -E "s/^(passwd|group|shadow):.*/\1: files extrausers/" /etc/nsswitch.conf
     echo "127.0.0.1 localhost laptop" >/etc/hosts

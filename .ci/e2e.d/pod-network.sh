@@ -77,37 +77,26 @@ part_cni_plugin() {
   new_switch
   new_machine alpha 10.201.0.1
   new_machine beta 10.201.0.2
-  if private_etc_and_opt; then
-    check 'a plugin is left over from an earlier cluster' install_plugin
-    check 'init' in_machine alpha "$kontiki" init --yes
-    join=$(in_machine alpha "$kontiki" token create --print-join-command | sed 's/^[^ ]* //')
-    check 'join' says 'This host is node beta' in_machine beta "$kontiki" $join
-    check 'a pod runs on each machine' pod_on_each
-    check 'the leftover plugin is ignored' within 30 pods_reach
-    check 'create a Service' kubectl_on_alpha expose pod on-alpha --port 8080
-    check 'the plugin is installed again' install_plugin
-    check 'the route to the other machine is removed' within 20 lacks . routes_to_beta
-    check 'a new pod gets its IP from the plugin' says '^10\.244\.200\.' new_pod theirs
-    check 'that pod reaches the Service by name' within 20 says 'hit on-alpha' from_pod theirs on-alpha
-    check 'create a NetworkPolicy that denies its egress' deny_egress theirs
-    check 'the policy is enforced' within 20 fails 'exit code' from_pod theirs on-alpha
-    check 'delete the pod and the policy' kubectl_on_alpha delete pod/theirs networkpolicy/theirs --timeout=60s
-    check 'remove the plugin' in_machine alpha rm /etc/cni/net.d/10-other.conflist
-    check 'the route is restored' within 20 says '^10\.244\.' routes_to_beta
-    check 'a new pod gets an IP from the pod CIDR of its node' says '^10\.244\.[0-9]\.' new_pod ours
-    check 'pods on both machines reach each other' within 30 pods_reach
-    for machine in beta alpha; do check "reset $machine" in_machine $machine "$kontiki" reset --yes; done
-  else
-    check 'the machine has its own /etc and /opt' false
-  fi
+  check 'a plugin is left over from an earlier cluster' install_plugin
+  check 'init' in_machine alpha "$kontiki" init --yes
+  join=$(in_machine alpha "$kontiki" token create --print-join-command | sed 's/^[^ ]* //')
+  check 'join' says 'This host is node beta' in_machine beta "$kontiki" $join
+  check 'a pod runs on each machine' pod_on_each
+  check 'the leftover plugin is ignored' within 30 pods_reach
+  check 'create a Service' kubectl_on_alpha expose pod on-alpha --port 8080
+  check 'the plugin is installed again' install_plugin
+  check 'the route to the other machine is removed' within 20 lacks . routes_to_beta
+  check 'a new pod gets its IP from the plugin' says '^10\.244\.200\.' new_pod theirs
+  check 'that pod reaches the Service by name' within 20 says 'hit on-alpha' from_pod theirs on-alpha
+  check 'create a NetworkPolicy that denies its egress' deny_egress theirs
+  check 'the policy is enforced' within 20 fails 'exit code' from_pod theirs on-alpha
+  check 'delete the pod and the policy' kubectl_on_alpha delete pod/theirs networkpolicy/theirs --timeout=60s
+  check 'remove the plugin' in_machine alpha rm /etc/cni/net.d/10-other.conflist
+  check 'the route is restored' within 20 says '^10\.244\.' routes_to_beta
+  check 'a new pod gets an IP from the pod CIDR of its node' says '^10\.244\.[0-9]\.' new_pod ours
+  check 'pods on both machines reach each other' within 30 pods_reach
+  for machine in beta alpha; do check "reset $machine" in_machine $machine "$kontiki" reset --yes; done
   stop_machines
-}
-
-private_etc_and_opt() { # gives alpha a private /etc and /opt
-  in_machine alpha sh -ec 'for folder in etc opt; do
-    mkdir -p /run/own/$folder /run/own/$folder.work
-    mount -t overlay -o lowerdir=/$folder,upperdir=/run/own/$folder,workdir=/run/own/$folder.work own /$folder
-  done'
 }
 
 install_plugin() { # installs a binary and a configuration, as a DaemonSet would. Like Calico, it gives each pod a link and a route.

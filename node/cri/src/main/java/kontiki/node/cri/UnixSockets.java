@@ -17,6 +17,7 @@ import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 
 /**
  * Creates gRPC channels and servers on Unix sockets. They share one event loop thread. Thread-safe.
@@ -26,6 +27,7 @@ public final class UnixSockets implements AutoCloseable {
   static final int MAX_MESSAGE_BYTES = 16 << 20;
 
   private final EventLoopGroup loop;
+  private final UnaryOperator<Path> addresses;
 
   /**
    * Creates the event loop.
@@ -33,6 +35,12 @@ public final class UnixSockets implements AutoCloseable {
    * @param threadName the name of its thread
    */
   public UnixSockets(String threadName) {
+    this(threadName, UnaryOperator.identity());
+  }
+
+  /** Like {@link #UnixSockets(String)}, with a function that returns another path of a socket. */
+  public UnixSockets(String threadName, UnaryOperator<Path> addresses) {
+    this.addresses = addresses;
     this.loop =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory(threadName, true), EpollIoHandler.newFactory());
@@ -40,7 +48,7 @@ public final class UnixSockets implements AutoCloseable {
 
   /** Returns a channel to a socket file, which need not exist yet. The caller must close it. */
   public ManagedChannel channel(Path socket) {
-    return NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
+    return NettyChannelBuilder.forAddress(address(socket))
         .channelType(EpollDomainSocketChannel.class, DomainSocketAddress.class)
         .eventLoopGroup(loop)
         .usePlaintext()
@@ -55,7 +63,7 @@ public final class UnixSockets implements AutoCloseable {
   /** Serves on a socket file, with a virtual thread for each call. The caller stops the server. */
   public Server serve(Path socket, BindableService... services) throws IOException {
     NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
+        NettyServerBuilder.forAddress(address(socket))
             .channelType(EpollServerDomainSocketChannel.class)
             .bossEventLoopGroup(loop)
             .workerEventLoopGroup(loop)
@@ -65,6 +73,10 @@ public final class UnixSockets implements AutoCloseable {
       builder.addService(service);
     }
     return builder.build().start();
+  }
+
+  private DomainSocketAddress address(Path socket) {
+    return new DomainSocketAddress(addresses.apply(socket).toFile());
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import kontiki.base.files.FileWatcher;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.proxy.ProxySyncLoop.Stage;
 import kontiki.node.proxy.dns.ClusterDnsServer;
@@ -154,7 +156,31 @@ public final class NodeNetworkSyncer implements AutoCloseable {
   public void run() throws InterruptedException {
     awaitSync();
     updateSourceIpPreservation();
-    loop.run();
+    Optional<Thread> watcher =
+        backends.plugins().map(CniPluginDetector::directories).map(this::watchCniFiles);
+    try {
+      loop.run();
+    } finally {
+      watcher.ifPresent(Thread::interrupt);
+    }
+  }
+
+  /** A pod that starts before the runtime knows of a chained plugin would skip it. */
+  private Thread watchCniFiles(List<Path> directories) {
+    FileWatcher files = new FileWatcher(directories);
+    return Thread.ofVirtual()
+        .name("cni-files")
+        .start(() -> {
+          try (files) {
+            while (true) {
+              if (files.await(FileWatcher.RESYNC_INTERVAL)) {
+                loop.markDirty(Stage.NETWORK);
+              }
+            }
+          } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+          }
+        });
   }
 
   /** Returns why the node is out of sync with the cluster, or empty if it is not. Thread-safe. */

@@ -16,6 +16,7 @@ import kontiki.node.proxy.NetworkConditionReporter.NodeClientProvider;
 import kontiki.node.proxy.NodeNetworkSyncer.Backends;
 import kontiki.node.proxy.dns.ClusterDnsServer;
 import kontiki.node.proxy.dns.DnsServerOptions;
+import kontiki.node.proxy.network.CniConfigFiles;
 import kontiki.node.proxy.network.CniPluginDetector;
 import kontiki.node.proxy.network.LoadBalancerIpAnnouncer;
 import kontiki.node.proxy.network.PodNetwork;
@@ -137,11 +138,19 @@ public final class ProxyCommand implements Callable<Integer> {
       names = "--cni-bin-dir",
       paramLabel = "DIR",
       description = {
-        "The container runtime's CNI binary directory, as created by 'init' and 'join'. If set, a"
-            + " plugin",
-        "installed in /etc/cni/net.d and /opt/cni/bin takes over the pod network."
+        "The container runtime's CNI binary directory, as created by 'up', 'init' and 'join'. If"
+            + " set,",
+        "other plugins can be installed in /etc/cni/net.d and /opt/cni/bin."
       })
   private @Nullable Path cniBinDir;
+
+  @Option(
+      names = "--cni-root",
+      defaultValue = "/",
+      paramLabel = "DIR",
+      description =
+          "Directory that holds the node's etc/cni and opt/cni (default: ${DEFAULT-VALUE}).")
+  private Path cniRoot = Path.of("");
 
   @Option(
       names = "--oom-score-adj",
@@ -203,7 +212,9 @@ public final class ProxyCommand implements Callable<Integer> {
                   NetworkNamespaceCommandRunner.CURRENT, ranges, SelectorProvider.provider()),
               new PodNetwork(
                   NetworkNamespaceCommandRunner.CURRENT,
-                  cniConfDir,
+                  new CniConfigFiles(
+                      cniConfDir,
+                      cniBinDir == null ? cniConfDir : cniRoot.resolve(CniPluginDetector.CONF_DIR)),
                   cniDataDir,
                   tunnelFlags.keys(nodeName, nodeClient)),
               plugins(),
@@ -232,7 +243,11 @@ public final class ProxyCommand implements Callable<Integer> {
 
   private Optional<CniPluginDetector> plugins() {
     return Optional.ofNullable(cniBinDir)
-        .map(own -> new CniPluginDetector(Path.of("/etc/cni/net.d"), Path.of("/opt/cni/bin"), own));
+        .map(own ->
+            new CniPluginDetector(
+                cniRoot.resolve(CniPluginDetector.CONF_DIR),
+                cniRoot.resolve(CniPluginDetector.BIN_DIR),
+                own));
   }
 
   private ProxyMode proxyMode() {

@@ -15,6 +15,7 @@ import kontiki.node.csi.PluginRegistrationClient;
 import kontiki.node.csi.pb.PluginInfo;
 import kontiki.node.deviceplugin.RegistrationServer;
 import kontiki.node.kubelet.files.DirectoryListing;
+import kontiki.node.kubelet.files.ShortSocketPaths;
 import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ final class CsiPluginWatcher implements AutoCloseable {
   private final RegistrationServer.Handler devicePlugins;
   private final Map<Path, KnownSocket> known = new HashMap<>();
   private final Map<Path, String> lastErrors = new HashMap<>();
+  private final ShortSocketPaths socketPaths;
   private @Nullable UnixSockets sockets;
 
   /**
@@ -60,6 +62,7 @@ final class CsiPluginWatcher implements AutoCloseable {
     this.nodeInfo = nodeInfo;
     this.objects = objects;
     this.devicePlugins = devicePlugins;
+    socketPaths = new ShortSocketPaths(rootDir.directory());
   }
 
   /** Reconciles the registered drivers with the sockets in the directory. */
@@ -114,7 +117,7 @@ final class CsiPluginWatcher implements AutoCloseable {
   }
 
   private List<Registration> register(Node self, Path socket) throws IOException {
-    UnixSockets unixSockets = sockets == null ? new UnixSockets("csi") : sockets;
+    UnixSockets unixSockets = sockets == null ? new UnixSockets("csi", socketPaths) : sockets;
     sockets = unixSockets;
     try (PluginRegistrationClient registration =
         PluginRegistrationClient.open(unixSockets, socket)) {
@@ -177,5 +180,6 @@ final class CsiPluginWatcher implements AutoCloseable {
     if (sockets != null) {
       sockets.close();
     }
+    socketPaths.close();
   }
 }

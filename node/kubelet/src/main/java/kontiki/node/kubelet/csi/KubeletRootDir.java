@@ -2,6 +2,7 @@ package kontiki.node.kubelet.csi;
 
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
+import kontiki.node.kubelet.runtime.PodPaths;
 
 /**
  * The kubelet's root directory. CSI driver manifests hard-code {@code /var/lib/kubelet}, so host
@@ -9,17 +10,18 @@ import java.util.function.UnaryOperator;
  * under the default path, so the paths sent to it are mapped back.
  */
 public record KubeletRootDir(Path directory) {
-  private static final Path DEFAULT_ROOT = Path.of("/var/lib/kubelet");
 
   /** Maps a path from a manifest or a driver to the actual path on the host. */
   public Path toHostPath(Path path) {
-    return path.startsWith(DEFAULT_ROOT) ? directory.resolve(DEFAULT_ROOT.relativize(path)) : path;
+    return path.startsWith(PodPaths.STANDARD_ROOT_DIR)
+        ? directory.resolve(PodPaths.STANDARD_ROOT_DIR.relativize(path))
+        : path;
   }
 
   /** Returns the mapping from kubelet paths to driver paths, inferred from the socket path. */
   UnaryOperator<Path> pathMapperFor(Path endpoint) {
-    return endpoint.startsWith(DEFAULT_ROOT)
-        ? path -> DEFAULT_ROOT.resolve(directory.relativize(path))
+    return endpoint.startsWith(PodPaths.STANDARD_ROOT_DIR)
+        ? path -> PodPaths.STANDARD_ROOT_DIR.resolve(directory.relativize(path))
         : UnaryOperator.identity();
   }
 

@@ -19,6 +19,7 @@ import kontiki.node.deviceplugin.DevicePluginClient;
 import kontiki.node.deviceplugin.RegistrationServer;
 import kontiki.node.deviceplugin.pb.Device;
 import kontiki.node.kubelet.files.DirectoryListing;
+import kontiki.node.kubelet.files.ShortSocketPaths;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,8 @@ public final class DevicePluginRegistry implements AutoCloseable {
   private final Path rootDir;
   private final BiConsumer<String, String> warnings;
   private final Set<String> registered = ConcurrentHashMap.newKeySet();
-  private final UnixSockets sockets = new UnixSockets("device-plugins");
+  private final ShortSocketPaths socketPaths;
+  private final UnixSockets sockets;
   private final Map<String, Plugin> plugins = new ConcurrentHashMap<>();
   private volatile @Nullable RegistrationServer server;
 
@@ -62,6 +64,8 @@ public final class DevicePluginRegistry implements AutoCloseable {
   public DevicePluginRegistry(Path rootDir, BiConsumer<String, String> warnings) {
     this.rootDir = rootDir;
     this.warnings = warnings;
+    socketPaths = new ShortSocketPaths(rootDir);
+    sockets = new UnixSockets("device-plugins", socketPaths);
   }
 
   /**
@@ -174,5 +178,6 @@ public final class DevicePluginRegistry implements AutoCloseable {
     plugins.clear();
     connected.forEach(plugin -> plugin.client().close());
     sockets.close();
+    socketPaths.close();
   }
 }

@@ -3,6 +3,8 @@ package kontiki.node.kubelet.runtime;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -19,18 +21,42 @@ public record PodPaths(Path rootDir, Path logRoot) {
   /** Where log shippers look for the logs of pods. */
   public static final Path STANDARD_LOG_ROOT = Path.of("/var/log/pods");
 
-  private static final Path STANDARD_ROOT_DIR = Path.of("/var/lib/kubelet");
+  public static final Path STANDARD_ROOT_DIR = Path.of("/var/lib/kubelet");
+
+  /** Where other programs look for containerd's socket, relative to the root. */
+  public static final String RUNTIME_SOCKET = "run/containerd/containerd.sock";
+
+  /** The paths that may belong to another node or container runtime on the same host. */
+  private static final List<String> NODE_PATHS = List.of("etc/cni", "opt/cni", RUNTIME_SOCKET);
 
   /**
    * Maps a path at or below {@code /var/log} to this node's logs if they are in a root directory of
    * its own, as when several nodes share a host. Returns other paths unchanged.
    */
-  public Path toNodeLogPath(Path path) {
+  private Path toNodeLogPath(Path path) {
     Path varLog = STANDARD_LOG_ROOT.resolveSibling("");
     boolean ownLogs = logRoot.equals(defaultLogRoot()) && !rootDir.equals(STANDARD_ROOT_DIR);
     return ownLogs && path.startsWith(varLog) && !path.startsWith(rootDir)
         ? logRoot.resolveSibling("").resolve(varLog.relativize(path))
         : path;
+  }
+
+  /** Returns the directory that holds this node's own versions of {@link #NODE_PATHS}. */
+  public static Path nodeRoot(Path rootDir) {
+    return rootDir.resolve("host-paths");
+  }
+
+  /** Maps the path of a hostPath volume to this node's own version of it, if there is one. */
+  public Path toNodePath(Path path) {
+    Path absolute = Path.of(path.normalize().toString().replaceFirst("^/var/run/", "/run/"));
+    Path own = nodeRoot(rootDir);
+    for (String mapped : NODE_PATHS) {
+      if (absolute.startsWith("/" + mapped)
+          && Files.exists(own.resolve(mapped), LinkOption.NOFOLLOW_LINKS)) {
+        return Path.of(own.toString(), absolute.toString());
+      }
+    }
+    return toNodeLogPath(path);
   }
 
   public Path pods() {

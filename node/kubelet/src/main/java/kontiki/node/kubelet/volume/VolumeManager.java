@@ -184,7 +184,7 @@ public final class VolumeManager {
       throws IOException {
     String uid = pod.getMetadata().getUid();
     if (volume.getHostPath() != null) {
-      return hostPaths.prepare(volume.getName(), withNodeLogPath(volume.getHostPath()));
+      return hostPaths.prepare(volume.getName(), withNodePath(volume.getHostPath()));
     }
     Long group = fsGroup(pod);
     Optional<String> claim = Claims.name(pod, volume);
@@ -206,8 +206,8 @@ public final class VolumeManager {
   }
 
   /** A pod's own volumes are mapped, but not PersistentVolumes, whose data must stay in place. */
-  private HostPathVolumeSource withNodeLogPath(HostPathVolumeSource source) {
-    Path path = paths.toNodeLogPath(Path.of(source.getPath()));
+  private HostPathVolumeSource withNodePath(HostPathVolumeSource source) {
+    Path path = paths.toNodePath(Path.of(source.getPath()));
     return new HostPathVolumeSource(path.toString(), source.getType());
   }
 

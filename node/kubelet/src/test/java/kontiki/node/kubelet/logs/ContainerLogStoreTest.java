@@ -275,12 +275,12 @@ class ContainerLogStoreTest {
   void mapsVarLogOnlyOnNodeThatKeepsLogsInItsOwnDirectory() {
     Path root = Path.of("/data/kn1");
     PodPaths own = new PodPaths(root, root.resolve("log/pods"));
-    assertThat(own.toNodeLogPath(Path.of("/var/log"))).isEqualTo(root.resolve("log"));
-    assertThat(own.toNodeLogPath(Path.of("/var/log/containers/")))
+    assertThat(own.toNodePath(Path.of("/var/log"))).isEqualTo(root.resolve("log"));
+    assertThat(own.toNodePath(Path.of("/var/log/containers/")))
         .hasToString("/data/kn1/log/containers");
-    assertThat(own.toNodeLogPath(Path.of("/var/logs"))).hasToString("/var/logs");
+    assertThat(own.toNodePath(Path.of("/var/logs"))).hasToString("/var/logs");
     PodPaths host = new PodPaths(root, PodPaths.STANDARD_LOG_ROOT);
-    assertThat(host.toNodeLogPath(Path.of("/var/log"))).hasToString("/var/log");
+    assertThat(host.toNodePath(Path.of("/var/log"))).hasToString("/var/log");
   }
 
   @Test

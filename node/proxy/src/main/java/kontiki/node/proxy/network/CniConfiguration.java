@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
  */
 final class CniConfiguration {
 
+  static final String NETWORK_NAME = "kontiki";
+
   private CniConfiguration() {}
 
   /**
@@ -28,7 +30,7 @@ final class CniConfiguration {
     return """
     {
       "cniVersion": "0.4.0",
-      "name": "kontiki",
+      "name": "%s",
       "plugins": [
         {
           "type": "bridge",
@@ -53,6 +55,7 @@ final class CniConfiguration {
     }
     """
         .formatted(
+            NETWORK_NAME,
             PodNetwork.BRIDGE,
             mtu == 0 ? "" : "\n      \"mtu\": " + mtu + ",",
             quoted(dataDir),

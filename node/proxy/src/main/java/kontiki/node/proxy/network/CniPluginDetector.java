@@ -21,8 +21,13 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  */
 public final class CniPluginDetector {
+  /** The standard directories, relative to the root. */
+  public static final String CONF_DIR = "etc/cni/net.d";
+
+  public static final String BIN_DIR = "opt/cni/bin";
+
   /** A marker in the runtime's CNI binary directory. Older configuration files are ignored. */
-  private static final String MARKER_FILE = ".since";
+  public static final String MARKER_FILE = ".since";
 
   private static final Pattern NAME = Pattern.compile("(0[0-9]|10)-.*\\.(conf|conflist|json)");
   private static final Logger LOG = LoggerFactory.getLogger(CniPluginDetector.class);
@@ -79,27 +84,36 @@ public final class CniPluginDetector {
   }
 
   /**
-   * Returns the active plugin, after linking its binaries for the runtime. An unusable file, such
-   * as a partly written one, leaves the result unchanged. No plugin may replace an encrypted pod
-   * network.
+   * Returns the active plugin, after linking all new binaries for the runtime. An unusable file,
+   * such as a partly written one, leaves the result unchanged. No plugin may replace an encrypted
+   * pod network.
    */
   public Optional<ExternalCniPlugin> find(PodNetworkModeWatcher setting) throws IOException {
+    if (!Files.exists(runtimeBinDir.resolve(MARKER_FILE))) {
+      return Optional.empty();
+    }
+    linkBinaries(runtimeBinDir, binDir);
     Optional<Path> file = firstConfigFile();
     if (file.isEmpty()) {
       found = Optional.empty();
-    } else if (setting.mode() == PodNetworkMode.ENCRYPTED) {
-      warnOnce(file.get(), "the pod network is 'encrypted'; choose another one with --pod-network");
-      found = Optional.empty();
-    } else {
-      read(file.get());
+      return found;
     }
+    boolean encrypted = setting.mode() == PodNetworkMode.ENCRYPTED;
+    read(file.get(), encrypted);
+    found = found.filter(plugin -> !encrypted || !plugin.replacesPodNetwork());
     return found;
+  }
+
+  /** Returns the directories in which a change can alter the CNI configuration. */
+  public List<Path> directories() {
+    return List.of(confDir, binDir);
   }
 
   private Optional<Path> firstConfigFile() throws IOException {
     Path marker = runtimeBinDir.resolve(MARKER_FILE);
-    for (Path file : Files.exists(marker) ? files(confDir) : List.<Path>of()) {
-      if (NAME.matcher(file.getFileName().toString()).matches()) {
+    for (Path file : files(confDir)) {
+      if (NAME.matcher(file.getFileName().toString()).matches()
+          && !file.endsWith(CniConfigFiles.NAME)) {
         if (Files.getLastModifiedTime(file).compareTo(Files.getLastModifiedTime(marker)) >= 0) {
           return Optional.of(file);
         }
@@ -109,7 +123,7 @@ public final class CniPluginDetector {
     return Optional.empty();
   }
 
-  private void read(Path file) throws IOException {
+  private void read(Path file, boolean encrypted) throws IOException {
     ExternalCniPlugin plugin;
     try {
       plugin = ExternalCniPlugin.of(Files.readAllBytes(file));
@@ -117,10 +131,12 @@ public final class CniPluginDetector {
       warnOnce(file, String.valueOf(malformed.getMessage()));
       return;
     }
-    linkBinaries(runtimeBinDir, binDir);
     List<String> missing = new ArrayList<>(plugin.binaries());
     files(runtimeBinDir).forEach(one -> missing.removeIf(one.getFileName().toString()::equals));
-    if (missing.isEmpty()) {
+    if (encrypted && plugin.replacesPodNetwork()) {
+      warnOnce(file, "the pod network is 'encrypted'; choose another one with --pod-network");
+      found = Optional.empty();
+    } else if (missing.isEmpty()) {
       loggedReasons.remove(file);
       found = Optional.of(plugin);
     } else {

@@ -8,7 +8,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 
 /**
- * A third-party CNI plugin that replaces Kontiki's pod network. Pure.
+ * A third-party CNI plugin with a configuration file of its own. Pure.
  *
  * @param binaries the plugin binaries, starting with the one that creates the pod's interface
  * @param configuration the configuration in list format
@@ -41,6 +41,15 @@ public record ExternalCniPlugin(List<String> binaries, String configuration) {
                 "plugins",
                 JsonArray.of(config));
     return new ExternalCniPlugin(List.copyOf(binaries), Json.writeText(list));
+  }
+
+  /**
+   * Returns false if the plugin still connects pods to the built-in network, because its
+   * configuration contains that network's or names its file, as that of Multus does.
+   */
+  public boolean replacesPodNetwork() {
+    return !configuration.contains("\"name\":\"" + CniConfiguration.NETWORK_NAME + "\"")
+        && !configuration.contains(CniConfigFiles.NAME);
   }
 
   /** Returns the type of the main plugin, such as {@code flannel}. */

@@ -1,8 +1,6 @@
 package kontiki.node.proxy.network;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +9,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import kontiki.base.files.DurableFiles;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftablesTable;
@@ -37,8 +34,6 @@ public final class PodNetwork {
   /** The name prefix reserved for tunnel interfaces. */
   static final String LINK_PREFIX = "kontiki";
 
-  static final String CONFIGURATION_FILE = "10-kontiki.conflist";
-
   private static final Duration RESYNC_INTERVAL = Duration.ofSeconds(30);
 
   /** Without other nodes, there are no routes to repair. */
@@ -47,15 +42,11 @@ public final class PodNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(PodNetwork.class);
 
   /** All inputs that determine the kernel's state. */
-  private record DesiredState(
-      PodNetworkPlan plan,
-      Optional<ExternalCniPlugin> other,
-      boolean writeCniConfig,
-      String credentials) {}
+  private record DesiredState(PodNetworkPlan plan, boolean replaced, String credentials) {}
 
   private final NetworkNamespaceCommandRunner node;
   private final WireGuardKeys keys;
-  private final Path cniConfDir;
+  private final CniConfigFiles cniFiles;
   private final Path cniDataDir;
   private final SortedMap<PodNetworkMode, PodNetworkBackend> backends = new TreeMap<>();
   private Optional<PodNetworkBackend> activeBackend = Optional.empty();
@@ -63,21 +54,25 @@ public final class PodNetwork {
   private final PodNetworkTamperFilter filter;
   private SortedMap<String, String> unreachable = new TreeMap<>();
   private List<String> bridgeCidrs = List.of();
+  private int mtu;
   private long nextResyncNanos;
 
   /**
    * Creates a pod network.
    *
    * @param node the network namespace of the node
-   * @param cniConfDir the container runtime's CNI configuration directory
+   * @param cniFiles writes the CNI configuration
    * @param cniDataDir where host-local stores its IP allocations
    * @param keys the WireGuard keys, for the encrypted mode
    */
   public PodNetwork(
-      NetworkNamespaceCommandRunner node, Path cniConfDir, Path cniDataDir, WireGuardKeys keys) {
+      NetworkNamespaceCommandRunner node,
+      CniConfigFiles cniFiles,
+      Path cniDataDir,
+      WireGuardKeys keys) {
     this.node = node;
     this.keys = keys;
-    this.cniConfDir = cniConfDir;
+    this.cniFiles = cniFiles;
     this.cniDataDir = cniDataDir;
     this.filter = new PodNetworkTamperFilter(node);
     backends.put(PodNetworkMode.ROUTES, new HostGatewayBackend());
@@ -87,32 +82,40 @@ public final class PodNetwork {
 
   /**
    * Applies the plan's interfaces and routes, and writes the CNI configuration only if {@code
-   * writeCniConfig} is set. With a third-party plugin, writes that plugin's configuration and
-   * leaves routes and interfaces to it. An unchanged plan is compared with the kernel again only
-   * after {@link #RESYNC_INTERVAL}, or when the node's certificates change.
+   * writeCniConfig} is set. With a third-party plugin, writes that plugin's configuration, and
+   * leaves routes and interfaces to it if it replaces the pod network. An unchanged plan is
+   * compared with the kernel again only after {@link #RESYNC_INTERVAL}, or when the node's
+   * certificates change.
    *
    * @throws NodeRoutesRejectedException if everything succeeded except the routes to some nodes
    */
   public void apply(PodNetworkPlan plan, Optional<ExternalCniPlugin> other, boolean writeCniConfig)
       throws IOException {
     String credentials = plan.mode() == PodNetworkMode.ENCRYPTED ? keys.credentials() : "";
-    Optional<DesiredState> desired =
-        Optional.of(new DesiredState(plan, other, writeCniConfig, credentials));
+    boolean replaced = other.filter(ExternalCniPlugin::replacesPodNetwork).isPresent();
+    Optional<DesiredState> desired = Optional.of(new DesiredState(plan, replaced, credentials));
+
     if (!applied.equals(desired) || System.nanoTime() - nextResyncNanos >= 0) {
       applied = Optional.empty();
-      boolean routedExternally = other.isPresent() || plan.mode() == PodNetworkMode.CLOUD;
-      sync(routedExternally ? plan.withoutPeers() : plan, other, writeCniConfig);
+      boolean routedExternally = replaced || plan.mode() == PodNetworkMode.CLOUD;
+      sync(routedExternally ? plan.withoutPeers() : plan);
       applied = desired;
       Duration interval = plan.peers().isEmpty() ? SOLE_NODE_RESYNC_INTERVAL : RESYNC_INTERVAL;
       nextResyncNanos = System.nanoTime() + interval.toNanos();
+    }
+    if (writeCniConfig && !plan.localPodCidrs().isEmpty()) {
+      cniFiles.write(CniConfiguration.render(plan.localPodCidrs(), cniDataDir, mtu), other);
+      if (!replaced && !bridgeCidrs.equals(plan.localPodCidrs())) {
+        removeStaleBridgeAddresses(plan.localPodCidrs());
+        bridgeCidrs = plan.localPodCidrs();
+      }
     }
     if (!unreachable.isEmpty()) {
       throw new NodeRoutesRejectedException(unreachable);
     }
   }
 
-  private void sync(PodNetworkPlan plan, Optional<ExternalCniPlugin> other, boolean writeCniConfig)
-      throws IOException {
+  private void sync(PodNetworkPlan plan) throws IOException {
     PodNetworkBackend way = Objects.requireNonNull(backends.get(plan.mode()));
     filter.apply(plan);
     SortedMap<String, String> desired = way.prepare(plan);
@@ -135,17 +138,7 @@ public final class PodNetwork {
       removeOtherBackends(way);
       activeBackend = Optional.of(way);
     }
-    if (writeCniConfig && !plan.localPodCidrs().isEmpty()) {
-      writeConfiguration(
-          other
-              .map(ExternalCniPlugin::configuration)
-              .orElseGet(
-                  () -> CniConfiguration.render(plan.localPodCidrs(), cniDataDir, way.mtu())));
-      if (other.isEmpty() && !bridgeCidrs.equals(plan.localPodCidrs())) {
-        removeStaleBridgeAddresses(plan.localPodCidrs());
-        bridgeCidrs = plan.localPodCidrs();
-      }
-    }
+    mtu = way.mtu();
   }
 
   /**
@@ -245,15 +238,5 @@ public final class PodNetwork {
       }
     }
     return routes;
-  }
-
-  private void writeConfiguration(String text) throws IOException {
-    Path file = cniConfDir.resolve(CONFIGURATION_FILE);
-    if (Files.exists(file) && Files.readString(file).equals(text)) {
-      return;
-    }
-    Files.createDirectories(cniConfDir);
-    DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
-    LOG.info("CNI configuration written: file={}", file);
   }
 }

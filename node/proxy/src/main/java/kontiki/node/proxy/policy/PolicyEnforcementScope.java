@@ -24,6 +24,7 @@ public enum PolicyEnforcementScope {
   /** Returns the scope for a third-party plugin, or for the built-in network. */
   public static PolicyEnforcementScope of(Optional<ExternalCniPlugin> external) {
     return external
+        .filter(ExternalCniPlugin::replacesPodNetwork)
         .map(plugin ->
             switch (plugin.type()) {
               case "flannel" -> POD_CIDR;

@@ -59,6 +59,16 @@ class CniPluginDetectorTest {
   }
 
   @Test
+  void pluginThatDelegatesToTheBuiltInNetworkMayUseEncryption() throws IOException {
+    write("bin/multus", "");
+    write("net.d/" + CniConfigFiles.NAME, "{'name': 'kontiki', 'type': 'portmap'}");
+    assertThat(plugins.find(PLAIN)).isEmpty();
+
+    write("net.d/00-multus.conf", "{'type': 'multus', 'delegates': [{'name': 'kontiki'}]}");
+    assertThat(plugins.find(PodNetworkModeWatcher.fixed(PodNetworkMode.ENCRYPTED))).isPresent();
+  }
+
+  @Test
   void ignoresStaleOrUnrelatedConfigsAndKeepsEncryption() throws IOException {
     write("bin/flannel", "");
     write("net.d/87-podman-bridge.conflist", FLANNEL);

@@ -101,7 +101,7 @@ class PodNetworkTest {
       PodNetwork network =
           new PodNetwork(
               surroundings,
-              directory.resolve("cni"),
+              new CniConfigFiles(directory.resolve("cni"), directory.resolve("net.d")),
               directory.resolve("ipam"),
               WireGuardKeys.NONE);
       network.apply(

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.node.proxy.network.CniConfigFiles;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkPlan;
@@ -86,7 +87,10 @@ class CrossNodeTrafficTest {
             annotation -> annotations.put(name, annotation),
             InstantSource.system());
     return new PodNetwork(
-        lab.node(number), dir.resolve("cni" + number), dir.resolve("ipam" + number), keys);
+        lab.node(number),
+        new CniConfigFiles(dir.resolve("cni" + number), dir.resolve("net.d" + number)),
+        dir.resolve("ipam" + number),
+        keys);
   }
 
   /** Pods are dual-stack, and the nodes reach each other over one IP family. */

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import kontiki.node.proxy.NetworkConditionReporter;
 import kontiki.node.proxy.NodeNetworkSyncer;
 import kontiki.node.proxy.ProxyMode;
+import kontiki.node.proxy.network.CniConfigFiles;
 import kontiki.node.proxy.network.CniPluginDetector;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.node.proxy.network.PodNetworkPlan.LocalNode;
@@ -60,7 +61,10 @@ final class NodeProxyFixture implements AutoCloseable {
             appliedNanos);
     PodNetwork network =
         new PodNetwork(
-            node, directory.resolve("cni"), directory.resolve("ipam"), WireGuardKeys.NONE);
+            node,
+            new CniConfigFiles(directory.resolve("cni"), directory.resolve("net.d")),
+            directory.resolve("ipam"),
+            WireGuardKeys.NONE);
     proxy =
         new NodeNetworkSyncer(
             api,

@@ -217,7 +217,7 @@ class NodeProxyTest {
     addPod("kube-system", "10.244.1.3");
     Path programs = Files.createDirectory(dir.resolve("bin"));
     CniPluginDetector.prepare(dir.resolve("cni-bin"), programs);
-    Path theirs = Files.createDirectory(dir.resolve("net.d")).resolve("10-other.conflist");
+    Path theirs = Files.createDirectories(dir.resolve("net.d")).resolve("10-other.conflist");
     Path engines = dir.resolve("cni/10-kontiki.conflist");
     try (NetworkLab lab = new NetworkLab();
         NodeProxyFixture running = new NodeProxyFixture(lab, api, dir)) {
@@ -235,6 +235,9 @@ class NodeProxyTest {
                 () -> lab.tcp(lab.podB, "10.244.1.2", 80, ReachabilityMatrix.REFUSED_MILLIS))
             .isInstanceOf(SocketTimeoutException.class);
       }
+      Files.writeString(theirs, "{\"type\": \"ptp\", \"delegates\": [{\"name\": \"kontiki\"}]}");
+      running.await(() -> Files.readString(engines).contains("delegates"));
+      assertThat(NetworkLab.run("ip -n " + lab.node + " route")).contains("10.244.3.0/24");
       Files.delete(theirs);
       running.await(() -> Files.readString(engines).contains("host-local"));
       assertThat(NetworkLab.run("ip -n " + lab.node + " route")).contains("10.244.3.0/24");

@@ -34,6 +34,7 @@ import kontiki.node.host.machine.ClusterCgroups;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.machine.NodeBridgeNetwork;
+import kontiki.node.host.machine.StandardPaths;
 import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.outbound.NodeResolvConf;
 import kontiki.node.host.supervise.ClusterLocator;
@@ -93,6 +94,7 @@ public final class ClusterUpSequence {
       for (LocalNode localNode : spec.localNodes()) {
         ContainerdSetup.configure(layout, localNode.name());
       }
+      new StandardPaths(spec).create().forEach(problem -> printer.step("warning: " + problem));
       ClusterCgroups.setCpuWeight(spec.slot());
       supervisor.begin();
       try {

@@ -32,6 +32,7 @@ import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.machine.HostMounts;
 import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.machine.StandardPaths;
 import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.service.SystemdServiceControl;
 import kontiki.node.host.supervise.ProcessTopology;
@@ -81,6 +82,7 @@ public final class ClusterTeardown {
     stop("container runtimes", GRACE_PERIOD, name -> name.endsWith("/containerd"));
     killRemaining();
     HostMounts.detachBelow(layout.root(), ClusterTeardown::isPodMount);
+    new StandardPaths(spec).removeSocketLink();
     RuntimeLeftoverCleanup.remove(spec, sandboxes);
     ClusterCgroups.remove(spec.slot());
     NodeBridgeNetwork.remove(spec);
@@ -225,6 +227,7 @@ public final class ClusterTeardown {
       DirectoryTrees.delete(layout.run());
     } else {
       removePodLogs();
+      new StandardPaths(spec).remove();
       removeDataDirectory();
     }
     if (!spec.slot().isNamed()) {
@@ -241,7 +244,7 @@ public final class ClusterTeardown {
   private void removePodLogs() throws IOException {
     if (spec.network().isHostNode()) {
       for (LocalNode place : spec.localNodes()) {
-        Path kubelet = layout.node(place.name()).resolve("kubelet");
+        Path kubelet = layout.kubeletDirectory(place.name());
         ContainerLogStore.deletePodLogs(new PodPaths(kubelet, PodPaths.STANDARD_LOG_ROOT));
       }
     }

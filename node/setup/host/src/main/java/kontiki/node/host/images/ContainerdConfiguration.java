@@ -60,7 +60,9 @@ public final class ContainerdConfiguration {
                 .put(OPT, JsonObject.of("path", runtimeDirectory.resolve("opt").toString()))
                 .put(
                     NRI,
-                    JsonObject.of("socket_path", layout.node(node).resolve("nri.sock").toString()))
+                    JsonObject.of(
+                        "socket_path",
+                        layout.runtimeSocket(node).resolveSibling("nri.sock").toString()))
                 .put(CRI, cri(layout, node, host).put("registry", registry)));
   }
 

@@ -16,6 +16,7 @@ import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ContainerdSetup;
 import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.host.machine.StandardPaths;
 import kontiki.node.host.registry.HttpProxyVariables;
 import kontiki.node.host.registry.RegistrySettings;
 import kontiki.node.host.registry.RegistrySettingsStore;
@@ -105,6 +106,7 @@ public final class SupervisorContainerdSync {
     try {
       ContainerdSetup.refresh(spec);
       problems.addAll(ContainerdSetup.warnings(spec));
+      problems.addAll(new StandardPaths(spec).create());
     } catch (IOException | UncheckedIOException failed) {
       problems.add("cannot update the configuration: " + failed.getMessage());
     }

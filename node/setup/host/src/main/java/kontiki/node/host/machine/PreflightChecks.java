@@ -29,7 +29,8 @@ public final class PreflightChecks {
   /** The longest Unix socket path below the data directory needs the rest of the 107-byte limit. */
   static final int PATH_LIMIT = 70;
 
-  private static final int SOCKET_LIMIT = 107;
+  /** A node's name is also the value of its label kubernetes.io/hostname. */
+  private static final int NODE_NAME_LIMIT = 63;
 
   private static final List<String> MODULES =
       List.of("overlay", "br_netfilter", "bridge", "veth", "nf_tables", "nft_masq", "nft_fib_ipv4");
@@ -302,13 +303,10 @@ public final class PreflightChecks {
               + "'");
     }
     String node = spec.network().node();
-    if (spec.layout().runtimeSocket(node).toString().length() > SOCKET_LIMIT) {
+    if (node.length() > NODE_NAME_LIMIT) {
       problems.add(
-          "the node name "
-              + node
-              + " is too long for unix sockets below "
-              + spec.dataDirectory()
-              + ": choose a shorter one with --node-name");
+          "the node name %s has more than %d characters: choose a shorter one with --node-name"
+              .formatted(node, NODE_NAME_LIMIT));
     }
   }
 

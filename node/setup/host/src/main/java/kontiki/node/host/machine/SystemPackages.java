@@ -26,9 +26,9 @@ public final class SystemPackages {
     }
   }
 
-  /** The locations used by Debian, the CNI project and Fedora. */
+  /** The locations used by Debian, Fedora and the CNI project. The last may hold only copies. */
   private static final List<String> CNI_DIRECTORIES =
-      List.of("/usr/lib/cni", "/opt/cni/bin", "/usr/libexec/cni");
+      List.of("/usr/lib/cni", "/usr/libexec/cni", "/opt/cni/bin");
 
   private static final RequiredPackage BUSYBOX = program("busybox-static", "busybox");
 
@@ -126,6 +126,10 @@ public final class SystemPackages {
               .filter(required -> required.name().equals(name))
               .map(required -> required.anyOf().getFirst().replaceFirst(".*/", ""));
     };
+  }
+
+  static boolean hasDocker(Path root) {
+    return program("docker.io", "dockerd").find(root).isPresent();
   }
 
   /** Returns the path of busybox. */

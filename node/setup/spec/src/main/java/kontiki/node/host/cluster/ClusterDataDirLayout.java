@@ -13,6 +13,9 @@ public record ClusterDataDirLayout(Path root) {
 
   public static final Path DEFAULT_ROOT = Path.of("/var/lib/kontiki");
 
+  /** containerd accepts 104 bytes, and also listens on the same path with ".ttrpc". */
+  private static final int RUNTIME_SOCKET_LIMIT = 98;
+
   public Path spec() {
     return root.resolve("cluster.json");
   }
@@ -58,9 +61,13 @@ public record ClusterDataDirLayout(Path root) {
     return root.resolve("node-settings");
   }
 
+  public Path kubeletDirectory(String node) {
+    return node(node).resolve("kubelet");
+  }
+
   /** Returns the directory in which a node's kubelet keeps local PVs. */
   public Path volumes(String node) {
-    return node(node).resolve("kubelet/disks");
+    return kubeletDirectory(node).resolve("disks");
   }
 
   public Path runtimeDirectory(String node) {
@@ -72,9 +79,12 @@ public record ClusterDataDirLayout(Path root) {
     return node(node).resolve("certs.d");
   }
 
-  /** Keep this path short: Unix socket paths are limited to 107 bytes. */
+  /** Only a host with a single node can have a name that makes the usual path too long. */
   public Path runtimeSocket(String node) {
-    return node(node).resolve("containerd.sock");
+    Path usual = node(node).resolve("containerd.sock");
+    return usual.toString().length() <= RUNTIME_SOCKET_LIMIT
+        ? usual
+        : run().resolve("containerd.sock");
   }
 
   /** Returns the streaming server's certificate, bundled with a CA that has signed nothing else. */

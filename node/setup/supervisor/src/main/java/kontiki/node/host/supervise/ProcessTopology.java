@@ -17,6 +17,7 @@ import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.SecretEncryptionKeys;
 import kontiki.node.host.machine.ContainerdSetup;
+import kontiki.node.host.machine.StandardPaths;
 import kontiki.node.kubelet.image.ImageArchive;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -270,7 +271,7 @@ public final class ProcessTopology {
             .add("--node-name", node)
             .add("--node-ip", String.join(",", spec.addresses(place)))
             .add("--container-runtime-endpoint", "unix://" + layout.runtimeSocket(node))
-            .add("--root-dir", layout.node(node).resolve("kubelet"))
+            .add("--root-dir", layout.kubeletDirectory(node))
             .add("--port", ClusterNetworkDefaults.KUBELET_PORT)
             .add("--tls-cert-file", pki.certificate(CertificateSet.API_SERVER_NODE, node))
             .add("--tls-private-key-file", pki.key(CertificateSet.API_SERVER_NODE, node))
@@ -303,6 +304,8 @@ public final class ProcessTopology {
             .add("--service-cluster-ip-range", network.serviceCidr())
             .add("--cni-conf-dir", layout.cniConfiguration(node))
             .add("--cni-data-dir", layout.cniData(node))
+            .add("--cni-bin-dir", ContainerdSetup.cniBinDirectory(layout, node))
+            .add("--cni-root", StandardPaths.cniRoot(spec, node))
             .add("--node-kubeconfig", layout.kubeconfig(node + "-kubelet"))
             .add("--node-cert-file", pki.certificate(CertificateSet.NODE, node))
             .add("--node-key-file", pki.key(CertificateSet.NODE, node))
@@ -312,9 +315,7 @@ public final class ProcessTopology {
             .add(
                 "--upstream-dns",
                 network.isHostNode() ? HOST_RESOLV_CONF : layout.nodeResolvConf());
-    if (network.isHostNode()) {
-      arguments.add("--cni-bin-dir", ContainerdSetup.cniBinDirectory(layout, node));
-    }
+
     // A node that joined with an older release has no node-to-node certificate, and uses its
     // serving certificate.
     boolean hasNodeCertificate = Files.exists(pki.certificate(CertificateSet.NODE, node));
