@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +15,7 @@ import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.LocalCommands;
 import kontiki.e2e.fixture.NamespaceHost;
+import kontiki.e2e.fixture.Release;
 import kontiki.e2e.fixture.RequestLoop;
 import kontiki.e2e.fixture.Result;
 import kontiki.e2e.fixture.Testbed;
@@ -27,8 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Upgrades a cluster from the first release to this build, while clients use its datastore, its API
- * and a Service. The first release is built from the Git history once, and kept in the user's
- * cache.
+ * and a Service.
  */
 @Tag("cluster")
 class FirstReleaseUpgradeTest {
@@ -62,7 +60,7 @@ class FirstReleaseUpgradeTest {
   @Test
   @Timeout(value = 35, unit = TimeUnit.MINUTES)
   void noRequestFailsAndAllObjectsAreKept() {
-    String firstRelease = firstReleaseLauncher();
+    String firstRelease = Release.launcher(testbed, FIRST_RELEASE);
     host = testbed.addHost("alpha");
     cluster = new Cluster(host);
     testbed.step("the first release starts a cluster with three datastore members");
@@ -84,26 +82,6 @@ class FirstReleaseUpgradeTest {
     assertThat(cluster.get(ConfigMap.class, "kept").getData()).containsEntry("colour", "blue");
     cluster.awaitReadyPods(3, "app=kept");
     cluster.down();
-  }
-
-  private String firstReleaseLauncher() {
-    String cache =
-        System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
-    Path directory = Path.of(cache, "kontiki", "release-" + FIRST_RELEASE);
-    // That release's build writes this file last.
-    if (!Files.exists(directory.resolve("node/host/target/run/args"))) {
-      testbed.step("build the first release in " + directory);
-      String script =
-          "mkdir -p \"$0\"; git -C \"$1\" archive \"$2\" | tar -x -C \"$0\"; \"$0/.ci/build\"";
-      List<String> build =
-          LocalCommands.concat(
-              List.of("bash", "-euo", "pipefail", "-c", script),
-              directory.toString(),
-              LocalCommands.ROOT.toString(),
-              FIRST_RELEASE);
-      LocalCommands.run(Duration.ofMinutes(15), "", build).succeeds();
-    }
-    return directory.resolve("kontiki").toString();
   }
 
   private void createObjects() {

@@ -1,0 +1,106 @@
+package kontiki.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import kontiki.e2e.fixture.Cluster;
+import kontiki.e2e.fixture.Host;
+import kontiki.e2e.fixture.NamespaceHost;
+import kontiki.e2e.fixture.Poll;
+import kontiki.e2e.fixture.Release;
+import kontiki.e2e.fixture.Testbed;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Upgrades a host of {@code init} from the last release, while a pod uses its volumes. */
+@Tag("cluster")
+class LastReleaseUpgradeTest {
+  private static final String LAST_RELEASE = "3c69692d";
+  private static final String OBJECTS =
+      """
+      apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: data}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}
+      ---
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: app, labels: {app: kept}}
+      spec:
+        terminationGracePeriodSeconds: 1
+        volumes:
+        - {name: data, persistentVolumeClaim: {claimName: data}}
+        - {name: memory, emptyDir: {medium: Memory}}
+        - {name: secret, secret: {secretName: password}}
+        initContainers:
+        - {name: init, image: kontiki/kubia, command: ['true']}
+        - {name: sidecar, image: kontiki/kubia, command: [sleep, '9999'], restartPolicy: Always}
+        containers:
+        - name: main
+          image: kontiki/kubia
+          ports: [{containerPort: 8080, hostPort: 8080}]
+          resources: {requests: {cpu: 10m}, limits: {cpu: 500m, memory: 64Mi}}
+          livenessProbe: {httpGet: {port: 8080}, timeoutSeconds: 20}
+          volumeMounts:
+          - {name: data, mountPath: /data}
+          - {name: memory, mountPath: /memory}
+          - {name: secret, mountPath: /secret}
+      """;
+
+  @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
+
+  private Cluster cluster;
+
+  @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void podKeepsRunningWithItsData() {
+    String release = Release.launcher(testbed, LAST_RELEASE);
+    Host host = testbed.addHost("alpha");
+    cluster = new Cluster(host);
+
+    testbed.step("the last release runs a pod with volumes");
+    host.run(release, "init", "--yes").succeeds();
+    cluster.kubectl("create secret generic password --from-literal value=old").succeeds();
+    cluster.apply(OBJECTS);
+    cluster.awaitReadyPods(1, "app=kept");
+    inApp("echo kept >/data/file; echo kept >/memory/file");
+    List<String> containers = containers();
+
+    testbed.step("the upgrade restarts no container, and the new kubelet updates the volumes");
+    host.kontiki("upgrade apply --yes").succeeds("This host runs");
+    cluster.kubectl("patch secret password -p", "stringData: {value: new}").succeeds();
+    Poll.within(120, () -> assertThat(inApp("cat /secret/value")).isEqualTo("new"));
+    cluster.awaitReadyPods(1, "app=kept");
+    assertThat(containers()).isEqualTo(containers);
+    assertThat(inApp("cat /data/file /memory/file")).isEqualTo("kept\nkept");
+    host.curl("http://" + host.address() + ":8080").succeeds("You've hit");
+
+    testbed.step("the host has the standard paths");
+    host.shell("cat /var/lib/kubelet/disks/*/file").succeeds("^kept$");
+    host.run("ls", "/etc/cni/net.d/10-kontiki.conflist", "/opt/cni/bin/bridge").succeeds();
+
+    testbed.step("a new pod gets the same volume");
+    cluster.kubectl("delete pod app").succeeds();
+    cluster.apply(OBJECTS);
+    cluster.awaitReadyPods(1, "app=kept");
+    assertThat(inApp("cat /data/file")).isEqualTo("kept");
+    cluster.reset(host);
+  }
+
+  private String inApp(String script) {
+    return cluster.kubectl("exec app -c main -- sh -c", script).output();
+  }
+
+  private List<String> containers() {
+    var status = cluster.get(Pod.class, "app").getStatus();
+    return List.of(status.getInitContainerStatuses(), status.getContainerStatuses()).stream()
+        .flatMap(List::stream)
+        .map(one -> one.getContainerID() + " restarts=" + one.getRestartCount())
+        .sorted()
+        .toList();
+  }
+}
