@@ -35,7 +35,7 @@
 
 # Containers that cannot start
 - {name: missing-image, chance: 3, group: ['@NAME'], container: {image: 'example.invalid/none:1', imagePullPolicy: Never}}
-- {name: invalid-image, chance: 1, group: ['@NAME'], container: {image: 'Not/Valid:'}}
+- {name: invalid-image, chance: 1, group: ['@NAME'], container: {image: 'not/valid:'}}
 - {name: missing-program, chance: 3, group: ['@NAME', policy], in: [main, init], pod: {restartPolicy: Never}, replace: {command: [/none]}}
 - {name: missing-key, chance: 2, group: ['@NAME'], container: {env: [{name: K, valueFrom: {configMapKeyRef: {name: '@STORY', key: none}}}]}}
 - {name: missing-secret, chance: 2, group: ['@NAME'], container: {envFrom: [{secretRef: {name: none}}]}}
@@ -156,8 +156,9 @@
 - {name: limits, chance: 15, group: ['resources-@NAME'], container: {resources: {requests: {cpu: 5m, memory: 8Mi}, limits: {cpu: 700m, memory: 100Mi}}}}
 - {name: guaranteed, chance: 3, group: ['resources-@NAME', pod-resources], in: [main], container: {resources: {limits: {cpu: 60m, memory: 50Mi}}}}
 - {name: pod-limits, chance: 4, group: [pod-resources, action], pod: {resources: {requests: {cpu: 30m, memory: 64Mi}, limits: {cpu: 900m, memory: 500Mi}}}}
-- {name: node-critical, chance: 3, pod: {priorityClassName: system-node-critical}}
-- {name: too-large, chance: 1, group: ['resources-@NAME', pod-resources], container: {resources: {requests: {cpu: '500'}}}}
+# Kontiki's kubelet does not preempt pods for a critical one.
+- {name: node-critical, chance: 3, group: [preemption], pod: {priorityClassName: system-node-critical}}
+- {name: too-large, chance: 1, group: ['resources-@NAME', pod-resources, preemption], container: {resources: {requests: {cpu: '500'}}}}
 - {name: other-node, chance: 1, pod: {nodeSelector: {none: none}}}
 
 # What happens to the pod once both nodes agree
@@ -187,15 +188,16 @@
   pod: {restartPolicy: OnFailure}
   container: {resizePolicy: [{resourceName: memory, restartPolicy: RestartContainer}], resources: *resizable}
   patches: *larger
+# Kubernetes 1.34 cannot lower the memory limit of a container that has restarted.
 - name: resize-down
   chance: 5
-  group: [action, resources-main]
+  group: [action, resources-main, main]
   in: [main]
   container: {resources: *resizable}
   patches: [{path: 'pods/@STORY/resize', body: {spec: {containers: [{name: main, resources: {limits: {cpu: 300m, memory: 60Mi}}}]}}}]
 - name: resize-below-usage
   chance: 3
-  group: [action, resources-main, extra-main]
+  group: [action, resources-main, extra-main, main]
   in: [main]
   env: {EXTRA: 'dd if=/dev/zero bs=24M count=1 2>/dev/null | sleep 9999 &'}
   container: {resources: *resizable}
@@ -206,13 +208,14 @@
   in: [main]
   container: {resources: {requests: {cpu: 5m}}}
   patches: [{path: 'pods/@STORY/resize', body: {spec: {containers: [{name: main, resources: {requests: {cpu: '500'}}}]}}}]
+# The target's exit kills this container, which would race with SIGTERM.
 - name: debug-target
   chance: 4
   group: [action, main]
   in: [main]
   patches:
   - path: pods/@STORY/ephemeralcontainers
-    body: {spec: {ephemeralContainers: [{name: debug, image: kontiki/kubia, imagePullPolicy: Never, targetContainerName: main, command: [sleep, '9999']}]}}
+    body: {spec: {ephemeralContainers: [{name: debug, image: kontiki/kubia, imagePullPolicy: Never, targetContainerName: main, command: [sh, -c, 'trap "" TERM; sleep 9999']}]}}
 - name: debug
   chance: 6
   group: [action]

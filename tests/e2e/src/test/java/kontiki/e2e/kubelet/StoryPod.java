@@ -30,6 +30,7 @@ final class StoryPod {
           "CrashLoopBackOff",
           "BackOff",
           "Unhealthy",
+          "ImageInspectError",
           "PostStartHookError",
           "RunContainerError");
 
@@ -215,12 +216,14 @@ final class StoryPod {
             .json()
             .path("items")) {
       count += event.path("count").asInt(1);
-      // Kubernetes' kubelet can try to mount a volume before its caches are ready.
+      // Kubernetes' kubelet can act before its caches are ready, or containerd is reconnected.
       boolean early =
           event
               .path("message")
               .asString("")
-              .matches(".*(not registered|failed to sync \\w+ cache).*");
+              .matches(
+                  ".*(not registered|failed to sync \\w+ cache|Failed to inspect"
+                      + " image|ImageInspectError).*");
       if (!early && !TRANSIENT.contains(event.path("reason").asString(""))) {
         String container =
             event.at("/involvedObject/fieldPath").asString("").replaceAll(".*\\{|}", "");

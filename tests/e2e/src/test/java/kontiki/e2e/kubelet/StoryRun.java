@@ -23,6 +23,13 @@ final class StoryRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final Duration OBSERVATION_INTERVAL = Duration.ofSeconds(12);
 
+  private static final List<String> INIT_HISTORY =
+      List.of(
+          "history.init.",
+          "history.sidecar.",
+          "status.initContainerStatuses.init.restartCount",
+          "status.initContainerStatuses.sidecar.restartCount");
+
   private final Story story;
   private final StoryPod ours;
   private final StoryPod upstream;
@@ -135,6 +142,13 @@ final class StoryRun {
     if (own.has("events.incomplete") || theirs.has("events.incomplete")) {
       own.remove("events.");
       theirs.remove("events.");
+    }
+    if (!step.equals("started") && story.all(Feature::kills).contains("sandbox")) {
+      // Kubernetes removes the init containers of the old sandbox, maybe before it reports them.
+      for (String key : INIT_HISTORY) {
+        own.remove(key);
+        theirs.remove(key);
+      }
     }
     return own.differences(theirs, step + " " + ours.state());
   }

@@ -266,6 +266,22 @@ public final class PodAdmissionChecks {
         "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports");
   }
 
+  /** Returns why a resized pod would not fit even on an empty node, or empty if it would. */
+  public static Optional<StatusReason> checkCapacity(PodResourceRequests pod, Amounts allocatable) {
+    for (String name : List.of("memory", "cpu")) {
+      Quantity capacity = allocatable.get(name);
+      Quantity requested = pod.amounts().get(name);
+      if (capacity != null && requested != null && requested.compareTo(capacity) > 0) {
+        return Optional.of(
+            new StatusReason(
+                "Infeasible",
+                "Node didn't have enough capacity: %s, requested: %s, capacity: %s"
+                    .formatted(name, number(name, requested), number(name, capacity))));
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Kubernetes' message has CPU in millicores, and other resources in whole units. */
   private static String number(String resource, Quantity amount) {
     return amount

@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.plan;
 
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
@@ -24,20 +23,18 @@ public final class PodPhase {
       PodSpec spec, List<ContainerStatus> inits, List<ContainerStatus> mains, boolean stopping) {
     boolean neverRestarts = PodSpecContainers.restartPolicy(spec) == RestartPolicy.NEVER;
     if (!stopping || mains.stream().allMatch(status -> status.getState().getWaiting() != null)) {
+      boolean initializing = false;
       for (int i = 0; i < inits.size(); i++) {
-        Container init = PodSpecContainers.initContainers(spec).get(i);
+        boolean sidecar =
+            PodSpecContainers.isSidecar(PodSpecContainers.initContainers(spec).get(i));
         ContainerStatus status = inits.get(i);
-        if (PodSpecContainers.isSidecar(init) ? status.getStarted() : status.getReady()) {
-          continue;
-        }
-        boolean failed = exitedWithError(status) && !PodSpecContainers.isSidecar(init);
-        if (failed && (neverRestarts || stopping)) {
+        if (!sidecar && exitedWithError(status) && (neverRestarts || stopping)) {
           return FAILED;
         }
-        boolean mainRan = mains.stream().anyMatch(PodPhase::everRan);
-        if (!mainRan) {
-          return PENDING;
-        }
+        initializing |= !(sidecar ? status.getStarted() : status.getReady());
+      }
+      if (initializing && mains.stream().noneMatch(PodPhase::everRan)) {
+        return PENDING;
       }
     }
     return ofMains(spec, mains, stopping);

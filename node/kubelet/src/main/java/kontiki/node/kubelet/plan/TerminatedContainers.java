@@ -68,14 +68,20 @@ public final class TerminatedContainers {
   static List<ContainerStatus> finalStatuses(
       PodStatus before, List<ContainerStatus> inits, List<ContainerStatus> mains) {
     List<ContainerStatus> statuses = keep(before.getContainerStatuses(), mains, "Never");
-    List<ContainerStatus> earlier = before.getInitContainerStatuses();
+    // An init container that exits with 0 because the pod stops does not count.
     boolean initialized =
         inits.isEmpty()
             || statuses.stream().anyMatch(PodPhase::everRan)
-            || (!earlier.isEmpty() && Boolean.TRUE.equals(earlier.getLast().getReady()));
+            || before.getContainerStatuses().stream().anyMatch(TerminatedContainers::isPastInit);
     return initialized
         ? statuses.stream().map(TerminatedContainers::terminated).toList()
         : statuses;
+  }
+
+  private static boolean isPastInit(ContainerStatus status) {
+    return status.getState() != null
+        && status.getState().getWaiting() != null
+        && !"PodInitializing".equals(status.getState().getWaiting().getReason());
   }
 
   private static ContainerStatus terminated(ContainerStatus status) {

@@ -117,6 +117,15 @@ public final class ImagePullManager {
     return ensure(pod, image, attempt, wake);
   }
 
+  private static String invalidNameMessage(String name) {
+    return "Failed to apply default image tag \"%1$s\": couldn't parse image name \"%1$s\": invalid reference format%2$s"
+        .formatted(
+            name,
+            ImageNames.isValid(name.toLowerCase(Locale.ROOT))
+                ? ": repository name must be lowercase"
+                : "");
+  }
+
   /**
    * Ensures a container's image for one start.
    *
@@ -128,7 +137,7 @@ public final class ImagePullManager {
     PullKey pullKey = new PullKey(uid, container.getName(), name, attempt);
     cancel(pullKey::replaces);
     if (!ImageNames.isValid(name)) {
-      String message = "couldn't parse image name \"" + name + "\": invalid reference format";
+      String message = invalidNameMessage(name);
       events.warning(pod, container.getName(), "InspectFailed", message);
       events.warning(pod, container.getName(), "Failed", "Error: InvalidImageName");
       return new State.Absent("InvalidImageName", message);

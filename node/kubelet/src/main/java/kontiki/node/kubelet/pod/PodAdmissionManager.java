@@ -185,8 +185,7 @@ final class PodAdmissionManager {
               .filter(Objects::nonNull)
               .toList();
       Optional<StatusReason> reason =
-          PodAdmissionChecks.checkResources(requests, List.of(), allocatable)
-              .map(infeasible -> new StatusReason("Infeasible", infeasible.message()))
+          PodAdmissionChecks.checkCapacity(requests, allocatable)
               .or(() ->
                   PodAdmissionChecks.checkResources(requests, others, allocatable)
                       .map(insufficient -> new StatusReason("Deferred", insufficient.message())))

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -223,7 +224,12 @@ public final class PodCgroupResourceCalculator {
     if (podLevel != null) {
       return amount.apply(podLevel) + overhead;
     }
-    return PodSpecContainers.all(spec).stream().allMatch(one -> nonZero(limit(one, resource)))
+    // In Kubernetes, the limit of a sidecar also counts for the init containers after it.
+    List<Container> counted = new ArrayList<>(PodSpecContainers.concurrent(spec));
+    PodSpecContainers.initContainers(spec).stream()
+        .takeWhile(one -> !PodSpecContainers.isSidecar(one))
+        .forEach(counted::add);
+    return counted.stream().allMatch(one -> nonZero(limit(one, resource)))
         ? sum(spec, container -> amount.apply(limit(container, resource))) + overhead
         : null;
   }

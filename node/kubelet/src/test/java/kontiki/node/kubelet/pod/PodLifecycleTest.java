@@ -199,6 +199,29 @@ class PodLifecycleTest {
   }
 
   @Test
+  void failedInitContainerAfterSidecarFailsThePod() {
+    kubelet.create(
+        "setup",
+        spec(FakeNode.container())
+            .addToInitContainers(sidecar("proxy"), FakeNode.container().withName("init").build())
+            .withRestartPolicy("Never")
+            .build());
+    Pod pod =
+        kubelet.await(
+            "setup",
+            "initializing",
+            now ->
+                now.getStatus().getInitContainerStatuses().stream()
+                        .filter(one -> one.getState().getRunning() != null)
+                        .count()
+                    == 2);
+
+    node.runtime().exit(id(pod, "init"), 3);
+
+    kubelet.await("setup", "failed", now -> "Failed".equals(now.getStatus().getPhase()));
+  }
+
+  @Test
   void forceDeletionCleansUpRegardlessOfGracePeriod() {
     kubelet.create(
         "forced",

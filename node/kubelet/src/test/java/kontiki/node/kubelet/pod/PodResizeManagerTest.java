@@ -83,6 +83,8 @@ class PodResizeManagerTest {
       requestResize(kubelet, "cpu", "100k");
       Pod fourth = kubelet.await("a", "too much", pod -> pending(pod).equals("Infeasible"));
       assertThat(has(fourth, "cpu", "200m")).isTrue();
+      assertThat(fourth.getStatus().getConditions().toString())
+          .contains("enough capacity: cpu, requested: 100000000, capacity: ");
       kubelet.restart();
       requestResize(kubelet, "cpu", "100m");
       Pod fifth = kubelet.await("a", "less again", pod -> has(pod, "cpu", "100m"));

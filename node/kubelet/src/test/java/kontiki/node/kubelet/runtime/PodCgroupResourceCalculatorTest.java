@@ -188,6 +188,21 @@ class PodCgroupResourceCalculatorTest {
   }
 
   @Test
+  void initContainerWithoutLimitLiftsPodLimitUnlessItFollowsSidecar() {
+    Container sidecar = MODEST.edit().withRestartPolicy("Always").build();
+    PodSpecBuilder spec = new PodSpecBuilder().withContainers(MODEST);
+
+    assertThat(
+            PodCgroupResourceCalculator.ofPod(spec.withInitContainers(FREE, sidecar).build())
+                .memoryBytes())
+        .isNull();
+    assertThat(
+            PodCgroupResourceCalculator.ofPod(spec.withInitContainers(sidecar, FREE).build())
+                .memoryBytes())
+        .isEqualTo(400 * MIB);
+  }
+
+  @Test
   void sidecarIsNotOomKilledBeforeAppContainers() {
     Container sidecar = requestingMemory("10");
     sidecar.setRestartPolicy("Always");
