@@ -41,12 +41,30 @@ pods_and_service_reachable() {
 
 compare_pod_startup() { # three interleaved runs; alpha has Kontiki's kubelet
   local node
-  for node in beta alpha alpha beta beta alpha; do
-    printf '%s: ' $node
-    in_machine alpha "$kontiki" ctl bench run --kubeconfig /var/lib/kontiki/admin.kubeconfig --node $node --pods "$PODS" \
-      --rate 10 --idle 1 --yes 2>&1 | grep -E 'startup in ms|^error' || return 1
-    within 120 lacks kontiki-bench kubectl_on_alpha get pods -A || return 1
-  done
+  for node in beta alpha alpha beta beta alpha; do time_pod_startup $node || return 1; done
+}
+time_pod_startup() { # time_pod_startup MACHINE
+  local number start before after name ready times=()
+  local -A seen=()
+  for number in $(seq "$PODS"); do
+    printf -- '---\n{apiVersion: v1, kind: Pod, metadata: {name: start-%s, labels: {app: start}}, spec: {nodeName: %s, %s}}\n' \
+      "$number" "$1" 'containers: [{name: main, image: "kontiki/pause:1"}]'
+  done >"$work/alpha/pods.yaml"
+  before=$(cpu_ticks "$1") start=$EPOCHREALTIME
+  kubectl_on_alpha create -f /var/lib/pods.yaml --validate=false >/dev/null || return 1
+  while [ ${#times[@]} -lt "$PODS" ] && read -r name ready _; do
+    if [ "$ready" = 1/1 ] && [ -z "${seen[$name]:-}" ]; then seen[$name]=1 times+=("$EPOCHREALTIME"); fi
+  done < <(kubectl_on_alpha get pods -l app=start --watch --no-headers --request-timeout=120s)
+  after=$(cpu_ticks "$1")
+  [ ${#times[@]} = "$PODS" ] && kubectl_on_alpha delete pods -l app=start >/dev/null || return 1
+  echo "$1 $start ${times[PODS / 2]} ${times[-1]} $before $after" | awk '{
+    printf "%s: half Ready after %.1f s, all after %.1f s; CPU time: runtime %.1f s, kubelet %.1f s\n",
+      $1, $3 - $2, $4 - $2, ($7 - $5) / 100, ($8 - $6) / 100 }'
+}
+cpu_ticks() { # cpu_ticks MACHINE: of containerd and its shims, and of the kubelet's process, with their finished children
+  in_machine "$1" sh -c 'for pids in "$(pgrep ^containerd)" "$(pgrep -f "kubelet --(kube)?confi[g]")"; do
+    for pid in $pids; do cat /proc/$pid/stat; done | awk "{ sum += \$14 + \$15 + \$16 + \$17 } END { printf \"%d \", sum }"
+  done'
 }
 
 run_on_machine() { # run_on_machine MACHINE LOG COMMAND...: runs in the background until the machine stops

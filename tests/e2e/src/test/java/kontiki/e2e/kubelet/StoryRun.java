@@ -20,6 +20,9 @@ final class StoryRun {
   /** A difference has stayed if neither pod has changed for this long. */
   private static final Duration SETTLED = Duration.ofSeconds(35);
 
+  /** The same for pods in different states, of which one may still be waiting for the CPU. */
+  private static final Duration SETTLED_APART = Duration.ofSeconds(70);
+
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final Duration OBSERVATION_INTERVAL = Duration.ofSeconds(12);
 
@@ -118,7 +121,9 @@ final class StoryRun {
     }
     boolean alike = ours.summary().equals(upstream.summary());
     boolean last =
-        timedOut || (changedAt.plus(SETTLED).isBefore(now) && (alike || !ours.isCrashLooping()));
+        timedOut
+            || (changedAt.plus(alike ? SETTLED : SETTLED_APART).isBefore(now)
+                && (alike || !ours.isCrashLooping()));
     if (!last
         && !(alike
             && changedAt.plus(QUIET).isBefore(now)

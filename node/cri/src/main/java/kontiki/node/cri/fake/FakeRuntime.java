@@ -89,6 +89,11 @@ public final class FakeRuntime implements CriRuntime {
     stopPodSandbox(sandboxId);
   }
 
+  /** Kills only the sandbox's own process, so that its containers keep running. */
+  public synchronized void killPauseProcess(String sandboxId) {
+    sandbox(sandboxId).state = PodSandboxState.SANDBOX_NOTREADY;
+  }
+
   /** Sets the NetworkReady condition of the runtime status. */
   public synchronized void networkReady(boolean ready) {
     networkReady = ready;

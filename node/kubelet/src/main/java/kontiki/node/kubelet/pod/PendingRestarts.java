@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.pod;
 
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import kontiki.base.files.DurableFiles;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodActions;
@@ -29,8 +31,22 @@ final class PendingRestarts {
 
   /** Call this before the containers are stopped. */
   void add(List<PodActions.Kill> kills, PodRuntimeState runs) {
+    add(kills.stream().filter(PodActions.Kill::restart).map(PodActions.Kill::containerId), runs);
+  }
+
+  /** Call this before the pod is stopped in order to replace its sandbox. */
+  void addRunning(PodSpec spec, PodRuntimeState runs) {
+    add(
+        spec.getContainers().stream()
+            .flatMap(container -> runs.instancesOf(container.getName()).stream())
+            .filter(ContainerInstance::running)
+            .map(ContainerInstance::id),
+        runs);
+  }
+
+  private void add(Stream<String> added, PodRuntimeState runs) {
     Set<String> next = new HashSet<>(ids());
-    kills.stream().filter(PodActions.Kill::restart).forEach(kill -> next.add(kill.containerId()));
+    added.forEach(next::add);
     if (next.equals(ids)) {
       return;
     }

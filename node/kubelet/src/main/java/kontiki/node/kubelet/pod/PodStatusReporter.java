@@ -3,7 +3,6 @@ package kontiki.node.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
-import java.time.Instant;
 import java.util.Map;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodPhase;
@@ -12,7 +11,6 @@ import kontiki.node.kubelet.plan.PodStatusGenerator;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.probe.PodProbeManager;
 import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +22,7 @@ final class PodStatusReporter {
   private final PodProbeManager probes;
   private final ContainerStarter starter;
   private final PodResizeManager resizer;
-  private final Instant acceptedAt;
+
   private volatile @Nullable PodStatus lastReported;
 
   PodStatusReporter(
@@ -36,7 +34,6 @@ final class PodStatusReporter {
     this.probes = probes;
     this.starter = starter;
     this.resizer = resizer;
-    this.acceptedAt = services.clock().instant();
   }
 
   /** Returns whether a terminal phase was reported, including before a kubelet restart. */
@@ -92,10 +89,6 @@ final class PodStatusReporter {
                 () -> services.executor().supportsRecursiveReadOnly(pod),
                 services.clock().instant()),
             services.runtimeName());
-    if (current.getStatus() == null || current.getStatus().getStartTime() == null) {
-      // The first report can follow a long wait for the sandbox or an image.
-      own.setStartTime(Timestamps.format(acceptedAt));
-    }
     PodStatus status = resizer.applyToStatus(own, pod.getMetadata().getGeneration());
     lastReported = status;
     if (PodPhase.isTerminal(status.getPhase())) {

@@ -229,8 +229,10 @@ final class PodWorker implements AutoCloseable {
             new PodActionPlanner.Input(
                 pod.getSpec(), runs, probeResults, starter.crashLoops(), now));
     if (planned.stopPod() || stopper.isStoppingPod()) {
+      if (planned.sandboxAttempt() != null) {
+        restarts.addRunning(pod.getSpec(), runs);
+      }
       starter.cancelHooks();
-
       stopper.stopPod(pod, runs, ContainerLifecycle.gracePeriod(pod), podIp);
       if (runs.anyRunning()) {
         reporter.report(pod, runs, planned, false, null);
@@ -248,6 +250,11 @@ final class PodWorker implements AutoCloseable {
         backoff.reset();
       }
       return next;
+    }
+    PodStatus reported = reporter.latestStatus(pod);
+    if (reported == null || reported.getStartTime() == null) {
+      // A volume, the sandbox or the pods before this one can take long.
+      reporter.report(pod, runs, actions, false, null);
     }
     return executeAndReport(pod, runs, backoff.dueActions(pod.getSpec(), actions, now), podIp);
   }

@@ -282,7 +282,7 @@ public final class PodCgroupResourceCalculator {
       return 0;
     }
     long claimed = sum(spec, container -> bytes(request(container, "memory")));
-    return Math.max(0, bytes(podLevel) - claimed) / PodSpecContainers.concurrent(spec).size();
+    return Math.max(0, bytes(podLevel) - claimed) / PodSpecContainers.all(spec).size();
   }
 
   /** App containers and sidecars run concurrently, after the other init containers run in turn. */

@@ -108,6 +108,38 @@ class ContainerRestartTest {
   }
 
   @Test
+  void containerThatExitsCleanlyForANewSandboxIsRestarted() {
+    String first = id(ready("OnFailure", FakeNode.container()));
+    RuntimeCallRecorder.Hold stop = node.calls().hold("stopContainer", first);
+
+    node.runtime().killPauseProcess(sandbox());
+    var _ = node.calls().await("stopContainer", first);
+    node.runtime().exit(first, 0);
+    stop.release();
+
+    assertThat(status(awaitRestart()).getLastState().getTerminated().getExitCode()).isZero();
+  }
+
+  @Test
+  void podIsReportedBeforeItsSandboxIsCreated() {
+    RuntimeCallRecorder.Hold creation = node.calls().hold("runPodSandbox", "");
+
+    node.kubelet()
+        .create("a", new PodSpecBuilder().addToContainers(FakeNode.container().build()).build());
+
+    Pod pod = node.kubelet().await("a", "reported", now -> now.getStatus().getStartTime() != null);
+    assertThat(status(pod).getState().getWaiting().getReason()).isEqualTo("ContainerCreating");
+    creation.release();
+  }
+
+  private String sandbox() {
+    return node.runtime()
+        .listPodSandboxes(PodSandboxFilter.getDefaultInstance())
+        .getFirst()
+        .getId();
+  }
+
+  @Test
   void newImageRestartsAContainerWhateverThePolicy() {
     ready("Never", FakeNode.container());
 
@@ -122,8 +154,7 @@ class ContainerRestartTest {
   @ValueSource(strings = {"Always", "Never"})
   void deadSandboxReleasesItsNetwork(String policy) {
     ready(policy, FakeNode.container());
-    String sandbox =
-        node.runtime().listPodSandboxes(PodSandboxFilter.getDefaultInstance()).getFirst().getId();
+    String sandbox = sandbox();
     RuntimeCallRecorder.Hold stop = node.calls().hold("stopPodSandbox", sandbox);
 
     node.runtime().killSandbox(sandbox);
