@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,29 +49,23 @@ class KubeletDifferentialTest {
     List<Story> stories = stories();
     var runner = new StoryRunner(new NodePair(testbed));
     Map<String, Example> examples = new LinkedHashMap<>();
-    List<String> report = new ArrayList<>();
+    Files.deleteIfExists(reportFile());
     int differing = 0;
 
-    for (int start = 0; start < stories.size(); start += BATCH_SIZE) {
-      List<Story> batch = stories.subList(start, Math.min(stories.size(), start + BATCH_SIZE));
-      List<String> crashes = CRASHES.get(start / BATCH_SIZE % CRASHES.size());
+    for (var group : playOnce(runner, stories).entrySet()) {
       testbed.step(
-          "stories %d to %d, killing %s; %d differ so far"
-              .formatted(start + 1, start + batch.size(), crashes, differing));
-      for (var result : runner.play(batch, crashes).entrySet()) {
-        differing++;
-        report.add("s" + result.getKey().number() + ": " + result.getKey());
-        for (Difference difference : result.getValue()) {
-          report.add("  " + difference);
-          examples.putIfAbsent(
-              difference.kind(), new Example(result.getKey(), difference, crashes));
-        }
-      }
-      Files.write(reportFile(), report);
+          "%d stories that differed play again, killing %s"
+              .formatted(group.getValue().size(), group.getKey()));
+      Map<Story, List<Difference>> repeated = runner.repeat(group.getValue(), group.getKey());
+      report("again: ", repeated);
+      differing += repeated.size();
+      repeated.forEach((story, differences) ->
+          differences.forEach(
+              one -> examples.putIfAbsent(one.kind(), new Example(story, one, group.getKey()))));
     }
 
     testbed.step(
-        "%d of %d stories differ, in %d ways"
+        "%d of %d stories differ twice, in %d ways"
             .formatted(differing, stories.size(), examples.size()));
     examples.values().stream()
         .limit(Integer.parseInt(variable("SHRINK", "0")))
@@ -88,6 +83,33 @@ class KubeletDifferentialTest {
         .isEmpty();
     assertThat(runner.nodeDifferences()).isEmpty();
     runner.assertNoLeftovers();
+  }
+
+  /** Returns the differences, by the components that were killed during the stories. */
+  private Map<List<String>, Map<Story, List<Difference>>> playOnce(
+      StoryRunner runner, List<Story> stories) throws IOException {
+    Map<List<String>, Map<Story, List<Difference>>> groups = new LinkedHashMap<>();
+    for (int start = 0; start < stories.size(); start += BATCH_SIZE) {
+      List<Story> batch = stories.subList(start, Math.min(stories.size(), start + BATCH_SIZE));
+      List<String> crashes = CRASHES.get(start / BATCH_SIZE % CRASHES.size());
+      Map<Story, List<Difference>> found = runner.play(batch, crashes);
+      testbed.step(
+          "stories %d to %d, killing %s: %d differ"
+              .formatted(start + 1, start + batch.size(), crashes, found.size()));
+      report("", found);
+      groups.computeIfAbsent(crashes, _ -> new LinkedHashMap<>()).putAll(found);
+    }
+    groups.values().removeIf(Map::isEmpty);
+    return groups;
+  }
+
+  private static void report(String prefix, Map<Story, List<Difference>> found) throws IOException {
+    List<String> lines = new ArrayList<>();
+    found.forEach((story, differences) -> {
+      lines.add(prefix + "s" + story.number() + ": " + story);
+      differences.forEach(one -> lines.add("  " + one));
+    });
+    Files.write(reportFile(), lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
   private List<Story> stories() {

@@ -90,6 +90,11 @@ public record Story(int number, List<Part> parts) {
             .toList());
   }
 
+  /** Returns the same story under an unused number, which selects the same options for logs. */
+  Story again() {
+    return new Story(number + 6000, parts);
+  }
+
   String name() {
     return "s" + number;
   }

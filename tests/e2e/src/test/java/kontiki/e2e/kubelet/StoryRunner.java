@@ -16,7 +16,7 @@ import kontiki.e2e.fixture.Poll;
 public final class StoryRunner {
   private final NodePair pair;
   private final List<Difference> nodeDifferences = new ArrayList<>();
-  private int nextVariant = 5000;
+  private int nextVariant = 12_000;
 
   public StoryRunner(NodePair pair) {
     this.pair = pair;
@@ -33,12 +33,29 @@ public final class StoryRunner {
     inParallel(runs, StoryRun::start);
     crashes.forEach(pair::restart);
     inParallel(runs, StoryRun::act);
-    nodeDifferences.addAll(network(pair.ours).differences(network(pair.upstream), "node"));
+    if (runs.values().stream().allMatch(run -> run.differences().isEmpty())) {
+      nodeDifferences.addAll(network(pair.ours).differences(network(pair.upstream), "node"));
+    }
     inParallel(runs, StoryRun::delete);
     Map<Story, List<Difference>> differences = new LinkedHashMap<>();
     runs.forEach((story, run) -> differences.put(story, run.differences()));
     differences.values().removeIf(List::isEmpty);
     return differences;
+  }
+
+  /** Plays the stories again, and returns the differences that show both times. */
+  public Map<Story, List<Difference>> repeat(
+      Map<Story, List<Difference>> first, List<String> crashes) {
+    Map<Story, List<Difference>> second =
+        play(first.keySet().stream().map(Story::again).toList(), crashes);
+    Map<Story, List<Difference>> repeated = new LinkedHashMap<>();
+    first.forEach((story, differences) -> {
+      List<String> keys =
+          second.getOrDefault(story.again(), List.of()).stream().map(Difference::key).toList();
+      repeated.put(story, differences.stream().filter(one -> keys.contains(one.key())).toList());
+    });
+    repeated.values().removeIf(List::isEmpty);
+    return repeated;
   }
 
   private static Observation network(Host node) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
@@ -29,6 +30,7 @@ import kontiki.node.deviceplugin.pb.AllocateResponse;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.ListOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,7 +131,17 @@ class DevicePluginTest {
     crash("first");
     kubelet.startAgain();
     assertThat(directory.resolve("kubelet/device-plugins/zero.sock")).doesNotExist();
-    awaitError("first", "no device plugin is registered");
+    // The status shows the error only until the restart backoff begins.
+    KubeletUnderTest.await(
+        () -> "no event names the missing plugin",
+        () ->
+            kubelet
+                .client()
+                .resource(Event.class)
+                .listAll(ListOptions.ALL)
+                .items()
+                .toString()
+                .contains("no device plugin is registered"));
     plugin.close();
     plugin = FakeDevicePlugin.start(kubelet, "a", "b", "c");
     assertThat(devices("first", 1)).isEqualTo("b");
