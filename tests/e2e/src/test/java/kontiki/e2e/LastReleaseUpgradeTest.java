@@ -79,9 +79,11 @@ class LastReleaseUpgradeTest {
     assertThat(inApp("cat /data/file /memory/file")).isEqualTo("kept\nkept");
     host.curl("http://" + host.address() + ":8080").succeeds("You've hit");
 
-    testbed.step("the host has the standard paths");
+    testbed.step("the host has the standard paths, and private logs");
     host.shell("cat /var/lib/kubelet/disks/*/file").succeeds("^kept$");
     host.run("ls", "/etc/cni/net.d/10-kontiki.conflist", "/opt/cni/bin/bridge").succeeds();
+
+    host.run("runuser", "-u", "nobody", "ls", Host.DATA_DIR + "/log").fails("Permission denied");
 
     testbed.step("a new pod gets the same volume");
     cluster.kubectl("delete pod app").succeeds();

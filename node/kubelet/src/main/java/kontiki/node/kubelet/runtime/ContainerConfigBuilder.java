@@ -110,6 +110,15 @@ public final class ContainerConfigBuilder {
         budget -> consumer.apply(of(pod, container, context, budget)));
   }
 
+  /** runc would quote the value, which may be a Secret's, in an error that becomes an event. */
+  private static void requireNoNul(String variable, String value) {
+    if (value.indexOf(0) >= 0) {
+      throw new ContainerConfigException(
+          "the value of the environment variable %s has a NUL byte: mount binary data as a volume"
+              .formatted(variable));
+    }
+  }
+
   private ContainerConfig of(
       Pod pod, Container container, RunContext context, PodSetupHeapLimiter budget) {
     Map<String, String> variables =
@@ -119,6 +128,7 @@ public final class ContainerConfigBuilder {
                 (volume, path) -> readEnvFile(context, volume, path),
                 budget)
             .build(pod, container);
+    variables.forEach(ContainerConfigBuilder::requireNoNul);
     String name = container.getName();
     Path terminationFile =
         ContainerRunFiles.prepare(paths, pod.getMetadata(), name, context.attempt());

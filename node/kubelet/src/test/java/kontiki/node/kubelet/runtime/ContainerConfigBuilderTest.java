@@ -55,6 +55,22 @@ class ContainerConfigBuilderTest {
   }
 
   @Test
+  void refusesBinaryVariableWithoutQuotingIt() {
+    Container container =
+        mounting("Disabled")
+            .edit()
+            .addNewEnv()
+            .withName("KEY")
+            .withValue("secret\0")
+            .endEnv()
+            .build();
+    assertThatThrownBy(() -> of(container, false))
+        .isInstanceOf(ContainerConfigException.class)
+        .hasMessageContaining("KEY has a NUL byte")
+        .hasMessageNotContaining("secret");
+  }
+
+  @Test
   void passesProfilesAndLabelsToRuntime() {
     Container container = new ContainerBuilder().withName("c").withImage("i").build();
     assertThat(of(container, false).getLinux().getSecurityContext().hasApparmor())

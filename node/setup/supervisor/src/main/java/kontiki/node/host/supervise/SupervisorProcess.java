@@ -3,10 +3,15 @@ package kontiki.node.host.supervise;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.machine.ProcessIdentity;
@@ -61,6 +66,7 @@ public final class SupervisorProcess implements AutoCloseable {
         .putAll(
             ComponentLauncher.environment(spec, ProcessTopology.SUPERVISOR, JvmRole.SUPERVISOR));
     builder.directory(new File("/"));
+    restrictLogs(layout.logs());
     builder.redirectErrorStream(true);
     builder.redirectOutput(
         ProcessBuilder.Redirect.appendTo(layout.log(ProcessTopology.SUPERVISOR).toFile()));
@@ -86,5 +92,12 @@ public final class SupervisorProcess implements AutoCloseable {
   @Override
   public void close() throws IOException {
     close.run();
+  }
+
+  /** The logs name users, objects and addresses. A group that the operator has set keeps access. */
+  private static void restrictLogs(Path directory) throws IOException {
+    Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(directory);
+    permissions.removeAll(PosixFilePermissions.fromString("------rwx"));
+    Files.setPosixFilePermissions(directory, permissions);
   }
 }
