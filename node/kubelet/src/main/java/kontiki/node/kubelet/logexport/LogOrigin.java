@@ -52,7 +52,7 @@ record LogOrigin(
         labels,
         pod.topOwner().kind(),
         pod.topOwner().name(),
-        BYTES_WITHOUT_LABELS + labelBytes);
+        BYTES_WITHOUT_LABELS + labelBytes + pod.topOwner().name().length());
   }
 
   /** Returns the owner's kind in lowercase, if Filebeat and OpenTelemetry have a field for it. */

@@ -17,7 +17,7 @@ final class ArchiveEvictionPlanner {
   /** The heap that the index of a full archive may use. It bounds the number of small files. */
   private static final long MAX_INDEX_BYTES = 16 << 20;
 
-  /** The heap for one file with its log and pod, not counting labels. */
+  /** The heap for one file with its log and pod, not counting labels and owners. */
   private static final long INDEX_BYTES_PER_FILE = 2048;
 
   private static final long INDEX_BYTES_PER_LABEL = 100;
@@ -68,6 +68,9 @@ final class ArchiveEvictionPlanner {
     long indexBytes = INDEX_BYTES_PER_FILE;
     for (Map.Entry<String, String> label : file.pod().labels().entrySet()) {
       indexBytes += INDEX_BYTES_PER_LABEL + label.getKey().length() + label.getValue().length();
+    }
+    for (PodLogMetadata.Owner owner : file.pod().owners()) {
+      indexBytes += owner.kind().length() + owner.name().length();
     }
     long share = (long) Math.ceil((double) maxBytes * indexBytes / MAX_INDEX_BYTES);
     return Math.max(1, Math.max(file.segment().bytes(), share));

@@ -29,7 +29,21 @@ public record PodLogMetadata(
   private static final Pattern SCHEDULED_JOB = Pattern.compile("(.+)-\\d{8,}");
 
   /** A controller of a pod, such as a Deployment. */
-  public record Owner(String kind, String name) {}
+  public record Owner(String kind, String name) {
+    /** An owner reference may be of any length, but no object has a longer name. */
+    private static final int MAX_CHARS = 253;
+
+    public Owner {
+      kind = cut(kind);
+      name = cut(name);
+    }
+
+    private static String cut(String text) {
+      int end = Math.min(text.length(), MAX_CHARS);
+      return text.substring(
+          0, end > 0 && Character.isHighSurrogate(text.charAt(end - 1)) ? end - 1 : end);
+    }
+  }
 
   public PodLogMetadata {
     labels = Map.copyOf(labels);

@@ -310,5 +310,10 @@ class ContainerLogStoreTest {
             .build();
     assertThat(PodLogMetadata.of(pod.getMetadata(), "").topOwner())
         .isEqualTo(new PodLogMetadata.Owner("Deployment", "web"));
+
+    pod.getMetadata().getOwnerReferences().getFirst().setName("\uD83D\uDE00".repeat(600_000));
+    assertThat(PodLogMetadata.of(pod.getMetadata(), "").topOwner().name())
+        .as("a name that no object can have")
+        .isEqualTo("\uD83D\uDE00".repeat(126));
   }
 }
