@@ -3,6 +3,7 @@ package kontiki.orchestrator.federation.services;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,9 +51,15 @@ record MergedService(List<ExportedService> exports) {
   /** Returns the union of the ports, without those that conflict with an older export's. */
   List<JsonObject> ports() {
     List<JsonObject> union = new ArrayList<>();
+    Set<String> names = new HashSet<>();
+    Set<String> numbers = new HashSet<>();
     for (ExportedService export : exports) {
       for (JsonObject port : export.ports()) {
-        if (union.stream().noneMatch(other -> excludes(other, port))) {
+        String name = port.stringOrEmpty("name");
+        // An unnamed port must be a Service's only port.
+        boolean fits = union.isEmpty() || !(name.isEmpty() || names.contains(""));
+        if (fits && !names.contains(name) && numbers.add(key(port, "protocol", "port"))) {
+          names.add(name);
           union.add(port);
         }
       }
@@ -62,24 +69,20 @@ record MergedService(List<ExportedService> exports) {
 
   /** Returns the names of an export's ports that are in the union. */
   Set<String> portNamesOf(ExportedService export) {
-    List<JsonObject> union = ports();
+    Set<String> union =
+        ports().stream()
+            .map(port -> key(port, "name", "protocol", "port"))
+            .collect(Collectors.toSet());
     return export.ports().stream()
-        .filter(port ->
-            union.stream().anyMatch(other -> agree(port, other, "name", "protocol", "port")))
+        .filter(port -> union.contains(key(port, "name", "protocol", "port")))
         .map(port -> port.stringOrEmpty("name"))
         .collect(Collectors.toSet());
   }
 
-  /** An unnamed port must be a Service's only port. */
-  private static boolean excludes(JsonObject one, JsonObject other) {
-    return one.stringOrEmpty("name").isEmpty()
-        || other.stringOrEmpty("name").isEmpty()
-        || agree(one, other, "name")
-        || agree(one, other, "protocol", "port");
-  }
-
-  private static boolean agree(JsonObject one, JsonObject other, String... fields) {
-    return Stream.of(fields).allMatch(field -> Json.equal(one.get(field), other.get(field)));
+  private static String key(JsonObject port, String... fields) {
+    return Stream.of(fields)
+        .map(field -> Json.writeText(port.get(field)))
+        .collect(Collectors.joining(","));
   }
 
   StatusCondition conflict() {
@@ -104,6 +107,6 @@ record MergedService(List<ExportedService> exports) {
   private boolean differs(ExportedService export, String field) {
     return field.equals("ports")
         ? !Set.copyOf(export.ports()).equals(Set.copyOf(oldest().ports()))
-        : !agree(export.json(), oldest().json(), field);
+        : !Json.equal(export.json().get(field), oldest().json().get(field));
   }
 }
