@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the API server's storage contract tests against Kontiki's own datastore. */
@@ -50,6 +51,11 @@ class EmbeddedStoreContractTest extends StorageContract {
   @BeforeEach
   void choosePrefix() {
     prefix = "/registry/test/things" + COUNT.incrementAndGet() + "/";
+  }
+
+  @Test
+  void refusesObjectsThatAreTooLarge() {
+    assertRefusesLargeObjects();
   }
 
   @Override

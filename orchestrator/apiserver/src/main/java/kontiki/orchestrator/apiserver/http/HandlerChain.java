@@ -19,6 +19,7 @@ import kontiki.orchestrator.apiserver.http.RequestMetrics.InFlightRequest;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.CurrentRequestId;
+import kontiki.orchestrator.apiserver.storage.ObjectTooLargeException;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.HttpHandler;
@@ -111,6 +112,8 @@ public final class HandlerChain implements HttpHandler {
       reject(request, e);
     } catch (TreeSyntaxException e) {
       reject(request, ApiErrors.badRequest(String.valueOf(e.getMessage())));
+    } catch (ObjectTooLargeException e) {
+      reject(request, ApiErrors.tooLarge(String.valueOf(e.getMessage())));
     } catch (StorageException e) {
       LOG.warn("storage error request={} error={}", request.id(), e.getMessage());
       reject(request, ApiErrors.unavailable(String.valueOf(e.getMessage())));

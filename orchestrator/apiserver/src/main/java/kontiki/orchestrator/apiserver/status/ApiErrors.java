@@ -151,8 +151,11 @@ public final class ApiErrors {
   }
 
   public static StatusException tooLarge(long limitBytes) {
-    return new StatusException(
-        413, "RequestEntityTooLarge", "Request entity too large: limit is " + limitBytes);
+    return tooLarge("limit is " + limitBytes);
+  }
+
+  public static StatusException tooLarge(String reason) {
+    return new StatusException(413, "RequestEntityTooLarge", "Request entity too large: " + reason);
   }
 
   /** The client took too long to send its request. */

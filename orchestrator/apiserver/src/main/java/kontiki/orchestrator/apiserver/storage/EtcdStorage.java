@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.KvWatch;
@@ -44,6 +45,12 @@ import kontiki.pki.transport.UnaryGrpcClient;
  * second round trip. Thread-safe.
  */
 public final class EtcdStorage implements Storage {
+  /**
+   * The errors of etcd, and of gRPC for Go and for Java, which refuse even larger requests first.
+   */
+  private static final Pattern TOO_LARGE =
+      Pattern.compile("request is too large|larger than max|exceeds maximum size");
+
   /** The number of keys that {@link #list} reads per call. */
   public static final int LIST_CHUNK = 2_000;
 
@@ -259,8 +266,11 @@ public final class EtcdStorage implements Storage {
   }
 
   private static StorageException failure(String operation, StatusRuntimeException cause) {
-    return new StorageException(
-        "the datastore could not " + operation + ": " + describe(cause.getStatus()), cause);
+    String detail = describe(cause.getStatus());
+    String message = "the datastore could not " + operation + ": " + detail;
+    return operation.startsWith("write ") && TOO_LARGE.matcher(detail).find()
+        ? new ObjectTooLargeException(message, cause)
+        : new StorageException(message, cause);
   }
 
   private static String describe(Status status) {

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the storage contract on a real etcd. Skipped if none is installed. */
@@ -43,6 +44,11 @@ class EtcdStorageTest extends StorageContract {
   @BeforeEach
   void choosePrefix() {
     prefix = "/registry/test/things" + COUNT.incrementAndGet() + "/";
+  }
+
+  @Test
+  void refusesObjectsThatAreTooLarge() {
+    assertRefusesLargeObjects();
   }
 
   @Override

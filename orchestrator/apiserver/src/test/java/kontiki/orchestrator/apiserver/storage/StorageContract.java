@@ -27,6 +27,14 @@ public abstract class StorageContract {
   /** Returns a prefix unique to the test, ending in '/'. */
   protected abstract String prefix();
 
+  /** For a storage with etcd's limits. The second size exceeds that of gRPC too. */
+  protected void assertRefusesLargeObjects() {
+    for (int bytes : List.of(1_700_000, 2_500_000)) {
+      assertThatThrownBy(() -> storage().create(prefix() + "large", new byte[bytes], 0))
+          .isInstanceOf(ObjectTooLargeException.class);
+    }
+  }
+
   private static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
