@@ -57,6 +57,7 @@ public final class CrdController implements AutoCloseable {
   private final ResyncMetrics resyncs;
   private final Thread thread;
   private Map<String, ServedResource> resources = Map.of();
+  private Map<String, ParsedCrd> crds = Map.of();
 
   /** UIDs of finalized CRDs that are still in the cache. */
   private final Set<String> finalizedUids = new HashSet<>();
@@ -65,6 +66,30 @@ public final class CrdController implements AutoCloseable {
   private final Map<String, String> lastErrors = new HashMap<>();
 
   private final CountDownLatch served = new CountDownLatch(1);
+
+  /**
+   * One revision of a CRD, with the results for it, so that a change costs no work for other CRDs.
+   */
+  private static final class ParsedCrd {
+    final long revision;
+    final JsonObject tree;
+
+    /** The names with which {@link #definition} was read. */
+    @Nullable DefinitionNames readNames;
+
+    @Nullable Definition definition;
+
+    /** The names that the CRD's status is known to have. */
+    @Nullable DefinitionNames recordedNames;
+
+    ParsedCrd(CachedObject stored) {
+      revision = stored.revision();
+      tree = stored.tree();
+      // They can be as large as the schemas, and nothing here reads them.
+      ObjectMetadataAccessor.of(tree).remove("annotations");
+      ObjectMetadataAccessor.of(tree).remove("managedFields");
+    }
+  }
 
   /** A served custom resource. */
   private record ServedResource(Definition definition, StoredResource stored) {}
@@ -132,17 +157,22 @@ public final class CrdController implements AutoCloseable {
 
   /** Reconciles all CRDs. Returns true if no retry is needed. */
   private boolean reconcile(WatchCache.Snapshot state) throws InterruptedException {
-    Map<String, JsonObject> trees = new LinkedHashMap<>();
+    Map<String, ParsedCrd> current = new LinkedHashMap<>();
     for (CachedObject each : state.objects()) {
-      trees.put(each.name(), each.tree());
+      ParsedCrd known = crds.get(each.name());
+      current.put(
+          each.name(),
+          known != null && known.revision == each.revision() ? known : new ParsedCrd(each));
     }
-    lastErrors.keySet().retainAll(trees.keySet());
-    finalizedUids.retainAll(trees.values().stream().map(ObjectMetadataAccessor::uid).toList());
-    Map<String, DefinitionNames> names = DefinitionNames.decide(trees.values());
-    serve(trees, names);
+    crds = current;
+    List<JsonObject> trees = crds.values().stream().map(crd -> crd.tree).toList();
+    lastErrors.keySet().retainAll(crds.keySet());
+    finalizedUids.retainAll(trees.stream().map(ObjectMetadataAccessor::uid).toList());
+    Map<String, DefinitionNames> names = DefinitionNames.decide(trees);
+    serve(names);
     served.countDown();
     boolean converged = true;
-    for (Map.Entry<String, JsonObject> each : trees.entrySet()) {
+    for (Map.Entry<String, ParsedCrd> each : crds.entrySet()) {
       converged &= reconcile(each.getKey(), each.getValue(), names.get(each.getKey()));
     }
     return converged;
@@ -152,12 +182,13 @@ public final class CrdController implements AutoCloseable {
    * Reconciles one CRD. A CRD that cannot be written, for example after validation rules have
    * changed, does not block the others.
    */
-  private boolean reconcile(
-      String name, JsonObject definition, @Nullable DefinitionNames acceptedNames)
+  private boolean reconcile(String name, ParsedCrd crd, @Nullable DefinitionNames acceptedNames)
       throws InterruptedException {
+    JsonObject definition = crd.tree;
     try {
-      if (acceptedNames != null) {
+      if (acceptedNames != null && !acceptedNames.equals(crd.recordedNames)) {
         updateStatus(name, definition, acceptedNames);
+        crd.recordedNames = acceptedNames;
       }
       if (!ObjectMetadataAccessor.isBeingDeleted(definition)) {
         return true;
@@ -174,16 +205,15 @@ public final class CrdController implements AutoCloseable {
     }
   }
 
-  private void serve(Map<String, JsonObject> trees, Map<String, DefinitionNames> names)
-      throws InterruptedException {
+  private void serve(Map<String, DefinitionNames> names) throws InterruptedException {
     Map<String, ServedResource> next = new HashMap<>();
-    for (Map.Entry<String, JsonObject> each : trees.entrySet()) {
+    for (Map.Entry<String, ParsedCrd> each : crds.entrySet()) {
       DefinitionNames acceptedNames = names.get(each.getKey());
       Definition definition =
           acceptedNames != null
-                  && acceptedNames.serves(each.getValue())
-                  && !finalizedUids.contains(ObjectMetadataAccessor.uid(each.getValue()))
-              ? read(each.getKey(), each.getValue(), acceptedNames)
+                  && acceptedNames.serves(each.getValue().tree)
+                  && !finalizedUids.contains(ObjectMetadataAccessor.uid(each.getValue().tree))
+              ? definition(each.getKey(), each.getValue(), acceptedNames)
               : null;
       if (definition != null) {
         ServedResource existing = resources.get(each.getKey());
@@ -208,7 +238,7 @@ public final class CrdController implements AutoCloseable {
     if (next.equals(resources)) {
       return;
     }
-    List<WatchCache> removed = caches(resources);
+    Set<WatchCache> removed = caches(resources);
     removed.removeAll(caches(next));
     publish(next.values());
     resources = next;
@@ -216,10 +246,18 @@ public final class CrdController implements AutoCloseable {
     LOG.info("custom resources served={}", next.size());
   }
 
-  private static List<WatchCache> caches(Map<String, ServedResource> resources) {
-    List<WatchCache> caches = new ArrayList<>();
+  private static Set<WatchCache> caches(Map<String, ServedResource> resources) {
+    Set<WatchCache> caches = new HashSet<>();
     resources.values().forEach(resource -> caches.add(resource.stored().cache()));
     return caches;
+  }
+
+  private @Nullable Definition definition(String name, ParsedCrd crd, DefinitionNames names) {
+    if (!names.equals(crd.readNames)) {
+      crd.definition = read(name, crd.tree, names);
+      crd.readNames = names;
+    }
+    return crd.definition;
   }
 
   private @Nullable Definition read(String name, JsonObject tree, DefinitionNames names) {
