@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Upgrades a host of {@code init} from the last release, while a pod uses its volumes. */
+/** Upgrades a host of {@code init} from the last release and back, while a pod uses its volumes. */
 @Tag("cluster")
 class LastReleaseUpgradeTest {
   private static final String LAST_RELEASE = "3c69692d";
@@ -81,7 +81,7 @@ class LastReleaseUpgradeTest {
 
     testbed.step("the host has the standard paths, and private logs");
     host.shell("cat /var/lib/kubelet/disks/*/file").succeeds("^kept$");
-    host.run("ls", "/etc/cni/net.d/10-kontiki.conflist", "/opt/cni/bin/bridge").succeeds();
+    host.run("ls", "/etc/cni/net.d/11-kontiki.conflist", "/opt/cni/bin/bridge").succeeds();
 
     host.run("runuser", "-u", "nobody", "ls", Host.DATA_DIR + "/log").fails("Permission denied");
 
@@ -90,6 +90,15 @@ class LastReleaseUpgradeTest {
     cluster.apply(OBJECTS);
     cluster.awaitReadyPods(1, "app=kept");
     assertThat(inApp("cat /data/file")).isEqualTo("kept");
+
+    testbed.step("a rollback restarts no container either, and keeps the built-in pod network");
+    containers = containers();
+    host.run(release, "upgrade", "apply", "--yes").succeeds("This host runs");
+    cluster.kubectl("patch secret password -p", "stringData: {value: newer}").succeeds();
+    Poll.within(120, () -> assertThat(inApp("cat /secret/value")).isEqualTo("newer"));
+    assertThat(containers()).isEqualTo(containers);
+    assertThat(host.read(Host.DATA_DIR + "/log/alpha-node.log"))
+        .doesNotContain("another CNI plugin");
     cluster.reset(host);
   }
 

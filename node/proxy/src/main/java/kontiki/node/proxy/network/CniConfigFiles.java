@@ -19,7 +19,13 @@ import org.slf4j.LoggerFactory;
  * directory, where the agents of chained plugins add their entries. Not thread-safe.
  */
 public final class CniConfigFiles {
-  public static final String NAME = "10-kontiki.conflist";
+  /**
+   * The name in the standard directory. After a rollback, an earlier release would take a file that
+   * starts with 10- for another plugin's, and remove its routes.
+   */
+  public static final String STANDARD_NAME = "11-kontiki.conflist";
+
+  static final String NAME = "10-kontiki.conflist";
 
   private static final Logger LOG = LoggerFactory.getLogger(CniConfigFiles.class);
 
@@ -30,7 +36,8 @@ public final class CniConfigFiles {
   /** The directories may be the same. */
   public CniConfigFiles(Path runtimeDir, Path standardDir) {
     runtimeFile = runtimeDir.resolve(NAME);
-    standardFile = standardDir.resolve(NAME);
+    standardFile =
+        standardDir.equals(runtimeDir) ? runtimeFile : standardDir.resolve(STANDARD_NAME);
   }
 
   /**
@@ -64,7 +71,7 @@ public final class CniConfigFiles {
       String builtIn, JsonObject current, Optional<ExternalCniPlugin> other) throws IOException {
     String wanted = withChainedPlugins(builtIn, current);
     if (other.filter(ExternalCniPlugin::replacesPodNetwork).isPresent()) {
-      // Agents edit the first file of the directory, which must be the one in use.
+      // No agent should edit a file that is not in use.
       Files.deleteIfExists(standardFile);
     } else if (!Json.parseObject(wanted).equals(current)) {
       write(standardFile, wanted);

@@ -49,7 +49,7 @@ public record ExternalCniPlugin(List<String> binaries, String configuration) {
    */
   public boolean replacesPodNetwork() {
     return !configuration.contains("\"name\":\"" + CniConfiguration.NETWORK_NAME + "\"")
-        && !configuration.contains(CniConfigFiles.NAME);
+        && !configuration.contains(CniConfigFiles.STANDARD_NAME);
   }
 
   /** Returns the type of the main plugin, such as {@code flannel}. */

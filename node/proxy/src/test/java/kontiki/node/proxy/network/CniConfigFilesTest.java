@@ -25,7 +25,7 @@ class CniConfigFilesTest {
   @BeforeEach
   void writeBuiltInNetwork() throws IOException {
     runtime = dir.resolve("runtime").resolve(CniConfigFiles.NAME);
-    standard = dir.resolve("net.d").resolve(CniConfigFiles.NAME);
+    standard = dir.resolve("net.d").resolve(CniConfigFiles.STANDARD_NAME);
     files = new CniConfigFiles(dir.resolve("runtime"), dir.resolve("net.d"));
     files.write(builtIn(0), Optional.empty());
   }
@@ -102,7 +102,7 @@ class CniConfigFilesTest {
     for (String delegate :
         List.of(
             "'delegates': [" + builtIn(0) + "]",
-            "'clusterNetwork': '/host/etc/cni/net.d/10-kontiki.conflist'")) {
+            "'clusterNetwork': '/host/etc/cni/net.d/11-kontiki.conflist'")) {
       files.write(builtIn(0), plugin(multus.formatted(delegate)));
       assertThat(types(runtime)).containsExactly("multus");
       assertThat(types(standard)).containsExactly("bridge", "portmap");

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.StreamSupport;
 import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -22,7 +21,6 @@ import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.SavedSysctls;
 import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.supervise.ProcessTopology;
-import kontiki.node.proxy.network.CniConfigFiles;
 import kontiki.node.proxy.network.PodNetwork;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -93,8 +91,7 @@ final class DoctorNetworkChecks {
       return false;
     }
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "{0[0-9],10}-*")) {
-      return StreamSupport.stream(files.spliterator(), false)
-          .anyMatch(file -> !file.endsWith(CniConfigFiles.NAME));
+      return files.iterator().hasNext();
     }
   }
 

@@ -164,7 +164,8 @@ public final class StandardPaths {
       return;
     }
     removeLink(kubeletLink());
-    Files.deleteIfExists(root.resolve(CniPluginDetector.CONF_DIR).resolve(CniConfigFiles.NAME));
+    Files.deleteIfExists(
+        root.resolve(CniPluginDetector.CONF_DIR).resolve(CniConfigFiles.STANDARD_NAME));
     for (String name : CNI_PLUGINS) {
       Path copy = root.resolve(CniPluginDetector.BIN_DIR).resolve(name);
       if (Files.exists(copy)
