@@ -33,13 +33,13 @@
 - {name: stdin, chance: 4, container: {stdin: true, stdinOnce: true}}
 - {name: tty, chance: 3, container: {stdin: true, tty: true}}
 
-# Containers that cannot start
-- {name: missing-image, chance: 3, group: ['@NAME'], container: {image: 'example.invalid/none:1', imagePullPolicy: Never}}
-- {name: invalid-image, chance: 1, group: ['@NAME'], container: {image: 'not/valid:'}}
+# Containers that cannot start. After their sandbox has died for good, only Kubernetes still reports why.
+- {name: missing-image, chance: 3, group: ['@NAME', stale-reason], container: {image: 'example.invalid/none:1', imagePullPolicy: Never}}
+- {name: invalid-image, chance: 1, group: ['@NAME', stale-reason], container: {image: 'not/valid:'}}
 - {name: missing-program, chance: 3, group: ['@NAME', policy], in: [main, init], pod: {restartPolicy: Never}, replace: {command: [/none]}}
-- {name: missing-key, chance: 2, group: ['@NAME'], container: {env: [{name: K, valueFrom: {configMapKeyRef: {name: '@STORY', key: none}}}]}}
-- {name: missing-secret, chance: 2, group: ['@NAME'], container: {envFrom: [{secretRef: {name: none}}]}}
-- {name: root-forbidden, chance: 2, group: ['@NAME'], container: {securityContext: {runAsNonRoot: true}}}
+- {name: missing-key, chance: 2, group: ['@NAME', stale-reason], container: {env: [{name: K, valueFrom: {configMapKeyRef: {name: '@STORY', key: none}}}]}}
+- {name: missing-secret, chance: 2, group: ['@NAME', stale-reason], container: {envFrom: [{secretRef: {name: none}}]}}
+- {name: root-forbidden, chance: 2, group: ['@NAME', stale-reason], container: {securityContext: {runAsNonRoot: true}}}
 
 # Probes and hooks
 - name: liveness-fails-once
@@ -225,7 +225,7 @@
 - {name: deadline, chance: 5, group: [action], patches: [{path: 'pods/@STORY', body: {spec: {activeDeadlineSeconds: 1}}}]}
 - {name: kill-container, chance: 8, group: [action], kills: [main]}
 - {name: kill-sidecar, chance: 15, group: [action], in: [sidecar], kills: [sidecar]}
-- {name: kill-sandbox, chance: 8, group: [action, processes], kills: [sandbox]}
-- {name: kill-all, chance: 8, group: [action, processes], kills: [sandbox, init, sidecar, main, second]}
+- {name: kill-sandbox, chance: 8, group: [action, processes, stale-reason], kills: [sandbox]}
+- {name: kill-all, chance: 8, group: [action, processes, stale-reason], kills: [sandbox, init, sidecar, main, second]}
 - {name: delete-at-once, chance: 6, group: [action], deletion: EARLY}
 - {name: force-delete, chance: 4, group: [action], deletion: FORCED}

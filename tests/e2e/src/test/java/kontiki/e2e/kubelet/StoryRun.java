@@ -149,6 +149,11 @@ final class StoryRun {
       theirs.remove("events.");
     }
     if (!step.equals("started") && story.all(Feature::kills).contains("sandbox")) {
+      if (own.count("status.initContainerStatuses.", "") > 0
+          && ours.state().startsWith("Running")
+          && upstream.state().startsWith("Succeeded")) {
+        return List.of(); // With init containers, Kubernetes forgets that it stopped the others.
+      }
       // Kubernetes removes the init containers of the old sandbox, maybe before it reports them.
       for (String key : INIT_HISTORY) {
         own.remove(key);
