@@ -211,7 +211,7 @@
 # The target's exit kills this container, which would race with SIGTERM.
 - name: debug-target
   chance: 4
-  group: [action, main]
+  group: [action, main, init, sidecar]
   in: [main]
   patches:
   - path: pods/@STORY/ephemeralcontainers
