@@ -114,10 +114,15 @@ public final class ContainerLogsHandler {
       Pod pod, PodRuntimeState runs, String container, Optional<ContainerStatus> status) {
     ContainerInstance newest = runs.newest(container);
     if (newest == null) {
+      boolean terminated =
+          status.map(ContainerStatus::getState).map(ContainerState::getTerminated).isPresent();
       throw new KubeletHttpException(
           400,
-          "container \"%s\" in pod \"%s\" is waiting to start: %s"
-              .formatted(container, pod.getMetadata().getName(), waitingReason(status)));
+          "container \"%s\" in pod \"%s\" is %s"
+              .formatted(
+                  container,
+                  pod.getMetadata().getName(),
+                  terminated ? "terminated" : "waiting to start: " + waitingReason(status)));
     }
     return newest;
   }

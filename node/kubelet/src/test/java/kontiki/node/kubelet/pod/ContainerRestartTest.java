@@ -183,6 +183,20 @@ class ContainerRestartTest {
   }
 
   @Test
+  void containerThatNeverStartedIsTerminatedOnceItsPodHasFailed() throws Exception {
+    var missing = FakeNode.container().withImage("none:1").withImagePullPolicy("Never").build();
+    node.kubelet()
+        .create(
+            "a",
+            new PodSpecBuilder().withActiveDeadlineSeconds(1L).addToContainers(missing).build());
+    node.kubelet().await("a", "failed", pod -> "Failed".equals(pod.getStatus().getPhase()));
+
+    try (var body = node.kubelet().get("/containerLogs/default/a/c").body()) {
+      assertThat(body).asString(StandardCharsets.UTF_8).contains("is terminated");
+    }
+  }
+
+  @Test
   void logIsFollowedWhileTheRuntimeIsUnavailable() throws Exception {
     Pod pod = ready("Always", FakeNode.container());
     log(pod, "before");
