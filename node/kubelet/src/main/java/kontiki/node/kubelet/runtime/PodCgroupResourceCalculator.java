@@ -224,7 +224,7 @@ public final class PodCgroupResourceCalculator {
     if (podLevel != null) {
       return amount.apply(podLevel) + overhead;
     }
-    // In Kubernetes, the limit of a sidecar also counts for the init containers after it.
+    // In Kubernetes, the limit of a sidecar also applies to the init containers after it.
     List<Container> counted = new ArrayList<>(PodSpecContainers.concurrent(spec));
     PodSpecContainers.initContainers(spec).stream()
         .takeWhile(one -> !PodSpecContainers.isSidecar(one))
