@@ -74,25 +74,31 @@ class JvmOptionsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "etcd, 384, server.args",
-    "kubelet, 384, server.args",
-    "together kubelet + proxy, 384, server.args",
-    "gateway, 384, server.args",
+    "etcd, host, server.args",
+    "kubelet, host, server.args",
+    "together kubelet + proxy, host, server.args",
+    "gateway, host, server.args",
     "supervise, 64, server.args",
-    "up, 256, args",
-    "kv --endpoints bench get a, 256, kv.args",
-    "kv --help, 256, args",
-    "--help ctl, 256, args",
-    "__complete kv, 256, args",
+    "up, host, args",
+    "kv --endpoints bench get a, host, kv.args",
+    "kv --help, host, args",
+    "--help ctl, host, args",
+    "__complete kv, host, args",
     "kv bench put, 1024, args",
     "ctl bench get, 1024, args",
     "simulate, 1024, args",
     "federation hub, 1024, args"
   })
-  void commandHasItsHeapAndClassPath(String command, long megabytes, String classPath)
+  void commandHasItsHeapAndClassPath(String command, String megabytes, String classPath)
       throws IOException {
-    assertThat(settings(command, ""))
-        .containsEntry("MaxHeapSize", bytes(megabytes))
+    Map<String, String> settings = settings(command, "");
+    assertThat(settings)
+        .containsEntry(
+            "MaxHeapSize",
+            megabytes.equals("host")
+                ? settings("apiserver", "").get("MaxHeapSize")
+                : bytes(Long.parseLong(megabytes)));
+    assertThat(settings)
         .containsEntry("UseSerialGC", "true")
         .containsEntry("java.class.path", classPath)
         .containsEntry("java.io.tmpdir", installation.toString());
