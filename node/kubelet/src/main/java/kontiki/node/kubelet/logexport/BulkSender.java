@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import kontiki.node.kubelet.logexport.Batch.Outcome;
 import kontiki.node.kubelet.logexport.ExportException.Reason;
 import kontiki.orchestrator.client.Json;
@@ -25,7 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class BulkSender extends Sender {
   private static final String BULK =
-      "/_bulk?filter_path=items.*.status,items.*.error.type,items.*.error.caused_by.type";
+      "/_bulk?filter_path=items.*.status,items.*.error.type,items.*.error.caused_by.type"
+          + ",items.*.error.reason";
   private static final String TEMPLATE_NAME = "kontiki-logs";
 
   /** Without it, a first message that looks like a date makes the index reject all other text. */
@@ -44,6 +46,10 @@ final class BulkSender extends Sender {
           "mapper_parsing_exception",
           "document_parsing_exception",
           "max_bytes_length_exceeded_exception");
+
+  /** A mapping error that names a metadata field affects every line, whatever its text. */
+  private static final Pattern METADATA_CONFLICT =
+      Pattern.compile("(\\[\\d+:\\d+] )?[^\\[]{0,80}\\[kubernetes[.\\]]");
 
   private static final int CONFLICT = 409;
   private static final DateTimeFormatter DATE =
@@ -111,6 +117,14 @@ final class BulkSender extends Sender {
       JsonNode error = item.path("error");
       if (status / 100 == 2 || status == CONFLICT) {
         batch.outcomes().set(i, Outcome.SENT);
+      } else if (METADATA_CONFLICT.matcher(error.path("reason").asString("")).lookingAt()) {
+        String message =
+            "the index %s maps the fields below kubernetes in another way, as other log shippers"
+                + " do: set index to a new name";
+        result =
+            new Result.Blocked(
+                new ExportException(
+                    Reason.REFUSED, message.formatted(indexOf(batch.lines().get(i)))));
       } else if (DOCUMENT_ERRORS.contains(type(error))
           || DOCUMENT_ERRORS.contains(type(error.path("caused_by")))) {
         batch.outcomes().set(i, Outcome.REJECTED);

@@ -19,6 +19,8 @@ final class LineAssembler {
   /** A line that is still incomplete after this many bytes of the log is sent in parts. */
   static final int MAX_LINE_SPAN_BYTES = 256 * 1024;
 
+  private static final int MAX_CONTINUATION_BYTES = 3;
+
   private final CriLineParser parser = new CriLineParser();
   private final String idPrefix;
   private final LogOrigin origin;
@@ -57,7 +59,7 @@ final class LineAssembler {
       }
       bytesRead += end + 1 - start;
       for (Stream stream : streams) {
-        if (bytesRead - stream.bytesBeforeLine > MAX_LINE_SPAN_BYTES) {
+        if (stream.span() > (stream.mayEndInCharacter ? 2 : 1) * MAX_LINE_SPAN_BYTES) {
           stream.emit(true, chunk);
         }
       }
@@ -72,7 +74,12 @@ final class LineAssembler {
     }
     Stream stream = parser.isStderr() ? stderr : stdout;
     if (!ExportPosition.isBefore(position, stream.from)) {
-      stream.begin(position, parser.time()).write(buffer, parser.text(), end - parser.text());
+      int text = parser.text();
+      if (parser.isPartial() && (stream.line == null || stream.span() > MAX_LINE_SPAN_BYTES)) {
+        text = stream.finishCharacter(buffer, text, end, chunk);
+      }
+      stream.begin(position, parser.time()).write(buffer, text, end - text);
+      stream.mayEndInCharacter = end > text && buffer[end - 1] < 0;
       if (!parser.isPartial()) {
         stream.emit(false, chunk);
       }
@@ -97,6 +104,7 @@ final class LineAssembler {
     private final LogPosition from;
     private @Nullable IncompleteLine line;
     private long bytesBeforeLine;
+    private boolean mayEndInCharacter;
 
     Stream(String name, LogPosition from) {
       this.name = name;
@@ -110,6 +118,28 @@ final class LineAssembler {
         bytesBeforeLine = bytesRead;
       }
       return line.text();
+    }
+
+    long span() {
+      return bytesRead - bytesBeforeLine;
+    }
+
+    /**
+     * Gives the UTF-8 continuation bytes at the start of a CRI line to the part before it, and
+     * emits that part. After a restart that part has been sent, so they are skipped.
+     *
+     * @return the index after these bytes
+     */
+    int finishCharacter(byte[] buffer, int text, int end, LogChunk chunk) {
+      int next = text;
+      while (next < Math.min(end, text + MAX_CONTINUATION_BYTES) && (buffer[next] & 0xC0) == 0x80) {
+        next++;
+      }
+      if (line != null) {
+        line.text().write(buffer, text, next - text);
+      }
+      emit(true, chunk);
+      return next;
     }
 
     void emit(boolean partial, LogChunk chunk) {

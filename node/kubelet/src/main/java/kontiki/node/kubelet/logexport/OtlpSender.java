@@ -23,6 +23,7 @@ import kontiki.node.kubelet.logexport.Batch.Outcome;
 final class OtlpSender extends Sender {
   private static final String CONTENT_TYPE = "application/x-protobuf";
   private static final int BAD_REQUEST = 400;
+  private static final int INTERNAL_ERROR = 500;
   private static final int ENCODER_BUFFER_BYTES = 128;
 
   // Field numbers, named MESSAGE_FIELD.
@@ -68,6 +69,10 @@ final class OtlpSender extends Sender {
         throw receiver.failure(response);
       }
       return new Result.Split(Outcome.REJECTED);
+    }
+    // OTLP forbids sending the same data again after a 500.
+    if (response.status() == INTERNAL_ERROR && post(List.of()).isSuccess()) {
+      return new Result.Failed(receiver.failure(response));
     }
     if (!response.isSuccess()) {
       throw receiver.failure(response);

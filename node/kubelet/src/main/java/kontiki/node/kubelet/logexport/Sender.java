@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,12 @@ abstract sealed class Sender permits BulkSender, OtlpSender {
 
     /** The request was refused for its size or for some line, so each half is sent alone. */
     record Split(Batch.Outcome ofSingleLine) implements Result {}
+
+    /**
+     * The request failed for some line, or because the receiver is broken. It is split too, but no
+     * line is dropped unless another one is accepted.
+     */
+    record Failed(ExportException failure) implements Result {}
 
     /** The receiver works, but cannot take the pending lines until an operator acts. */
     record Blocked(ExportException failure) implements Result {}
@@ -55,22 +62,32 @@ abstract sealed class Sender permits BulkSender, OtlpSender {
    */
   final Optional<ExportException> send(Batch batch) throws ExportException, InterruptedException {
     Optional<ExportException> blocked = Optional.empty();
+    Optional<ExportException> failed = Optional.empty();
+    List<Batch> failedParts = new ArrayList<>();
     Deque<Batch> parts = new ArrayDeque<>(List.of(batch));
     for (int requests = 0; requests < MAX_REQUESTS && !parts.isEmpty(); requests++) {
       Batch part = parts.pop();
+      int sent = requests;
       switch (request(part)) {
         case Result.Done() -> {}
         case Result.Blocked(ExportException failure) -> blocked = Optional.of(failure);
-        case Result.Split(Batch.Outcome outcome) -> {
-          if (isDropped(part, outcome, requests)) {
+        case Result.Split(Batch.Outcome outcome) when isDropped(part, outcome, sent) ->
             part.setAll(outcome);
-          } else {
-            parts.push(part.part(part.size() / 2, part.size()));
-            parts.push(part.part(0, part.size() / 2));
-          }
+        case Result.Failed(ExportException failure)
+            when isDropped(part, Batch.Outcome.REJECTED, sent) -> {
+          failed = Optional.of(failure);
+          failedParts.add(part);
+        }
+        case Result.Split _, Result.Failed _ -> {
+          parts.push(part.part(part.size() / 2, part.size()));
+          parts.push(part.part(0, part.size() / 2));
         }
       }
     }
+    if (failed.isPresent() && !batch.outcomes().contains(Batch.Outcome.SENT)) {
+      return failed;
+    }
+    failedParts.forEach(part -> part.setAll(Batch.Outcome.REJECTED));
     return blocked;
   }
 

@@ -1,6 +1,7 @@
 package kontiki.node.kubelet.logexport;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -50,6 +51,29 @@ class LineAssemblerTest {
             tuple("stderr", "bad \ufffd"), tuple("stdout", "café  au lait"), tuple("stdout", ""));
     assertThat(chunk.lines.getFirst().time()).isEqualTo("2026-03-04T05:06:07.5Z");
     assertThat(chunk.malformedLines).isEqualTo(3);
+  }
+
+  @Test
+  void partsOfALongLineEndBetweenCharactersAlsoAfterARestart() {
+    for (String character : List.of("é", "€", "😀")) {
+      String text = "a" + character.repeat(300_000);
+      String bytes = new String(text.getBytes(UTF_8), ISO_8859_1);
+      List<String> log = new ArrayList<>();
+      for (int at = 0; at < bytes.length(); at += 16_384) {
+        int end = Math.min(bytes.length(), at + 16_384);
+        log.add(
+            TIME + (end == bytes.length() ? "stdout F " : "stdout P ") + bytes.substring(at, end));
+      }
+      LogChunk restarted = new LogChunk();
+      ExportPosition position = ExportPosition.START;
+      for (int to = 1; to <= log.size(); to++) {
+        position = read(log, position, to, restarted);
+      }
+
+      assertThat(restarted.lines).hasSizeGreaterThan(2).isEqualTo(readAll(log).lines);
+      assertThat(String.join("", restarted.lines.stream().map(ExportLine::message).toList()))
+          .isEqualTo(text);
+    }
   }
 
   @Test

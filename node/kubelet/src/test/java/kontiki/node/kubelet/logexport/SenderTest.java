@@ -145,6 +145,31 @@ class SenderTest {
   }
 
   @Test
+  void indexOfAnotherLogShipperDropsNothing() throws Exception {
+    String reason =
+        "object mapping for [kubernetes.labels] tried to parse field [null] as object, but found a"
+            + " concrete value";
+    receiver.itemErrors = _ -> new ItemError(400, "mapper_parsing_exception", reason);
+    Batch batch = batch("a", "b");
+
+    assertThat(sender(receiver.secret("opensearch")).send(batch).orElseThrow())
+        .hasMessageContaining("set index to a new name");
+    assertThat(batch.outcomes()).containsOnly(PENDING);
+  }
+
+  @Test
+  void otlpReceiverThatFailsForEveryLineDropsNothing() throws Exception {
+    receiver.beforeStoring =
+        (request, exchange) ->
+            request.body().length > 0 && TestReceiver.status(500).respond(request, exchange);
+    Batch batch = batch("a", "b", "c");
+
+    assertThat(sender(receiver.secret("otlp")).send(batch).orElseThrow())
+        .hasMessageContaining("status 500");
+    assertThat(batch.outcomes()).containsOnly(PENDING);
+  }
+
+  @Test
   void otlpRequestDecodesWithThePublishedClasses() throws Exception {
     send("otlp", "日本", "");
     ResourceLogs logs = receiver.resources.getFirst();
@@ -195,7 +220,7 @@ class SenderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"opensearch, 413", "otlp, 413", "otlp, 400"})
+  @CsvSource({"opensearch, 413", "otlp, 413", "otlp, 400", "otlp, 500"})
   void refusedBatchIsSplitUntilTheLineIsFound(String protocol, int status) throws Exception {
     receiver.beforeStoring =
         (request, exchange) ->

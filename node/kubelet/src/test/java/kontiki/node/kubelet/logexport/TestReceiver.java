@@ -36,7 +36,11 @@ final class TestReceiver implements AutoCloseable {
     }
   }
 
-  record ItemError(int status, String type) {}
+  record ItemError(int status, String type, String reason) {
+    ItemError(int status, String type) {
+      this(status, type, "");
+    }
+  }
 
   interface Fault {
     /** Returns whether it responded in place of the receiver. */
@@ -138,7 +142,11 @@ final class TestReceiver implements AutoCloseable {
               "create",
               error == null
                   ? Map.of("status", 201)
-                  : Map.of("status", error.status(), "error", Map.of("type", error.type()))));
+                  : Map.of(
+                      "status",
+                      error.status(),
+                      "error",
+                      Map.of("type", error.type(), "reason", error.reason()))));
     }
     return Json.write(Map.of("items", items));
   }
