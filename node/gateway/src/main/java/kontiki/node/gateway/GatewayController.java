@@ -35,6 +35,7 @@ import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.wire.GatewayServer;
 import kontiki.node.gateway.wire.SniCertificateSelector;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.EndpointSliceTrimmer;
 import kontiki.orchestrator.client.EventRecorder;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
@@ -103,7 +104,8 @@ final class GatewayController implements AutoCloseable {
     ingresses = addInformer(Ingress.class, ListOptions.ALL);
     classes = addInformer(IngressClass.class, ListOptions.ALL);
     services = addInformer(Service.class, ListOptions.ALL);
-    slices = addInformer(EndpointSlice.class, ListOptions.ALL);
+    slices =
+        addInformer(EndpointSlice.class, ListOptions.ALL).transform(EndpointSliceTrimmer::trim);
     secrets = addInformer(Secret.class, ListOptions.fields("type=kubernetes.io/tls"));
     gateways = new GatewayApiInformers(api, clock, events, this::scheduleRefresh);
     cas = new GatewayCaBundlePoller(api, clock, this::scheduleRefresh);

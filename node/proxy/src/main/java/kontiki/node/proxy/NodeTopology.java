@@ -9,9 +9,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import kontiki.node.proxy.rules.ServiceEndpoint;
+import org.jspecify.annotations.Nullable;
 
 /** The local node's name and zone (empty if none), for applying endpoint topology hints. Pure. */
 record NodeTopology(String node, String zone) {
+  ServiceEndpoint.Location locationOf(@Nullable String nodeName) {
+    if (nodeName == null || nodeName.isEmpty()) {
+      return ServiceEndpoint.Location.UNKNOWN;
+    }
+    return node.equals(nodeName)
+        ? ServiceEndpoint.Location.THIS_NODE
+        : ServiceEndpoint.Location.OTHER_NODE;
+  }
+
   /**
    * Returns the endpoints of a port, marking those that hints assign to other nodes or zones. Node
    * hints take precedence over zone hints. Either kind applies only if every ready endpoint has it

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import kontiki.node.proxy.ProxySyncLoop.Stage;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.EndpointSliceTrimmer;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ResourceHandler;
@@ -33,12 +34,13 @@ final class ProxyInformers implements AutoCloseable {
       ApiClient api, String node, ProxySyncLoop loop, Events events, ProxySyncMetrics metrics) {
     this.node = node;
     this.loop = loop;
-    services = Informer.of(api.resource(Service.class)).withinProcessBudget(events);
+    services = Informer.of(api.resource(Service.class).trimmed()).withinProcessBudget(events);
     slices =
         Informer.of(api.resource(EndpointSlice.class))
+            .transform(EndpointSliceTrimmer::trim)
             .withinProcessBudget(events)
             .index(BY_SERVICE, ProxyObjectReader::serviceKeys);
-    nodes = Informer.of(api.resource(Node.class));
+    nodes = Informer.of(api.resource(Node.class).trimmed());
     // The metrics come first, so that the sync for a change finds it recorded.
     services
         .handler(metrics.serviceHandler())

@@ -70,10 +70,7 @@ final class ServiceEndpoints {
       ServiceEndpoint one = backends.get(i).endpoint();
       Integer port = backends.get(i).ports().get(key);
       if (port != null && seen.add(one.address() + " " + port)) {
-        endpoints.put(
-            new ServiceEndpoint(
-                one.address(), port, one.local(), one.ready(), one.serving(), one.terminating()),
-            backends.get(i).hints());
+        endpoints.put(one.withPort(port), backends.get(i).hints());
       }
     }
     return topology.applyHints(endpoints);
@@ -103,10 +100,12 @@ final class ServiceEndpoints {
                 "endpoint %s gets no traffic: it must be an %s address that is not loopback, link-local or multicast"
                     .formatted(ProxySkippedObjectWarning.quote(text), family.apiName())));
       } else {
-        boolean isLocal = topology.node().equals(endpoint.getNodeName());
+        // Keep one string for the cached slice and the rules.
+        String shared = address.get().equals(text) ? text : address.get();
         parsed.add(
             new Backend(
-                endpoint(address.get(), isLocal, endpoint.getConditions()),
+                endpoint(
+                    shared, topology.locationOf(endpoint.getNodeName()), endpoint.getConditions()),
                 Objects.requireNonNullElseGet(endpoint.getHints(), EndpointHints::new),
                 ports));
       }
@@ -116,12 +115,12 @@ final class ServiceEndpoints {
 
   /** Applies the discovery.k8s.io/v1 defaults: ready, serving if ready, not terminating. */
   private static ServiceEndpoint endpoint(
-      String address, boolean local, @Nullable EndpointConditions conditions) {
+      String address, ServiceEndpoint.Location location, @Nullable EndpointConditions conditions) {
     EndpointConditions known = Objects.requireNonNullElseGet(conditions, EndpointConditions::new);
     boolean ready = Objects.requireNonNullElse(known.getReady(), true);
     boolean serving = Objects.requireNonNullElse(known.getServing(), ready);
     boolean terminating = Objects.requireNonNullElse(known.getTerminating(), false);
-    return new ServiceEndpoint(address, 0, local, ready, serving, terminating);
+    return new ServiceEndpoint(address, 0, location, ready, serving, terminating, false);
   }
 
   private static ProxySkippedObjectWarning problem(EndpointSlice slice, String message) {

@@ -10,6 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +50,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
   private volatile @Nullable Watch<T> watch;
 
   private boolean started;
+  private UnaryOperator<T> transform = UnaryOperator.identity();
   private ObjectBudget.@Nullable Account account;
 
   public Informer(
@@ -87,6 +89,16 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
     return this;
   }
 
+  /**
+   * Replaces each object before it is charged and stored, for example by a smaller one. If the
+   * function throws, the object is stored as it is. Must be called before the informer starts.
+   */
+  public Informer<T> transform(UnaryOperator<T> function) {
+    requireNotStarted();
+    transform = function;
+    return this;
+  }
+
   /** Treats objects over the budget as unreadable. Must be called before the informer starts. */
   public Informer<T> within(ObjectBudget budget) {
     requireNotStarted();
@@ -113,11 +125,22 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
   }
 
   private DecodeResult<T> admit(DecodeResult<T> item) {
-    return account != null
-            && item instanceof DecodeResult.Readable<T>(T object)
-            && !account.admit(object)
+    if (!(item instanceof DecodeResult.Readable<T>(T decoded))) {
+      return item;
+    }
+    T object = transformed(decoded);
+    return account != null && !account.admit(object)
         ? new DecodeResult.Unreadable<>(UnreadableObject.tooLarge(object, resource.ref()))
-        : item;
+        : new DecodeResult.Readable<>(object);
+  }
+
+  private T transformed(T object) {
+    try {
+      return transform.apply(object);
+    } catch (RuntimeException e) {
+      LOG.error("informer={} key={} event=transform-failed", name(), Store.key(object), e);
+      return object;
+    }
   }
 
   private WatchEvent<DecodeResult<T>> admit(WatchEvent<DecodeResult<T>> event) {

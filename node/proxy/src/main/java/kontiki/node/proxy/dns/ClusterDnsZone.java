@@ -3,7 +3,6 @@ package kontiki.node.proxy.dns;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,6 @@ import kontiki.node.proxy.dns.DnsRecordData.Soa;
 import kontiki.node.proxy.dns.DnsRecordData.Srv;
 import kontiki.node.proxy.dns.DnsRecordData.Text;
 import kontiki.node.proxy.dns.DnsResponse.Code;
-import kontiki.node.proxy.dns.ServiceDnsInfo.Host;
 import kontiki.orchestrator.api.value.Cidr;
 
 /**
@@ -43,12 +41,6 @@ public final class ClusterDnsZone {
   /** The domain of imported Services (KEP-1645). */
   private static final DnsName CLUSTER_SET = DnsName.of("clusterset.local");
 
-  /** The maximum number of Services that give one address a PTR record. */
-  private static final int MAX_REVERSE_SERVICES = 32;
-
-  private static final Comparator<ServiceDnsInfo> OLDEST_FIRST =
-      Comparator.comparing(ServiceDnsInfo::created).thenComparing(ServiceDnsInfo::namespace);
-
   /**
    * The configuration of the zone.
    *
@@ -71,7 +63,7 @@ public final class ClusterDnsZone {
   private final ServiceDnsRecords serviceRecords;
   private final Optional<ClusterDnsZone> clusterSet;
   private final Map<String, Map<String, ServiceDnsInfo>> namespaces = new HashMap<>();
-  private final Map<InetAddress, List<ServiceDnsInfo>> byAddress = new HashMap<>();
+  private final ReverseDnsIndex byAddress;
 
   public ClusterDnsZone(Config config, Collection<ServiceDnsInfo> services) {
     this.config = config;
@@ -88,30 +80,7 @@ public final class ClusterDnsZone {
           .computeIfAbsent(service.namespace(), absent -> new HashMap<>())
           .put(service.name(), service);
     }
-    List<ServiceDnsInfo> byAge = services.stream().sorted(OLDEST_FIRST).toList();
-    byAge.forEach(service -> service.addresses().forEach(address -> claim(address, service)));
-    for (boolean isPod : List.of(true, false)) {
-      for (ServiceDnsInfo service : byAge) {
-        service.hosts().stream()
-            .filter(host -> host.isPod() == isPod)
-            .map(Host::address)
-            .distinct()
-            .forEach(address -> claim(address, service));
-      }
-    }
-  }
-
-  /**
-   * The PTR records of an address come from the first namespace to claim it. ClusterIPs take
-   * precedence over pods, and pods over manually listed endpoints.
-   */
-  private void claim(InetAddress address, ServiceDnsInfo service) {
-    List<ServiceDnsInfo> owners = byAddress.computeIfAbsent(address, absent -> new ArrayList<>(1));
-    if (owners.isEmpty()
-        || owners.size() < MAX_REVERSE_SERVICES
-            && owners.getFirst().namespace().equals(service.namespace())) {
-      owners.add(service);
-    }
+    byAddress = new ReverseDnsIndex(services);
   }
 
   /** Returns the response to a query of class IN, or empty if the name is outside the zone. */
@@ -121,7 +90,7 @@ public final class ClusterDnsZone {
       return Optional.of(resolve(queryName, type));
     }
     return ReverseDnsNames.address(name)
-        .filter(address -> byAddress.containsKey(address) || isClusterAddress(address))
+        .filter(address -> isClusterAddress(address) || !byAddress.owners(address).isEmpty())
         .map(address -> reverse(queryName, type, address));
   }
 
@@ -284,7 +253,7 @@ public final class ClusterDnsZone {
 
   /** Returns PTR records: the Service name for a ClusterIP, or one per Service for an endpoint. */
   private List<DnsRecordData> pointers(InetAddress address) {
-    List<ServiceDnsInfo> owners = byAddress.getOrDefault(address, List.of());
+    List<ServiceDnsInfo> owners = byAddress.owners(address);
     List<DnsRecordData> clusterIpRecords =
         owners.stream()
             .filter(service -> service.addresses().contains(address))

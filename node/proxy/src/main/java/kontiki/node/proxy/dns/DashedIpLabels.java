@@ -10,7 +10,7 @@ final class DashedIpLabels {
   private DashedIpLabels() {}
 
   static String label(InetAddress address) {
-    return IpAddresses.text(address).replaceAll("[.:]", "-");
+    return IpAddresses.text(address).replace('.', '-').replace(':', '-');
   }
 
   /** Parses a label as an IP address, without any DNS lookup. */

@@ -27,7 +27,7 @@ final class NftBaseRules {
   /** The prefix of the chains that pick one of n endpoints; the map prefix and n follow. */
   static final String PICK = "pick-";
 
-  static final String HAIRPIN_VERDICT = "goto masquerade-it";
+  private static final String HAIRPIN_VERDICT = "goto masquerade-it";
 
   /** The packet mark bit that requests masquerading, as in kube-proxy. */
   private static final String MASQUERADE_BIT = "0x4000";

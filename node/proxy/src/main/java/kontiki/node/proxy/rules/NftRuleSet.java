@@ -38,8 +38,13 @@ public record NftRuleSet(
   long size() {
     return 1
         + sets.keySet().stream().filter(name -> !name.startsWith(ServiceChains.AFFINITY)).count()
-        + maps.values().stream().mapToLong(map -> 1 + map.elements().size()).sum()
+        + maps.size()
+        + elementCount()
         + chains.values().stream().mapToLong(chain -> 1 + chain.rules().size()).sum();
+  }
+
+  long elementCount() {
+    return maps.values().stream().mapToLong(map -> map.elements().size()).sum();
   }
 
   /** Returns the transaction that replaces any existing table of this name. */

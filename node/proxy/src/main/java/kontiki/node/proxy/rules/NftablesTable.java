@@ -18,6 +18,9 @@ public final class NftablesTable {
 
   private static final Logger LOG = LoggerFactory.getLogger(NftablesTable.class);
 
+  /** More map elements than this are not verified, because nft needs seconds to list them. */
+  private static final int MAX_LISTED_ELEMENTS = 50_000;
+
   private final NetworkNamespaceCommandRunner nft;
   private final NftFamily family;
   private final String name;
@@ -66,14 +69,20 @@ public final class NftablesTable {
     if (current == null) {
       return;
     }
-    String actual = listing();
+    boolean withElements = current.elementCount() <= MAX_LISTED_ELEMENTS;
+    CommandRunner.Result listed = list(withElements);
+    if (listed.output().length() >= CommandRunner.OUTPUT_LIMIT_BYTES) {
+      return; // The table exists, but its listing was cut.
+    }
+    String actual = withoutSets(listed.output());
+    long expected = current.size() - (withElements ? 0 : current.elementCount());
     boolean isUnchanged =
-        lastListing.isEmpty() ? current.size() == size(actual) : actual.equals(lastListing);
+        lastListing.isEmpty() ? expected == size(actual) : actual.equals(lastListing);
     lastListing = actual;
     if (!isUnchanged) {
       LOG.warn("nftables table was modified externally, restoring it: table={}", current.table());
       replace(current);
-      lastListing = listing();
+      lastListing = withoutSets(list(withElements).output());
     }
   }
 
@@ -133,12 +142,12 @@ public final class NftablesTable {
     }
   }
 
-  /** Lists the table from the kernel, without the dynamic affinity sets. */
-  private String listing() throws IOException {
-    CommandRunner.Result result = nft.tryRun("-s", "-a", "list", "table", family.keyword(), name);
-    return result.isSuccess() ? withoutSets(result.output()) : "";
+  /** Lists the table from the kernel. The output is empty if it does not exist. */
+  private CommandRunner.Result list(boolean withElements) throws IOException {
+    return nft.tryRun(withElements ? "-sa" : "-sat", "list", "table", family.keyword(), name);
   }
 
+  /** Removes the dynamic affinity sets from a listing. */
   static String withoutSets(String listing) {
     StringBuilder text = new StringBuilder();
     boolean inSet = false;

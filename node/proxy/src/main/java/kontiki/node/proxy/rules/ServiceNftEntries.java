@@ -70,7 +70,10 @@ final class ServiceNftEntries {
             }
           }
           elements.add(new Element(NftBaseRules.BALANCED + suffix, key, "goto " + target));
-          endpoints.forEach(one -> hairpins.add(one.address() + " . " + one.address()));
+          // A pod's connection to itself passes only the rules of its own node.
+          endpoints.stream()
+              .filter(one -> one.location() != ServiceEndpoint.Location.OTHER_NODE)
+              .forEach(one -> hairpins.add(one.address() + " . " + one.address()));
           if (entryChain == EntryChain.EXTERNAL) {
             elements.add(new Element("masqueraded-" + suffix, key, "jump mark-it"));
           }

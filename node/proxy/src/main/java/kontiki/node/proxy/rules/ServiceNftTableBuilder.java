@@ -1,5 +1,6 @@
 package kontiki.node.proxy.rules;
 
+import com.google.common.collect.ImmutableSortedMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -7,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -39,8 +41,8 @@ public final class ServiceNftTableBuilder {
   private SortedMap<String, Chain> chains = new TreeMap<>();
   private SortedMap<String, String> sets = new TreeMap<>();
 
-  /** The maps created or copied in this update, which no caller has seen yet. */
-  private final Set<String> copiedMaps = new HashSet<>();
+  /** The changes of the current update, by map and key. An empty value removes the element. */
+  private final Map<String, Map<String, Optional<String>>> edits = new HashMap<>();
 
   /** Whether two Services claim one address and port. Removing one must keep the other's entry. */
   private boolean hasConflict;
@@ -75,7 +77,7 @@ public final class ServiceNftTableBuilder {
     maps = new TreeMap<>(maps);
     chains = new TreeMap<>(chains);
     sets = new TreeMap<>(sets);
-    copiedMaps.clear();
+    edits.clear();
     List<ServicePlan> next = List.copyOf(services);
     ListDiffByReference<ServicePlan> difference = ListDiffByReference.between(plans, next);
     // If this update fails, the next one rebuilds from scratch.
@@ -91,6 +93,8 @@ public final class ServiceNftTableBuilder {
     // Sort, so that the same Service always wins a conflict.
     added.sort(Comparator.comparing(plan -> plan.service().id()));
     added.forEach(this::add);
+    edits.forEach(this::applyEdits);
+    edits.clear();
     plans = next;
     chains
         .keySet()
@@ -114,11 +118,11 @@ public final class ServiceNftTableBuilder {
 
     ServiceNftEntries.Entries generated = entries.of(plan);
     for (ServiceNftEntries.Element element : generated.elements()) {
-      hasConflict |= mutableElements(element).put(element.key(), element.value()) != null;
+      hasConflict |= put(element);
     }
     for (String hairpin : generated.hairpins()) {
       if (hairpins.merge(hairpin, 1, Integer::sum) == 1) {
-        mutableElements(NftBaseRules.hairpin(hairpin)).put(hairpin, NftBaseRules.HAIRPIN_VERDICT);
+        put(NftBaseRules.hairpin(hairpin));
       }
     }
     generated.picks().forEach(pick -> picks.merge(pick, 1, Integer::sum));
@@ -129,18 +133,11 @@ public final class ServiceNftTableBuilder {
   private void remove(ServicePlan plan) {
 
     ServiceNftEntries.Entries generated = entries.of(plan);
-    for (ServiceNftEntries.Element element : generated.elements()) {
-      SortedMap<String, String> elements = mutableElements(element);
-      elements.remove(element.key());
-      if (elements.isEmpty() && !NftBaseRules.isStaticMap(element.map())) {
-        maps.remove(element.map());
-        copiedMaps.remove(element.map());
-      }
-    }
+    generated.elements().forEach(this::delete);
     for (String hairpin : generated.hairpins()) {
       if (hairpins.merge(hairpin, -1, Integer::sum) == 0) {
         hairpins.remove(hairpin);
-        mutableElements(NftBaseRules.hairpin(hairpin)).remove(hairpin);
+        delete(NftBaseRules.hairpin(hairpin));
       }
     }
     generated
@@ -150,17 +147,44 @@ public final class ServiceNftTableBuilder {
     generated.sets().keySet().forEach(sets::remove);
   }
 
-  /** Returns a map's elements for modification, copying them first if a caller has seen them. */
-  private SortedMap<String, String> mutableElements(ServiceNftEntries.Element element) {
-    VerdictMap map = maps.get(element.map());
-    if (map == null || copiedMaps.add(element.map())) {
-      copiedMaps.add(element.map());
-      map =
-          map == null
-              ? new VerdictMap(baseRules.definition(element.map()), new TreeMap<>())
-              : new VerdictMap(map.definition(), new TreeMap<>(map.elements()));
-      maps.put(element.map(), map);
+  /** Sets an element, and returns whether its key had a value. */
+  private boolean put(ServiceNftEntries.Element element) {
+    Optional<String> edited = editsOf(element).put(element.key(), Optional.of(element.value()));
+    return edited == null
+        ? elementsOf(element.map()).containsKey(element.key())
+        : edited.isPresent();
+  }
+
+  private void delete(ServiceNftEntries.Element element) {
+    editsOf(element).put(element.key(), Optional.empty());
+  }
+
+  private Map<String, Optional<String>> editsOf(ServiceNftEntries.Element element) {
+    return edits.computeIfAbsent(element.map(), _ -> new HashMap<>());
+  }
+
+  private SortedMap<String, String> elementsOf(String map) {
+    VerdictMap found = maps.get(map);
+    return found == null ? ImmutableSortedMap.of() : found.elements();
+  }
+
+  /** Replaces a map that has changed. Its elements are kept in sorted arrays, to save memory. */
+  private void applyEdits(String map, Map<String, Optional<String>> changes) {
+    SortedMap<String, String> before = elementsOf(map);
+    changes
+        .entrySet()
+        .removeIf(one -> one.getValue().equals(Optional.ofNullable(before.get(one.getKey()))));
+    if (changes.isEmpty()) {
+      return;
     }
-    return map.elements();
+    SortedMap<String, String> elements = new TreeMap<>(before);
+    changes.forEach((key, value) -> elements.compute(key, (_, _) -> value.orElse(null)));
+    if (elements.isEmpty() && !NftBaseRules.isStaticMap(map)) {
+      maps.remove(map);
+    } else {
+      maps.put(
+          map,
+          new VerdictMap(baseRules.definition(map), ImmutableSortedMap.copyOfSorted(elements)));
+    }
   }
 }

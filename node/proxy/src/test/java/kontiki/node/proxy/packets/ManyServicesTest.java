@@ -3,6 +3,7 @@ package kontiki.node.proxy.packets;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
@@ -27,10 +28,13 @@ import java.util.stream.IntStream;
 import kontiki.node.proxy.ServicePlanner;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.node.proxy.rules.ListDiffByReference;
+import kontiki.node.proxy.rules.NftFamily;
 import kontiki.node.proxy.rules.NftRuleSet;
+import kontiki.node.proxy.rules.NftablesTable;
 import kontiki.node.proxy.rules.ServiceNftTableBuilder;
 import kontiki.node.proxy.rules.ServicePlan;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.EndpointSliceTrimmer;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import org.junit.jupiter.api.Tag;
@@ -119,6 +123,49 @@ class ManyServicesTest {
             address(244, 15),
             address(244, 30_000),
             address(244, 30_001));
+  }
+
+  @Test
+  void trimmedSlicesGiveTheSameRulesWithHairpinsOnlyForPodsThatMayBeHere() {
+    EndpointSlice slice = slice(0, 0, 3);
+    slice.getEndpoints().get(0).setNodeName("n1");
+    slice.getEndpoints().get(1).setNodeName("n2");
+    slice.getEndpoints().get(1).setTargetRef(new ObjectReference());
+    NftRuleSet whole = rules(List.of(slice));
+
+    assertThat(rules(List.of(EndpointSliceTrimmer.trim(slice)))).isEqualTo(whole);
+    assertThat(slice.getEndpoints()).allMatch(endpoint -> endpoint.getTargetRef() == null);
+    assertThat(whole.maps().get("hairpins").elements())
+        .containsOnlyKeys("10.244.0.1 . 10.244.0.1", "10.244.0.3 . 10.244.0.3");
+  }
+
+  private static NftRuleSet rules(List<EndpointSlice> all) {
+    List<Service> services =
+        IntStream.range(0, all.size()).mapToObj(ManyServicesTest::service).toList();
+    ServicePlanner planner = new ServicePlanner("n1", List.of(ServiceProxyContract.RANGES));
+    return ServiceNftTableBuilder.of(
+        planner.plans(services, all, List.of()).result(), ServiceProxyContract.RANGES);
+  }
+
+  @Test
+  void tableThatIsTooLargeToListIsReplacedOnlyIfItWasModified() throws Exception {
+    assumeTrue(NetworkLab.isSupported(), "needs root, nft, nsenter and conntrack");
+    try (NetworkLab lab = new NetworkLab()) {
+      NetworkNamespaceCommandRunner node = new NetworkNamespaceCommandRunner(lab.nodeCommand());
+      String name = ServiceNftTableBuilder.TABLE;
+      NftablesTable table = new NftablesTable(node.command("nft"), NftFamily.IP, name);
+      table.apply(rules(IntStream.range(0, 2100).mapToObj(one -> slice(one, one, 25)).toList()));
+      String[] listing = {"nft", "-a", "-t", "list", "table", "ip", name};
+      String applied = node.run(listing);
+
+      table.verify();
+      table.verify();
+      assertThat(node.run(listing)).isEqualTo(applied);
+
+      node.run("nft", "flush", "chain", "ip", name, "dispatch");
+      table.verify();
+      assertThat(node.run(listing)).contains("vmap @balanced-services");
+    }
   }
 
   @Test
