@@ -2,6 +2,8 @@ package kontiki.orchestrator.api.catalog;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +22,14 @@ public final class ResourceCatalog {
   private final Map<Key, ResourceType> byKind = new LinkedHashMap<>();
   private final Map<String, List<String>> versions = new TreeMap<>();
 
+  private final Map<GroupVersion, List<ResourceType>> byVersion = new HashMap<>();
+
   private ResourceCatalog(List<ResourceType> types) {
     this.types = List.copyOf(types);
     for (ResourceType type : types) {
       byPlural.put(new Key(type.group(), type.version(), type.plural()), type);
       byKind.put(new Key(type.group(), type.version(), type.kind()), type);
+      byVersion.computeIfAbsent(type.groupVersion(), _ -> new ArrayList<>()).add(type);
       List<String> known = versions.computeIfAbsent(type.group(), group -> new ArrayList<>());
       if (!known.contains(type.version())) {
         known.add(type.version());
@@ -94,9 +99,8 @@ public final class ResourceCatalog {
 
   /** Returns the resources of a group version, sorted by plural name. */
   public List<ResourceType> resources(String group, String version) {
-    return types.stream()
-        .filter(type -> type.group().equals(group) && type.version().equals(version))
-        .sorted((a, b) -> a.plural().compareTo(b.plural()))
+    return byVersion.getOrDefault(new GroupVersion(group, version), List.of()).stream()
+        .sorted(Comparator.comparing(ResourceType::plural))
         .toList();
   }
 

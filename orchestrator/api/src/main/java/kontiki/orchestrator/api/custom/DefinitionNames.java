@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -34,7 +34,7 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
         Comparator.<JsonObject, Boolean>comparing(each -> !isEstablished(each))
             .thenComparing(each -> each.stringOrEmpty("metadata", "creationTimestamp"))
             .thenComparing(DefinitionNames::name));
-    Map<String, Set<String>> taken = new LinkedHashMap<>();
+    Map<String, SortedSet<String>> taken = new LinkedHashMap<>();
     for (JsonObject definition : ordered) {
       taken
           .computeIfAbsent(definition.stringOrEmpty("spec", "group"), group -> new TreeSet<>())
@@ -43,7 +43,8 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
     }
     Map<String, DefinitionNames> decided = new LinkedHashMap<>();
     for (JsonObject definition : ordered) {
-      Set<String> group = taken.getOrDefault(definition.stringOrEmpty("spec", "group"), Set.of());
+      SortedSet<String> group =
+          taken.computeIfAbsent(definition.stringOrEmpty("spec", "group"), _ -> new TreeSet<>());
       DefinitionNames names = decide(definition, group);
       group.addAll(nameClaims(names.accepted(), name(definition)));
       decided.put(name(definition), names);
@@ -74,10 +75,10 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
     return (key.endsWith("ind") ? "kind/" : "resource/") + name + "=";
   }
 
-  private static boolean isTaken(Set<String> taken, String key, String name, String owner) {
+  private static boolean isTaken(SortedSet<String> taken, String key, String name, String owner) {
     String claimPrefix = claimPrefix(key, name);
-    return taken.stream()
-        .anyMatch(each -> each.startsWith(claimPrefix) && !each.equals(claimPrefix + owner));
+    return taken.subSet(claimPrefix, claimPrefix + Character.MAX_VALUE).stream()
+        .anyMatch(each -> !each.equals(claimPrefix + owner));
   }
 
   private static long generation(JsonObject definition) {
@@ -85,7 +86,7 @@ public record DefinitionNames(JsonObject accepted, String reason, String message
     return generation == null ? 0 : generation;
   }
 
-  private static DefinitionNames decide(JsonObject definition, Set<String> taken) {
+  private static DefinitionNames decide(JsonObject definition, SortedSet<String> taken) {
     String owner = name(definition);
     long generation = generation(definition);
     JsonObject requested = definition.objectAt("spec", "names");

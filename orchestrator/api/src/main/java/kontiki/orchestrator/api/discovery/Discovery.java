@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
@@ -112,8 +113,9 @@ public final class Discovery {
    */
   private static String storageVersion(ResourceCatalog catalog, ResourceType type) {
     if (!type.builtin()) {
-      return catalog.types().stream()
-          .filter(each -> each.groupResource().equals(type.groupResource()))
+      return catalog.versions(type.group()).stream()
+          .flatMap(
+              version -> Stream.ofNullable(catalog.byPlural(type.group(), version, type.plural())))
           .filter(each -> each.custom() != null && each.custom().stored())
           .map(each -> each.apiVersion() + "/" + each.kind())
           .findFirst()

@@ -57,7 +57,7 @@ public final class CrdController implements AutoCloseable {
   private final ResyncMetrics resyncs;
   private final Thread thread;
   private Map<String, ServedResource> resources = Map.of();
-  private Map<String, ParsedCrd> crds = Map.of();
+  private Map<String, ParsedCrd> crds = new HashMap<>();
 
   /** UIDs of finalized CRDs that are still in the cache. */
   private final Set<String> finalizedUids = new HashSet<>();
@@ -82,12 +82,30 @@ public final class CrdController implements AutoCloseable {
     /** The names that the CRD's status is known to have. */
     @Nullable DefinitionNames recordedNames;
 
-    ParsedCrd(CachedObject stored) {
+    /** The names that the CRD gets, given the others of its group. */
+    @Nullable DefinitionNames names;
+
+    ParsedCrd(CachedObject stored, @Nullable ParsedCrd previous) {
       revision = stored.revision();
       tree = stored.tree();
       // They can be as large as the schemas, and nothing here reads them.
       ObjectMetadataAccessor.of(tree).remove("annotations");
       ObjectMetadataAccessor.of(tree).remove("managedFields");
+      if (previous != null && definesTheSameAs(previous.tree)) {
+        tree.put("spec", previous.tree.get("spec"));
+        readNames = previous.readNames;
+        definition = previous.definition;
+      }
+    }
+
+    private boolean definesTheSameAs(JsonObject other) {
+      return tree.objectOrEmpty("spec").equals(other.objectOrEmpty("spec"))
+          && ObjectMetadataAccessor.isBeingDeleted(tree)
+              == ObjectMetadataAccessor.isBeingDeleted(other);
+    }
+
+    String group() {
+      return tree.stringOrEmpty("spec", "group");
     }
   }
 
@@ -157,25 +175,39 @@ public final class CrdController implements AutoCloseable {
 
   /** Reconciles all CRDs. Returns true if no retry is needed. */
   private boolean reconcile(WatchCache.Snapshot state) throws InterruptedException {
-    Map<String, ParsedCrd> current = new LinkedHashMap<>();
-    for (CachedObject each : state.objects()) {
-      ParsedCrd known = crds.get(each.name());
-      current.put(
-          each.name(),
-          known != null && known.revision == each.revision() ? known : new ParsedCrd(each));
-    }
-    crds = current;
-    List<JsonObject> trees = crds.values().stream().map(crd -> crd.tree).toList();
+    update(state);
     lastErrors.keySet().retainAll(crds.keySet());
-    finalizedUids.retainAll(trees.stream().map(ObjectMetadataAccessor::uid).toList());
-    Map<String, DefinitionNames> names = DefinitionNames.decide(trees);
-    serve(names);
+    finalizedUids.removeIf(uid ->
+        crds.values().stream().noneMatch(crd -> uid.equals(ObjectMetadataAccessor.uid(crd.tree))));
+    serve();
     served.countDown();
     boolean converged = true;
     for (Map.Entry<String, ParsedCrd> each : crds.entrySet()) {
-      converged &= reconcile(each.getKey(), each.getValue(), names.get(each.getKey()));
+      converged &= reconcile(each.getKey(), each.getValue(), each.getValue().names);
     }
     return converged;
+  }
+
+  /** Parses the CRDs that have changed, and decides the names in their groups again. */
+  private void update(WatchCache.Snapshot state) {
+    Map<String, ParsedCrd> current = LinkedHashMap.newLinkedHashMap(state.objects().size());
+    Set<String> changedGroups = new HashSet<>();
+    for (CachedObject each : state.objects()) {
+      String name = each.name();
+      ParsedCrd crd = crds.remove(name);
+      if (crd == null || crd.revision != each.revision()) {
+        crd = new ParsedCrd(each, crd);
+        changedGroups.add(crd.group());
+      }
+      current.put(name, crd);
+    }
+    crds.values().forEach(deleted -> changedGroups.add(deleted.group()));
+    crds = current;
+    List<ParsedCrd> affected =
+        crds.values().stream().filter(crd -> changedGroups.contains(crd.group())).toList();
+    Map<String, DefinitionNames> names =
+        DefinitionNames.decide(affected.stream().map(crd -> crd.tree).toList());
+    affected.forEach(crd -> crd.names = names.get(ObjectMetadataAccessor.name(crd.tree)));
   }
 
   /**
@@ -205,10 +237,10 @@ public final class CrdController implements AutoCloseable {
     }
   }
 
-  private void serve(Map<String, DefinitionNames> names) throws InterruptedException {
+  private void serve() throws InterruptedException {
     Map<String, ServedResource> next = new HashMap<>();
     for (Map.Entry<String, ParsedCrd> each : crds.entrySet()) {
-      DefinitionNames acceptedNames = names.get(each.getKey());
+      DefinitionNames acceptedNames = each.getValue().names;
       Definition definition =
           acceptedNames != null
                   && acceptedNames.serves(each.getValue().tree)
@@ -218,7 +250,9 @@ public final class CrdController implements AutoCloseable {
       if (definition != null) {
         ServedResource existing = resources.get(each.getKey());
         StoredResource stored =
-            existing != null && existing.definition().servesSameObjectsAs(definition)
+            existing != null
+                    && (existing.definition() == definition
+                        || existing.definition().servesSameObjectsAs(definition))
                 ? existing.stored()
                 : addToFeed(definition);
         next.put(each.getKey(), new ServedResource(definition, stored));
@@ -296,9 +330,12 @@ public final class CrdController implements AutoCloseable {
   /** Writes the accepted names and conditions to the CRD's status if they have changed. */
   private void updateStatus(String name, JsonObject tree, DefinitionNames names) {
     String now = Timestamps.seconds(clock.instant());
-    JsonObject desired = tree.deepCopy();
+    JsonObject desired =
+        JsonObject.of(
+            "metadata", tree.get("metadata"), "status", tree.objectOrEmpty("status").deepCopy());
     names.record(desired, now);
-    if (!ObjectSchema.of(definitions.type()).read(desired, field -> {}).equals(tree)) {
+    JsonObject normalized = ObjectSchema.of(definitions.type()).read(desired, field -> {});
+    if (!normalized.objectOrEmpty("status").equals(tree.objectOrEmpty("status"))) {
       registry
           .writer()
           .guaranteedUpdate(

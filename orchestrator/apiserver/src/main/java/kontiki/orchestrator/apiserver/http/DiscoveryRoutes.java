@@ -20,6 +20,12 @@ public final class DiscoveryRoutes implements RequestDispatcher.PathRoute {
   private final Supplier<ResourceCatalog> served;
   private final String serverAddress;
 
+  /** The last aggregated document of {@code /apis}, which every client requests first. */
+  private volatile @Nullable Aggregated cached;
+
+  private record Aggregated(
+      ResourceCatalog catalog, String version, EtagResponses.Document document) {}
+
   /**
    * @param serverAddress the host and port that clients use to reach the API server
    */
@@ -76,12 +82,13 @@ public final class DiscoveryRoutes implements RequestDispatcher.PathRoute {
               && AGGREGATED_VERSIONS.contains(range.parameter("v"));
       if (aggregated) {
         String version = range.parameter("v");
-        byte[] body = Json.write(Discovery.aggregated(catalog, version, core));
+
         EtagResponses.send(
             request,
-            "application/json;g=apidiscovery.k8s.io;v=" + version + ";as=" + AGGREGATED,
-            body,
-            EtagResponses.etag(body));
+            Headers.of(
+                "content-type",
+                "application/json;g=apidiscovery.k8s.io;v=" + version + ";as=" + AGGREGATED),
+            aggregated(catalog, version, core));
         return;
       }
       if (range.parameter("as").isEmpty() && range.accepts("application/json")) {
@@ -91,6 +98,19 @@ public final class DiscoveryRoutes implements RequestDispatcher.PathRoute {
     sendDocument(
         request,
         core ? Discovery.coreVersions(catalog, serverAddress) : Discovery.groupList(catalog));
+  }
+
+  private EtagResponses.Document aggregated(ResourceCatalog catalog, String version, boolean core) {
+    Aggregated last = cached;
+    if (!core && last != null && last.catalog() == catalog && last.version().equals(version)) {
+      return last.document();
+    }
+    var document =
+        EtagResponses.Document.of(Json.write(Discovery.aggregated(catalog, version, core)));
+    if (!core) {
+      cached = new Aggregated(catalog, version, document);
+    }
+    return document;
   }
 
   private static void sendDocument(ApiRequest request, JsonObject document) throws IOException {

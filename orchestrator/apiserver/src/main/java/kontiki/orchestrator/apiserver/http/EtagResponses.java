@@ -1,9 +1,11 @@
 package kontiki.orchestrator.apiserver.http;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.pki.transport.Headers;
@@ -12,27 +14,47 @@ import kontiki.pki.transport.Headers;
 final class EtagResponses {
   private static final int GZIP_THRESHOLD_BYTES = 8 * 1024;
 
+  /** A document that is kept compressed, with its quoted ETag. */
+  record Document(byte[] compressed, int size, String etag) {
+    static Document of(byte[] content) {
+      String etag = "\"" + HexFormat.of().withUpperCase().formatHex(Sha256.of(content)) + "\"";
+      ByteArrayOutputStream zipped = new ByteArrayOutputStream();
+      try (GZIPOutputStream out = new GZIPOutputStream(zipped, BUFFER_BYTES)) {
+        out.write(content);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      return new Document(zipped.toByteArray(), content.length, etag);
+    }
+
+    private byte[] content() {
+      try (GZIPInputStream in =
+          new GZIPInputStream(new ByteArrayInputStream(compressed), BUFFER_BYTES)) {
+        byte[] content = new byte[size];
+        in.readNBytes(content, 0, size);
+        return content;
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  private static final int BUFFER_BYTES = 32 * 1024;
+
   private EtagResponses() {}
 
-  /** Returns the quoted ETag of a document. */
-  static String etag(byte[] document) {
-    return "\"" + HexFormat.of().withUpperCase().formatHex(Sha256.of(document)) + "\"";
-  }
-
-  static void send(ApiRequest request, String contentType, byte[] content, String etag) {
-    if (matchesIfNoneMatch(request, etag)) {
-      request.respond(304, Headers.of("etag", etag, "vary", "Accept"), new byte[0]);
-      return;
+  static void send(ApiRequest request, Headers ofContent, Document document) {
+    Headers headers = ofContent.with("etag", document.etag()).with("vary", "Accept");
+    if (matchesIfNoneMatch(request, document.etag())) {
+      request.respond(304, headers, new byte[0]);
+    } else if (document.size() >= GZIP_THRESHOLD_BYTES && ResponseWriter.acceptsGzip(request)) {
+      request.respond(200, headers.with("content-encoding", "gzip"), document.compressed());
+    } else {
+      request.respond(200, headers, document.content());
     }
-    Headers headers = Headers.of("content-type", contentType, "etag", etag, "vary", "Accept");
-    boolean zip = content.length >= GZIP_THRESHOLD_BYTES && ResponseWriter.acceptsGzip(request);
-    request.respond(
-        200,
-        zip ? headers.with("content-encoding", "gzip") : headers,
-        zip ? gzip(content) : content);
   }
 
-  static boolean matchesIfNoneMatch(ApiRequest request, String etag) {
+  private static boolean matchesIfNoneMatch(ApiRequest request, String etag) {
     for (String candidate : request.header("if-none-match").split(",")) {
       String tag = candidate.strip();
       if (tag.equals(etag) || tag.equals("W/" + etag)) {
@@ -40,15 +62,5 @@ final class EtagResponses {
       }
     }
     return false;
-  }
-
-  static byte[] gzip(byte[] content) {
-    ByteArrayOutputStream zipped = new ByteArrayOutputStream(content.length / 4);
-    try (GZIPOutputStream out = new GZIPOutputStream(zipped)) {
-      out.write(content);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return zipped.toByteArray();
   }
 }

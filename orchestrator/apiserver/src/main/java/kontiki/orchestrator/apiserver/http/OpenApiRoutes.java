@@ -1,14 +1,11 @@
 package kontiki.orchestrator.apiserver.http;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.zip.GZIPInputStream;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.openapi.OpenApi;
@@ -17,6 +14,7 @@ import kontiki.orchestrator.api.openapi.OpenApiV2Merger;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.health.ServerVersion;
+import kontiki.orchestrator.apiserver.http.EtagResponses.Document;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.pki.transport.Headers;
 import org.jspecify.annotations.Nullable;
@@ -37,36 +35,44 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
   private final AggregatedOpenApiSource aggregated;
   private volatile DocumentCache cache;
 
-  /** A cached, gzip-compressed document. */
-  private record Document(byte[] compressed, String etag) {}
-
   /** The cached documents for one set of served resources. */
   private record DocumentCache(
       ResourceCatalog catalog,
       Map<GroupVersion, String> aggregated,
-      Map<String, Document> documents) {
-    /** Returns a cache for a new set of resources that retains the unaffected documents. */
-    DocumentCache of(ResourceCatalog other, Map<GroupVersion, String> hashes) {
-      Map<String, Document> retained = new ConcurrentHashMap<>();
-      documents.forEach((name, document) -> {
-        GroupVersion version = versionOf(name);
-        boolean same =
-            version != null
-                && catalog
-                    .resources(version.group(), version.version())
-                    .equals(other.resources(version.group(), version.version()));
-        if (same) {
-          retained.put(name, document);
-        }
-      });
-      return new DocumentCache(other, hashes, retained);
+      Map<String, Document> documents,
+      Map<GroupVersion, String> hashes) {
+    /** Returns a cache for a new set of resources that retains what is not affected. */
+    DocumentCache of(ResourceCatalog other, Map<GroupVersion, String> otherAggregated) {
+      DocumentCache next =
+          new DocumentCache(
+              other,
+              otherAggregated,
+              new ConcurrentHashMap<>(documents),
+              new ConcurrentHashMap<>(hashes));
+      next.documents.keySet().removeIf(name -> !isSameIn(other, versionOf(name)));
+      next.hashes.keySet().removeIf(version -> !isSameIn(other, version));
+      return next;
+    }
+
+    private boolean isSameIn(ResourceCatalog other, @Nullable GroupVersion version) {
+      return version != null
+          && catalog
+              .resources(version.group(), version.version())
+              .equals(other.resources(version.group(), version.version()));
+    }
+
+    String hash(GroupVersion version) {
+      return hashes.computeIfAbsent(
+          version, _ -> OpenApi.hash(catalog, version, ServerVersion.GIT_VERSION));
     }
   }
 
   public OpenApiRoutes(Supplier<ResourceCatalog> served, AggregatedOpenApiSource aggregated) {
     this.served = served;
     this.aggregated = aggregated;
-    this.cache = new DocumentCache(served.get(), Map.of(), new ConcurrentHashMap<>());
+    this.cache =
+        new DocumentCache(
+            served.get(), Map.of(), new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
   }
 
   private DocumentCache currentCache() {
@@ -97,10 +103,7 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
   }
 
   private static JsonObject index(DocumentCache current) {
-    ResourceCatalog catalog = current.catalog();
-    JsonObject index =
-        OpenApi.index(
-            catalog, version -> OpenApi.hash(catalog, version, ServerVersion.GIT_VERSION));
+    JsonObject index = OpenApi.index(current.catalog(), current::hash);
     JsonObject paths = index.ensureObject("paths");
     current
         .aggregated()
@@ -128,7 +131,7 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
       boolean inProtobuf = protobuf;
       Supplier<byte[]> generator = () -> mergeV2(current.catalog(), aggregatedSpecs, inProtobuf);
       boolean complete = aggregatedSpecs.size() == current.aggregated().size();
-      cached = complete ? document(current, name, generator) : compress(generator.get());
+      cached = complete ? document(current, name, generator) : Document.of(generator.get());
     }
     send(request, protobuf ? OpenApiProtobuf.MEDIA_TYPE : JSON, cached);
   }
@@ -184,7 +187,7 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
 
   private Document fetch(GroupVersion version) throws InterruptedException {
     try {
-      return compress(aggregated.fetchV3(version));
+      return Document.of(aggregated.fetchV3(version));
     } catch (IOException e) {
       throw ApiErrors.unavailable("error trying to reach service: " + e.getMessage());
     }
@@ -202,39 +205,12 @@ public final class OpenApiRoutes implements RequestDispatcher.PathRoute {
   }
 
   private static Document document(DocumentCache current, String name, Supplier<byte[]> generator) {
-    return current.documents().computeIfAbsent(name, key -> compress(generator.get()));
-  }
-
-  private static Document compress(byte[] content) {
-    return new Document(EtagResponses.gzip(content), EtagResponses.etag(content));
+    return current.documents().computeIfAbsent(name, key -> Document.of(generator.get()));
   }
 
   private static void send(ApiRequest request, String contentType, Document document) {
     String cacheControl = request.query().has("hash") ? "public, immutable" : "no-cache, private";
-    Headers headers =
-        Headers.of(
-            "content-type",
-            contentType,
-            "etag",
-            document.etag(),
-            "vary",
-            "Accept",
-            "cache-control",
-            cacheControl);
-    if (EtagResponses.matchesIfNoneMatch(request, document.etag())) {
-      request.respond(304, headers, new byte[0]);
-    } else if (ResponseWriter.acceptsGzip(request)) {
-      request.respond(200, headers.with("content-encoding", "gzip"), document.compressed());
-    } else {
-      request.respond(200, headers, decompress(document.compressed()));
-    }
-  }
-
-  private static byte[] decompress(byte[] compressed) {
-    try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
-      return in.readAllBytes();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    EtagResponses.send(
+        request, Headers.of("content-type", contentType, "cache-control", cacheControl), document);
   }
 }

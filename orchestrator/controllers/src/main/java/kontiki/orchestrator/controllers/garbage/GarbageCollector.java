@@ -126,7 +126,8 @@ public final class GarbageCollector extends Controller {
 
     private void put(HasMetadata object) {
       if (ref.qualifiedName().equals(CRDS)) {
-        discovery.add(KINDS);
+        // Discovery takes longer with more kinds, so it then covers more changes at once.
+        discovery.addAfter(KINDS, Duration.ofMillis(kinds.size()));
       }
       OwnerGraph.Item item = OwnerGraph.Item.of(ref, object);
       Optional<OwnerGraph.Item> old = graph.put(item);
