@@ -151,7 +151,8 @@ public final class Kubelet implements AutoCloseable {
 
     events = new EventRecorder(client, "kubelet", config.nodeName(), clock);
     PodEventRecorder podEvents = new PodEventRecorder(events);
-    serviceInformer = Informer.of(client.resource(Service.class)).within(ObjectBudget.OF_PROCESS);
+    serviceInformer =
+        Informer.of(client.resource(Service.class).trimmed()).within(ObjectBudget.OF_PROCESS);
     statuses = new PodStatusManager(client, podEvents);
     mirrors = new MirrorPodManager(client, statuses, this::activePods, this::registeredNode);
     checkpoints = new PodCheckpointStore(config.rootDir().resolve("told"), deps.mounts());
@@ -301,6 +302,7 @@ public final class Kubelet implements AutoCloseable {
     }
     repeat("mirror-pods", mirrors::sync);
     repeat("log-rotation", () -> logs.sync(activePods()));
+    repeat("finished-pods", pods.finishedPods()::sync);
     repeat("namespace-uids", namespaceUids::sync);
     repeat("log-export-secret", logExporter::watchSecret);
     repeat("log-export", logExporter::sync);
@@ -334,7 +336,7 @@ public final class Kubelet implements AutoCloseable {
   }
 
   private NodePressureState pressureState() {
-    return new NodePressureState(evictor.pressures(), shutdown.shutdownMessage());
+    return new NodePressureState(evictor.pressures(), shutdown.shutdownMessage(), logs.problem());
   }
 
   private Optional<Node> registeredNode() {

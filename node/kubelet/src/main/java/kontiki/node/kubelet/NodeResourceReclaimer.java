@@ -18,8 +18,12 @@ record NodeResourceReclaimer(
   }
 
   @Override
-  public void removeUnused() {
-    pods.removeTerminatedContainers();
+  public boolean freeFinishedPods() {
+    return pods.finishedPods().freeDiskSpace();
+  }
+
+  @Override
+  public void removeUnusedImages() {
     images.removeUnused();
   }
 

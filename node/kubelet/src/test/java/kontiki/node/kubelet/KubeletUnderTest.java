@@ -157,6 +157,25 @@ public final class KubeletUnderTest implements AutoCloseable {
     kubelet = Kubelet.start(config, around);
   }
 
+  /** Restarts the kubelet with one KubeletConfiguration field changed. */
+  public void restartWith(String field, Object value) throws IOException {
+    kubelet.close();
+    kubelet =
+        Kubelet.start(
+            new KubeletConfig(
+                NODE,
+                config.nodeIps(),
+                config.rootDir(),
+                config.logDir(),
+                0,
+                config.clusterDns(),
+                config.clusterDomain(),
+                config.pauseImage(),
+                config.cgroupRoot(),
+                config.settings().with(field, value)),
+            around);
+  }
+
   /** Sets whether the API server is unreachable. */
   public void setApiServerUnreachable(boolean away) {
     api.faults(away ? (method, path) -> MemoryApi.Fault.LOST_REQUEST : MemoryApi.Faults.NONE);

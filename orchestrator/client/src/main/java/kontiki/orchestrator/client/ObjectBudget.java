@@ -2,9 +2,10 @@ package kontiki.orchestrator.client;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import kontiki.base.limits.NamespaceBudget;
 
 /**
  * Limits the memory that unusually large objects use in a process's informers, per namespace and in
@@ -24,16 +25,10 @@ public final class ObjectBudget {
 
   private static final int QUOTE_BYTES = 16;
 
-  private record Charge(String namespace, long bytes) {}
-
-  private final long namespaceLimit;
-  private final long totalLimit;
-  private final Map<String, Long> byNamespace = new HashMap<>();
-  private long total;
+  private final NamespaceBudget budget;
 
   ObjectBudget(long namespaceLimit, long totalLimit) {
-    this.namespaceLimit = namespaceLimit;
-    this.totalLimit = totalLimit;
+    budget = new NamespaceBudget(new NamespaceBudget.Limits(namespaceLimit, totalLimit));
   }
 
   private static long estimatedBytes(HasMetadata object) {
@@ -46,7 +41,7 @@ public final class ObjectBudget {
 
   /** The charges of one informer. */
   final class Account {
-    private final Map<String, Charge> charges = new HashMap<>();
+    private final Map<String, Long> charges = new HashMap<>();
 
     /**
      * Charges an object in place of its previous version, or returns false if it does not fit. An
@@ -55,48 +50,31 @@ public final class ObjectBudget {
      */
     boolean admit(HasMetadata object) {
       String key = Store.key(object);
-      String namespace = Objects.requireNonNullElse(object.getMetadata().getNamespace(), "");
-      long bytes = estimatedBytes(object) - FREE_BYTES;
-      synchronized (ObjectBudget.this) {
-        Charge old = charges.get(key);
-        long growth = bytes - (old == null ? 0 : old.bytes());
-        double slack = old == null ? 1 : 1.25;
-        if (growth > 0
-            && (byNamespace.getOrDefault(namespace, 0L) + growth > namespaceLimit * slack
-                || total + growth > totalLimit * slack)) {
-          return false;
-        }
-        release(key);
-        if (bytes > 0) {
-          charges.put(key, new Charge(namespace, bytes));
-          add(namespace, bytes);
-        }
-        return true;
+      return admit(key, Math.max(0, estimatedBytes(object) - FREE_BYTES));
+    }
+
+    private synchronized boolean admit(String key, long bytes) {
+      List<String> namespace = List.of(Store.namespaceOf(key));
+      Long old = charges.get(key);
+      long growth = bytes - (old == null ? 0 : old);
+      if (growth < 0) {
+        budget.release(namespace, -growth);
+      } else if (growth > 0
+          && !(old == null
+              ? budget.tryCharge(namespace, growth)
+              : budget.tryExtend(namespace, growth))) {
+        return false;
       }
+      charges.compute(key, (_, _) -> bytes == 0 ? null : bytes);
+      return true;
     }
 
     void release(String key) {
-      synchronized (ObjectBudget.this) {
-        Charge charge = charges.remove(key);
-        if (charge != null) {
-          add(charge.namespace(), -charge.bytes());
-        }
-      }
+      admit(key, 0);
     }
 
-    void retainOnly(Set<String> keys) {
-      synchronized (ObjectBudget.this) {
-        charges.keySet().stream()
-            .filter(key -> !keys.contains(key))
-            .toList()
-            .forEach(this::release);
-      }
-    }
-
-    private void add(String namespace, long bytes) {
-      total += bytes;
-      byNamespace.merge(
-          namespace, bytes, (before, more) -> before + more == 0 ? null : before + more);
+    synchronized void retainOnly(Set<String> keys) {
+      charges.keySet().stream().filter(key -> !keys.contains(key)).toList().forEach(this::release);
     }
   }
 }

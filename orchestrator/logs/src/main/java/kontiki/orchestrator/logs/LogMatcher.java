@@ -19,6 +19,8 @@ public final class LogMatcher {
   /** The limit on compiled instructions. The time to match a byte grows with their number. */
   private static final int MAX_PROGRAM_SIZE = 2000;
 
+  private static final int CHECKPOINT_CHARS = 512;
+
   private final List<LiteralFinder> finders = new ArrayList<>();
   private final @Nullable Pattern pattern;
   private final @Nullable PatternPrefilter prefilter;
@@ -101,6 +103,15 @@ public final class LogMatcher {
 
   /** Whether the message {@code text[from, to)}, without its final newline, matches. */
   public boolean matches(byte[] text, int from, int to) {
+    return matches(text, from, to, () -> {});
+  }
+
+  /**
+   * Like {@link #matches(byte[], int, int)}. One long line can take a pattern many seconds.
+   *
+   * @param checkpoint runs every few milliseconds during slow work, and may wait or throw
+   */
+  public boolean matches(byte[] text, int from, int to, Runnable checkpoint) {
     for (int i = 0; i < finders.size(); i++) {
       if (finders.get(i).find(text, from, to) < 0) {
         return false;
@@ -112,9 +123,38 @@ public final class LogMatcher {
     if (pattern == null && fields.isEmpty()) {
       return true;
     }
+    checkpoint.run();
     String line = new String(text, from, to - from, StandardCharsets.UTF_8);
+    CharSequence input =
+        line.length() < CHECKPOINT_CHARS ? line : new CheckedText(line, checkpoint);
     return fields.stream().allMatch(field -> field.matches(line))
-        && (pattern == null || pattern.matcher(line).find());
+        && (pattern == null || pattern.matcher(input).find());
+  }
+
+  /** A line that runs the checkpoint while RE2/J reads it. */
+  private record CheckedText(String line, Runnable checkpoint) implements CharSequence {
+    @Override
+    public char charAt(int index) {
+      if (index % CHECKPOINT_CHARS == 0) {
+        checkpoint.run();
+      }
+      return line.charAt(index);
+    }
+
+    @Override
+    public int length() {
+      return line.length();
+    }
+
+    @Override
+    public CharSequence subSequence(int start, int end) {
+      return line.subSequence(start, end);
+    }
+
+    @Override
+    public String toString() {
+      return line;
+    }
   }
 
   public boolean matches(String message) {

@@ -134,11 +134,15 @@ public final class FakeRuntime implements CriRuntime {
         .build();
   }
 
-  @Override
-  public synchronized StatusResponse status(boolean verbose) {
+  private void requireReachable() {
     if (!reachable) {
       throw new CriException(Reason.UNAVAILABLE, "connection refused");
     }
+  }
+
+  @Override
+  public synchronized StatusResponse status(boolean verbose) {
+    requireReachable();
     RuntimeCondition.Builder network =
         RuntimeCondition.newBuilder().setType("NetworkReady").setStatus(networkReady);
     if (!networkReady) {
@@ -271,6 +275,7 @@ public final class FakeRuntime implements CriRuntime {
   /** Returns the containers in a different order each time, as containerd does. */
   @Override
   public synchronized List<Container> listContainers(ContainerFilter filter) {
+    requireReachable();
     List<FakeContainer> all = new ArrayList<>(containers.values());
     Collections.rotate(all, ++containerLists);
     return all.stream()

@@ -34,12 +34,21 @@ public final class ContainerLogManager {
   /** The newest instance of a container, and the two before it that the runtime may still have. */
   private static final int RETAINED_INSTANCES = 3;
 
+  /** Fewer failures in a row are usual while the container runtime restarts. */
+  static final int FAILED_SYNCS_TO_REPORT = 3;
+
   private static final Logger LOG = LoggerFactory.getLogger(ContainerLogManager.class);
 
   private final ContainerLogStore store;
   private final CriRuntime runtime;
   private final PidLogImageLimits limits;
   private final ContainerLogLinks links;
+
+  /** Why the current sync could not rotate a log. Only the syncing thread uses these two. */
+  private String syncFailure = "";
+
+  private int failedSyncs;
+  private volatile String problem = "";
 
   /** What a purge deleted, with the size on disk. */
   public record Purged(long files, long bytes) {}
@@ -84,13 +93,29 @@ public final class ContainerLogManager {
     for (Pod pod : pods) {
       logFailure(() -> store.update(pod.getMetadata()));
     }
+    syncFailure = "";
     logFailure(this::syncContainers);
+    failedSyncs = syncFailure.isEmpty() ? 0 : failedSyncs + 1;
+    if (failedSyncs == 0 || failedSyncs == FAILED_SYNCS_TO_REPORT) {
+      problem = syncFailure;
+    }
     logFailure(store::enforceBudget);
     return PERIOD;
   }
 
+  /** Returns why logs have not been rotated for some time, or an empty string. */
+  public String problem() {
+    return problem;
+  }
+
   private void syncContainers() throws IOException {
-    Map<String, Container> containers = containersByLog(ContainerFilter.getDefaultInstance());
+    Map<String, Container> containers;
+    try {
+      containers = containersByLog(ContainerFilter.getDefaultInstance());
+    } catch (CriException failure) {
+      syncFailure = "cannot list the containers, so no log is rotated: " + failure.getMessage();
+      throw failure;
+    }
     Map<String, Path> wantedLinks = new HashMap<>();
     List<ContainerLog> live = store.list().stream().filter(this::isLive).toList();
     for (ContainerLog log : live) {
@@ -136,7 +161,12 @@ public final class ContainerLogManager {
   private void rotateIfLarge(ContainerLogFiles files, Container container) throws IOException {
     if (container.getState() == ContainerState.CONTAINER_RUNNING
         && LogSegment.sizeOf(files.logFile()) > limits.logBytes()) {
-      files.rotate(() -> runtime.reopenContainerLog(container.getId()));
+      try {
+        files.rotate(() -> runtime.reopenContainerLog(container.getId()));
+      } catch (CriException | IOException failure) {
+        syncFailure = "cannot rotate " + files.logFile() + ": " + failure.getMessage();
+        throw failure;
+      }
     }
   }
 

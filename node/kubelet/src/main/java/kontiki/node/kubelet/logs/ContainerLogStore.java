@@ -233,6 +233,21 @@ public final class ContainerLogStore implements ContainerLogs {
     }
   }
 
+  /** Returns the size of a pod's logs that are not in the archive. */
+  public long podDirectoryBytes(String uid) {
+    PodLogFiles pod = pods.get(uid);
+    long bytes = 0;
+    for (ContainerLogFiles log : pod == null ? List.<ContainerLogFiles>of() : pod.logs().values()) {
+      bytes += log.end().offset();
+      bytes +=
+          log.segments().stream()
+              .filter(one -> !log.isArchived(one))
+              .mapToLong(LogSegment::bytes)
+              .sum();
+    }
+    return bytes;
+  }
+
   /** Returns the UIDs of the pods that have a log directory. */
   public List<String> podsWithDirectory() {
     return pods.values().stream()

@@ -138,7 +138,7 @@ final class LineJoiner {
     if (!times.includes(time)) {
       return;
     }
-    if (search.query.matcher().matches(bytes, from, to)) {
+    if (search.query.matcher().matches(bytes, from, to, search.cpu::yieldIfDue)) {
       LogRecord record = LogRecord.of(time, origin, stream, bytes, from, to);
       search.add(truncated ? new LogRecord(time, origin, stream, record.message(), true) : record);
     } else if (truncated) {

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import kontiki.orchestrator.logs.LogItem;
 import kontiki.orchestrator.logs.LogQuery;
 import kontiki.orchestrator.logs.LogRecord;
@@ -34,7 +33,6 @@ final class LogSearch implements AutoCloseable {
   /** If more logs than this overlap in time, their files are closed after each block. */
   private static final int MAX_OPEN_FILES = 512;
 
-  private static final long MAX_TAIL_BYTES = 16 << 20;
   private static final int FOLLOW_MEMORY_DIVISOR = 4;
 
   /** A tail is searched backwards in periods, each this many times as long as the last. */
@@ -47,7 +45,7 @@ final class LogSearch implements AutoCloseable {
   private final NodeLogRequest request;
   private final LogQuery query;
   private final SearchResponse response;
-  private final Semaphore cpus;
+
   private final Instant until;
   private final InstantSource clock;
   private final SearchState state;
@@ -63,15 +61,15 @@ final class LogSearch implements AutoCloseable {
       ContainerLogStore store,
       NodeLogRequest request,
       SearchResponse response,
-      Semaphore cpus,
+      SearchState state,
       InstantSource clock) {
     this.store = store;
     this.request = request;
     this.query = request.query();
     this.response = response;
-    this.cpus = cpus;
+
     this.clock = clock;
-    this.state = new SearchState(query);
+    this.state = state;
     this.until = query.until().minusNanos(1);
     this.times = new TimeRange(query.since(), until);
   }
@@ -106,7 +104,7 @@ final class LogSearch implements AutoCloseable {
 
   /** Lowers the memory limits for following, which many more searches may do at the same time. */
   void reduceMemory() {
-    state.divideLimits(FOLLOW_MEMORY_DIVISOR);
+    state.memory.shrink();
     roundBytes = ROUND_BYTES / FOLLOW_MEMORY_DIVISOR;
   }
 
@@ -129,7 +127,7 @@ final class LogSearch implements AutoCloseable {
   }
 
   private void sendTail(Instant end) throws IOException, InterruptedException {
-    TailBuffer tail = new TailBuffer(query.tailLines(), MAX_TAIL_BYTES);
+    TailBuffer tail = new TailBuffer(query.tailLines(), state.memory.tail);
     Instant newest = min(end, clock.instant());
     Instant last = end;
     for (Duration length = Duration.ofSeconds(TAIL_PERIOD_FACTOR);
@@ -151,7 +149,7 @@ final class LogSearch implements AutoCloseable {
               LogItem.Reason.Truncated,
               "",
               "only the last %d lines fit into %d MiB; select a time range instead of a tail"
-                  .formatted(tail.records().size(), MAX_TAIL_BYTES >> 20)));
+                  .formatted(tail.records().size(), state.memory.tail.growTo(0) >> 20)));
     }
   }
 
@@ -196,18 +194,19 @@ final class LogSearch implements AutoCloseable {
     drain(Instant.MAX, sink);
   }
 
-  private boolean scanBlock(LogScanner scanner, int openLogs) throws InterruptedException {
+  private boolean scanBlock(LogScanner scanner, int openLogs)
+      throws IOException, InterruptedException {
     boolean tooMany = openLogs > MAX_OPEN_FILES && !scanner.hasOpenFile();
     int bytes =
         tooMany
             ? MAX_BLOCK_BYTES
             : Math.clamp(roundBytes / openLogs, MIN_BLOCK_BYTES, MAX_BLOCK_BYTES);
     boolean more;
-    cpus.acquire();
+    state.cpu.acquire();
     try {
       more = scanner.scan(bytes);
     } finally {
-      cpus.release();
+      state.cpu.release();
     }
     if (!more && !query.follow()) {
       scanner.finish();

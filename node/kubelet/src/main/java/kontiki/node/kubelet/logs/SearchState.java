@@ -10,15 +10,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What the scanners of one search share: its query, its memory and its counts. Not thread-safe. */
 final class SearchState {
-  /** The heap for matches that wait to be sorted. Beyond it, the oldest are sent at once. */
-  private static final long MAX_MATCH_BYTES = 4 << 20;
-
-  /** The heap for lines and stack traces that are being joined. Beyond it, they are cut. */
-  private static final long MAX_JOINING_BYTES = 2 << 20;
-
   private record Match(LogRecord record, long sequence) {}
 
   final LogQuery query;
+  final SearchMemory memory;
+  final SearchCpuPermit cpu;
   final CriLineParser line = new CriLineParser();
   final byte[] buffer = new byte[LogRecord.MAX_MESSAGE_BYTES + 1024];
 
@@ -30,18 +26,15 @@ final class SearchState {
       new PriorityQueue<>(
           Comparator.comparing((Match match) -> match.record().time())
               .thenComparingLong(Match::sequence));
-  private int share = 1;
+
   private long matchBytes;
   private long sequence;
   private long joiningBytes;
 
-  SearchState(LogQuery query) {
+  SearchState(LogQuery query, SearchMemory memory, SearchCpuPermit cpu) {
     this.query = query;
-  }
-
-  /** Divides the memory limits by this number. */
-  void divideLimits(int divisor) {
-    share = divisor;
+    this.memory = memory;
+    this.cpu = cpu;
   }
 
   void add(LogRecord record) {
@@ -53,7 +46,8 @@ final class SearchState {
   @Nullable LogRecord takeUpTo(Instant time) {
     Match oldest = matches.peek();
     if (oldest == null
-        || (oldest.record().time().isAfter(time) && matchBytes <= MAX_MATCH_BYTES / share)) {
+        || (oldest.record().time().isAfter(time)
+            && matchBytes <= memory.matches.growTo(matchBytes))) {
       return null;
     }
     matchBytes -= matches.remove().record().heapBytes();
@@ -62,7 +56,7 @@ final class SearchState {
 
   /** Reserves up to this many bytes for joining lines, and returns how many it got. */
   int reserve(int bytes) {
-    int granted = Math.clamp(MAX_JOINING_BYTES / share - joiningBytes, 0, bytes);
+    int granted = Math.clamp(memory.joining.growTo(joiningBytes + bytes) - joiningBytes, 0, bytes);
     joiningBytes += granted;
     return granted;
   }

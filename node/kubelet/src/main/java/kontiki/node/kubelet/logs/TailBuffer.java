@@ -10,19 +10,21 @@ final class TailBuffer {
   private final Deque<LogRecord> tail = new ArrayDeque<>();
   private long periodBytes;
   private int missingLines;
-  private long freeBytes;
+  private final SearchMemory.Buffer memory;
+  private long tailBytes;
   private boolean truncated;
 
-  TailBuffer(int lines, long maxBytes) {
+  TailBuffer(int lines, SearchMemory.Buffer memory) {
     this.missingLines = lines;
-    this.freeBytes = maxBytes;
+    this.memory = memory;
   }
 
   /** Adds the next match of the current period. */
   void add(LogRecord record) {
     period.addLast(record);
     periodBytes += record.heapBytes();
-    while (period.size() > missingLines || periodBytes > freeBytes) {
+    while (period.size() > missingLines
+        || tailBytes + periodBytes > memory.growTo(tailBytes + periodBytes)) {
       truncated |= period.size() <= missingLines;
       periodBytes -= period.removeFirst().heapBytes();
     }
@@ -31,7 +33,7 @@ final class TailBuffer {
   /** Ends the current period, and puts its matches before those of later periods. */
   void endPeriod() {
     missingLines -= period.size();
-    freeBytes -= periodBytes;
+    tailBytes += periodBytes;
     periodBytes = 0;
     while (!period.isEmpty()) {
       tail.addFirst(period.removeLast());

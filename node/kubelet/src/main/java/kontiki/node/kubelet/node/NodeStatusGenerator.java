@@ -119,10 +119,11 @@ public final class NodeStatusGenerator {
       KubeletConfig config,
       MachineInfo machineInfo,
       RuntimeHealth health,
-      Set<PressureCondition> pressures,
+      NodePressureState state,
       List<Image> images,
       List<NodeCondition> previous,
       Instant now) {
+    Set<PressureCondition> pressures = state.pressures();
     return new NodeStatusBuilder()
         .withAddresses(addresses(config))
         .withCapacity(machineInfo.capacity())
@@ -140,7 +141,22 @@ public final class NodeStatusGenerator {
                 ? condition(
                     previous, now, "Ready", true, "KubeletReady", "kubelet is posting ready status")
                 : condition(previous, now, "Ready", false, "KubeletNotReady", health.problem()))
+        .addAllToConditions(logRotation(previous, now, state.logProblem()))
         .build();
+  }
+
+  /** A node that never had the problem has only Kubernetes' conditions. */
+  private static List<NodeCondition> logRotation(
+      List<NodeCondition> previous, Instant now, String problem) {
+    String type = "LogRotationFailing";
+    if (!problem.isEmpty()) {
+      return List.of(condition(previous, now, type, true, "KubeletCannotRotateLogs", problem));
+    }
+    return previous.stream().anyMatch(one -> type.equals(one.getType()))
+        ? List.of(
+            condition(
+                previous, now, type, false, "KubeletRotatesLogs", "kubelet rotates container logs"))
+        : List.of();
   }
 
   private static List<ContainerImage> images(List<Image> images, int maxImages) {

@@ -280,7 +280,7 @@ public final class NodeStatusReporter {
 
   private NodeStatus status(RuntimeHealth health, List<Image> images) {
     return NodeStatusGenerator.status(
-        config, machineInfo, health, current.pressures(), images, conditions, clock.instant());
+        config, machineInfo, health, current, images, conditions, clock.instant());
   }
 
   private void recordReported(RuntimeHealth health, List<Image> images, NodeStatus status) {

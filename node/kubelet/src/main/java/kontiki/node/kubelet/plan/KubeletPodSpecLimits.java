@@ -2,7 +2,6 @@ package kontiki.node.kubelet.plan;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Lifecycle;
-import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.orchestrator.client.Json;
 
 /** Limits on the parts of a pod that consume kubelet memory and time, which all pods share. */
 public final class KubeletPodSpecLimits {
@@ -74,7 +74,8 @@ public final class KubeletPodSpecLimits {
     return passed;
   }
 
-  private static long metadataBytes(Pod pod) {
+  /** Returns the size of the pod's own texts in the runtime, which stores hooks as JSON. */
+  public static long metadataBytes(Pod pod) {
     List<String> texts = new ArrayList<>();
     for (Map<String, String> map :
         List.of(pod.getMetadata().getLabels(), runtimeAnnotations(pod))) {
@@ -85,8 +86,8 @@ public final class KubeletPodSpecLimits {
       Optional.ofNullable(container.getTerminationMessagePath()).ifPresent(texts::add);
       Optional.ofNullable(container.getLifecycle())
           .map(Lifecycle::getPreStop)
-          .map(LifecycleHandler::getExec)
-          .ifPresent(exec -> texts.addAll(exec.getCommand()));
+          .map(Json::text)
+          .ifPresent(texts::add);
     }
     return texts.stream()
         .mapToLong(text -> ENTRY_BYTES + text.getBytes(StandardCharsets.UTF_8).length)

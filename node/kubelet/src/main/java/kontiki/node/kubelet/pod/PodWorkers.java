@@ -25,7 +25,6 @@ import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.probe.ProbeMetrics;
 import kontiki.node.kubelet.runtime.QosCgroupManager;
 import kontiki.node.kubelet.runtime.RuntimeStateReader.PodIdentity;
-import kontiki.orchestrator.client.Pods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +53,7 @@ public final class PodWorkers implements AutoCloseable {
 
   private final PodWorkerServices services;
   private final QosCgroupManager qos;
+  private final FinishedPodCollector finishedPods;
   private final Map<String, PodWorker> workers = new LinkedHashMap<>();
   private final Semaphore newWorkers = new Semaphore(0);
   private final Set<String> orphans = ConcurrentHashMap.newKeySet();
@@ -72,6 +72,7 @@ public final class PodWorkers implements AutoCloseable {
 
   public PodWorkers(KubeletConfig config, PodWorkerDependencies deps) {
     this.services = PodWorkerServices.of(config, deps);
+    this.finishedPods = new FinishedPodCollector(services, this::pods);
     this.qos = new QosCgroupManager(deps.cgroups(), config.cgroups());
     this.relist = Thread.ofVirtual().name("relist").unstarted(this::relistUntilClosed);
   }
@@ -143,17 +144,8 @@ public final class PodWorkers implements AutoCloseable {
     return worker(uid).map(PodWorker::status);
   }
 
-  /** Removes the containers of terminated pods, including their files. Logs are kept. */
-  public void removeTerminatedContainers() {
-    for (Pod pod : pods()) {
-      String uid = pod.getMetadata().getUid();
-      if (Pods.isFinished(pod) && services.statuses().settled(uid)) {
-        PodRuntimeState runs = services.reader().read(uid);
-        if (runs.isStopped()) {
-          services.executor().removeFromRuntime(pod, runs);
-        }
-      }
-    }
+  public FinishedPodCollector finishedPods() {
+    return finishedPods;
   }
 
   /** Returns the probe metrics of all pods. */

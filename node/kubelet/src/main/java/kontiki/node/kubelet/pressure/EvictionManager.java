@@ -94,8 +94,10 @@ public final class EvictionManager implements PodAdmitHandler {
     /** Evicts a part of the log archive, and returns false if there is nothing to evict. */
     boolean shrinkLogArchive();
 
-    /** Removes the containers of terminated pods, and unused images. */
-    void removeUnused();
+    /** Removes containers of finished pods and archives their logs. False if none is left. */
+    boolean freeFinishedPods();
+
+    void removeUnusedImages();
 
     void evict(Pod pod, PodKillRequest termination);
   }
@@ -184,12 +186,15 @@ public final class EvictionManager implements PodAdmitHandler {
       return true;
     }
     if (breach.signal().pressure() == PressureCondition.DISK) {
+      if (reclaimer.freeFinishedPods()) {
+        return true;
+      }
       while (reclaimer.shrinkLogArchive()) {
         if (breach.isResolved(stats.observations())) {
           return true;
         }
       }
-      reclaimer.removeUnused();
+      reclaimer.removeUnusedImages();
       if (breach.isResolved(stats.observations())
           || shouldWaitForVolumeCounts(wasCounting || stats.isCounting())) {
         return true;

@@ -1,10 +1,8 @@
 package kontiki.node.kubelet.runtime;
 
-import java.util.HashSet;
-import java.util.Set;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.List;
 import java.util.function.Function;
+import kontiki.base.limits.NamespaceBudget;
 
 /**
  * Limits the heap used to build one volume or one container's configuration, and the total for all
@@ -23,10 +21,8 @@ public final class PodSetupHeapLimiter {
   private static final int SLOTS = 2;
 
   /** Shared by the whole process, like the heap. */
-  private static final ReentrantLock LOCK = new ReentrantLock(true);
-
-  private static final Condition SLOT_FREED = LOCK.newCondition();
-  private static final Set<String> NAMESPACES_WITH_SLOT = new HashSet<>();
+  private static final NamespaceBudget LARGE_TASKS =
+      new NamespaceBudget(new NamespaceBudget.Limits(MAX_BYTES, SLOTS * MAX_BYTES));
 
   private final long limit;
   private long used;
@@ -65,7 +61,7 @@ public final class PodSetupHeapLimiter {
   private static <T> T runLarge(
       String namespace, String subject, Function<PodSetupHeapLimiter, T> task) {
     try {
-      acquireSlot(namespace);
+      LARGE_TASKS.charge(List.of(namespace), MAX_BYTES);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new ContainerConfigException("interrupted while waiting to build " + subject);
@@ -77,28 +73,7 @@ public final class PodSetupHeapLimiter {
           "%s needs more than %d MiB of data: refer to fewer or smaller objects"
               .formatted(subject, MAX_BYTES >> 20));
     } finally {
-      releaseSlot(namespace);
-    }
-  }
-
-  private static void acquireSlot(String namespace) throws InterruptedException {
-    LOCK.lock();
-    try {
-      while (NAMESPACES_WITH_SLOT.size() == SLOTS || !NAMESPACES_WITH_SLOT.add(namespace)) {
-        SLOT_FREED.await();
-      }
-    } finally {
-      LOCK.unlock();
-    }
-  }
-
-  private static void releaseSlot(String namespace) {
-    LOCK.lock();
-    try {
-      NAMESPACES_WITH_SLOT.remove(namespace);
-      SLOT_FREED.signalAll();
-    } finally {
-      LOCK.unlock();
+      LARGE_TASKS.release(List.of(namespace), MAX_BYTES);
     }
   }
 

@@ -1,7 +1,8 @@
 package kontiki.node.kubelet.server;
 
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
+import kontiki.base.limits.NamespaceBudget;
+import kontiki.pki.transport.ResponseBody;
 
 /**
  * Limits concurrent logs, exec, attach and port-forward requests, each of which holds buffers for a
@@ -16,28 +17,32 @@ final class KubeletStreamingLimiter {
   /** A namespace gets this many even when others have used up the node's limit. */
   static final int RESERVED_PER_NAMESPACE = 4;
 
-  private final Map<String, Integer> byNamespace = new HashMap<>();
-  private int total;
+  /** What a request may buffer. */
+  private static final long BYTES = ResponseBody.MAX_UNSENT;
+
+  private final NamespaceBudget budget =
+      new NamespaceBudget(
+          new NamespaceBudget.Limits(
+              MAX_PER_NAMESPACE * BYTES,
+              MAX_PER_NODE * BYTES,
+              RESERVED_PER_NAMESPACE * BYTES,
+              Long.MAX_VALUE));
 
   /**
    * Counts a request until {@link #release}.
    *
    * @throws KubeletHttpException with 429 if there are too many
    */
-  synchronized void acquire(String namespace) {
-    int inNamespace = byNamespace.getOrDefault(namespace, 0);
-    if (inNamespace >= (total >= MAX_PER_NODE ? RESERVED_PER_NAMESPACE : MAX_PER_NAMESPACE)) {
+  void acquire(String namespace) {
+    if (!budget.tryCharge(List.of(namespace), BYTES)) {
       throw new KubeletHttpException(
           429,
           "too many concurrent logs, exec, attach and port-forward requests (at most %d per namespace and %d per node): close some and try again"
               .formatted(MAX_PER_NAMESPACE, MAX_PER_NODE));
     }
-    total++;
-    byNamespace.merge(namespace, 1, Integer::sum);
   }
 
-  synchronized void release(String namespace) {
-    total--;
-    byNamespace.computeIfPresent(namespace, (_, count) -> count == 1 ? null : count - 1);
+  void release(String namespace) {
+    budget.release(List.of(namespace), BYTES);
   }
 }

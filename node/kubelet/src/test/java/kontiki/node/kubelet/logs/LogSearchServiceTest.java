@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,8 +18,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
+import kontiki.base.limits.NamespaceBudget;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.logs.NodeLogsFixture.RunningContainer;
 import kontiki.orchestrator.logs.LogItem;
@@ -280,6 +286,76 @@ class LogSearchServiceTest {
     node.deletePod(job);
     KubeletUnderTest.await(() -> "lines are missing", () -> messages(items(out)).size() >= 4);
     assertThat(messages(items(out))).containsExactlyInAnyOrder("tail", large, "rotated", "done");
+  }
+
+  @Test
+  void namespaceWithoutASearchCanStartOneOnAFullNode() throws Exception {
+    for (int i = 0; i < LogSearchService.SHARED_REQUESTS; i++) {
+      var _ = follow(scope("n" + i % 5), "0");
+    }
+    assertThat(service.search(request(scope("n0")), ByteArrayOutputStream::new)).isFalse();
+    assertThat(messages(search(scope("other")))).isEmpty();
+  }
+
+  private static LogScope scope(String namespace) {
+    return LogScope.of(Map.of(namespace, "uid-" + namespace));
+  }
+
+  @Test
+  void clientsThatDoNotReadHoldUpNoOtherSearch() throws Exception {
+    CountDownLatch blocked = new CountDownLatch(12);
+    OutputStream unread =
+        new OutputStream() {
+          @Override
+          public void write(int b) throws IOException {
+            blocked.countDown();
+            try {
+              new Semaphore(0).acquire();
+            } catch (InterruptedException stopped) {
+              Thread.currentThread().interrupt();
+              throw new IOException(stopped);
+            }
+          }
+        };
+    for (int i = 0; i < 12; i++) {
+      node.print(node.start(pod("n" + i % 3, "p" + i), 0), "unread");
+    }
+    node.print(node.start(pod("other", "web"), 0), "hello");
+    for (int i = 0; i < 12; i++) {
+      NodeLogRequest request = request(scope("n" + i % 3));
+      followers.add(
+          Thread.startVirtualThread(new FutureTask<>(() -> service.search(request, () -> unread))));
+    }
+    blocked.await();
+
+    assertThat(messages(search(scope("other")))).containsExactly("hello");
+  }
+
+  @Test
+  void costlyPatternReportsProgressAndStopsWithinALine() throws Exception {
+    node.print(node.start(pod("a", "long"), 0), "a".repeat(250_000) + "-1");
+    node.print(node.start(pod("b", "web"), 0), "hello");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    NodeLogRequest costly = request(scope("a"), "pattern", "(?s)\\w{900}\\w{900}\\d");
+    FutureTask<Boolean> running = new FutureTask<>(() -> service.search(costly, () -> out));
+    followers.add(Thread.startVirtualThread(running));
+    KubeletUnderTest.await(() -> "no progress", () -> !items(out).isEmpty());
+
+    assertThat(messages(search(scope("b")))).containsExactly("hello");
+    stopFollowers();
+    assertThat(running.exceptionNow()).isInstanceOf(InterruptedIOException.class);
+  }
+
+  @Test
+  void tailGetsItsBaseSizeWhileOthersUseTheBudget() {
+    var budget = new NamespaceBudget(new NamespaceBudget.Limits(4 << 20, 4 << 20));
+    try (SearchMemory other = new SearchMemory(budget, Set.of("b"))) {
+      try (SearchMemory first = new SearchMemory(budget, Set.of("a"))) {
+        assertThat(first.tail.growTo(Long.MAX_VALUE)).isEqualTo(5 << 20);
+        assertThat(other.tail.growTo(Long.MAX_VALUE)).isEqualTo(1 << 20);
+      }
+      assertThat(other.tail.growTo(Long.MAX_VALUE)).isEqualTo(5 << 20);
+    }
   }
 
   @Test

@@ -65,6 +65,10 @@ public final class NodeLogsFixture {
         .build();
   }
 
+  public FakeRuntime runtime() {
+    return runtime;
+  }
+
   public SteppingClock clock() {
     return clock;
   }

@@ -20,6 +20,7 @@ import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.device.DeviceResources;
+import kontiki.node.kubelet.logs.NodeLogsFixture;
 import kontiki.node.kubelet.pressure.PressureCondition;
 import kontiki.node.kubelet.settings.CloudSettings;
 import kontiki.node.kubelet.settings.KubeletSettings;
@@ -179,12 +180,31 @@ class NodeStatusReporterTest {
 
       assertThat(condition("MemoryPressure")).startsWith("False KubeletHasSufficientMemory");
       pressureState =
-          new NodePressureState(Set.of(PressureCondition.MEMORY), "node is shutting down");
+          new NodePressureState(Set.of(PressureCondition.MEMORY), "node is shutting down", "");
       reporter.sync(Map.of());
       assertThat(condition("MemoryPressure"))
           .isEqualTo("True KubeletHasInsufficientMemory kubelet has insufficient memory available");
       assertThat(condition("DiskPressure")).startsWith("False KubeletHasNoDiskPressure");
       assertThat(condition("Ready")).isEqualTo("False KubeletNotReady node is shutting down");
+    }
+  }
+
+  @Test
+  void reportsFailingLogRotationUntilItWorksAgain() throws IOException {
+    NodeLogsFixture logs = new NodeLogsFixture(directory);
+    try (EventRecorder events = new EventRecorder(client, "kubelet", NODE, clock)) {
+      List<String> reported = new ArrayList<>();
+      for (boolean reachable : List.of(false, false, false, true)) {
+        logs.runtime().setReachable(reachable);
+        logs.sync();
+        pressureState = new NodePressureState(Set.of(), "", logs.manager().problem());
+        reporter(client, events, "10.0.0.1").sync(Map.of());
+        reported.add(condition("LogRotationFailing"));
+      }
+      assertThat(reported.subList(0, 2)).containsOnly("");
+      assertThat(reported.get(2))
+          .startsWith("True KubeletCannotRotateLogs cannot list the containers");
+      assertThat(reported.get(3)).startsWith("False");
     }
   }
 

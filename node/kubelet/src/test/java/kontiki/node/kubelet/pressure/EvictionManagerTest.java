@@ -20,6 +20,7 @@ class EvictionManagerTest {
   private Instant now = Instant.EPOCH;
   private boolean counting = true;
   private int archiveParts;
+  private int finishedPods;
   private long freeDisk = 1;
 
   private final class FakeNode
@@ -56,7 +57,12 @@ class EvictionManagerTest {
     }
 
     @Override
-    public void removeUnused() {}
+    public boolean freeFinishedPods() {
+      return finishedPods-- > 0;
+    }
+
+    @Override
+    public void removeUnusedImages() {}
 
     @Override
     public void evict(Pod pod, PodKillRequest end) {
@@ -95,6 +101,21 @@ class EvictionManagerTest {
     evictorUnderPressure(EvictionSignal.NODE_DISK);
     assertThat(archiveParts).isEqualTo(3);
     assertThat(evicted).isEmpty();
+  }
+
+  @Test
+  void finishedPodsAreFreedBeforeTheArchiveAndRunningPods() {
+    counting = false;
+    archiveParts = 1;
+    finishedPods = 2;
+    EvictionManager evictor = evictorUnderPressure(EvictionSignal.NODE_DISK);
+    evictor.synchronize();
+    assertThat(archiveParts).isEqualTo(1);
+    assertThat(evicted).isEmpty();
+
+    evictor.synchronize();
+    assertThat(archiveParts).isZero();
+    assertThat(evicted).containsExactly("large");
   }
 
   @Test

@@ -143,6 +143,13 @@ final class ClusterChecks {
                 name + " is not Ready" + (reason.isEmpty() ? "" : " (" + reason + ")"),
                 "run '" + ProgramName.NAME + " status' on the host of " + name));
       }
+      JsonObject rotation = conditions.getOrDefault("LogRotationFailing", JsonObject.of());
+      if (rotation.string("status", "").equals("True")) {
+        problems.add(
+            CheckResult.fail(
+                name + " " + rotation.string("message", "does not rotate logs"),
+                "check the container runtime and the disk on " + name + ", before logs fill it"));
+      }
       conditions.forEach((type, condition) -> {
         if (type.endsWith("Pressure") && condition.string("status", "").equals("True")) {
           String resource =

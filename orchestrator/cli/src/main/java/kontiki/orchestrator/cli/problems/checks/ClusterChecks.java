@@ -66,6 +66,10 @@ final class ClusterChecks {
         found.add(index.problem("KubeNodePressure", node, pressure).withReason(type));
       }
     }
+    ObjectView rotation = node.condition("LogRotationFailing", "True");
+    if (rotation.exists()) {
+      found.add(index.problem("KontikiLogRotationFailing", node, rotation));
+    }
     ObjectView network = node.condition("NetworkUnavailable", "True");
     if (started && network.exists()) {
       found.add(index.problem("KubeNodeNetworkUnavailable", node, network).critical());
