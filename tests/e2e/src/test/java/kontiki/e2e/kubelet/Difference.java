@@ -3,13 +3,14 @@ package kontiki.e2e.kubelet;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import kontiki.e2e.fixture.Documents;
 
 /** A fact on which the two kubelets disagree. */
 public record Difference(String key, String ours, String upstream) {
   private static final int PRINTED_CHARS = 240;
 
   private static final List<Pattern> KNOWN =
-      Documents.resource("known-differences")
+      Documents.resource("kubelet/known-differences")
           .lines()
           .filter(line -> !line.isBlank() && !line.startsWith("#"))
           .map(Pattern::compile)

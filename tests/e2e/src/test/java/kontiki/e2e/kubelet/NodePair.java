@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import kontiki.e2e.fixture.ApiProxy;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import kontiki.e2e.fixture.Documents;
 import tools.jackson.databind.JsonNode;
 
 /** Facts about a pod or a node, without the names, IDs and times that differ between any two. */

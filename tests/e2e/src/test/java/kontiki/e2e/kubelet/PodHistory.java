@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import kontiki.e2e.fixture.ApiProxy;
+import kontiki.e2e.fixture.Documents;
 import tools.jackson.databind.JsonNode;
 
 /** Records every status of every pod, by UID. Thread-safe. */

@@ -1,6 +1,6 @@
 package kontiki.e2e.kubelet;
 
-import static kontiki.e2e.kubelet.Documents.JSON;
+import static kontiki.e2e.fixture.Documents.JSON;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import kontiki.e2e.fixture.Documents;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -25,8 +26,9 @@ import tools.jackson.databind.node.ObjectNode;
 public record Story(int number, List<Part> parts) {
   private static final List<Feature> FEATURES =
       List.of(
-          JSON.convertValue(Documents.yaml(Documents.resource("features.yaml")), Feature[].class));
-  private static final String SCRIPT = Documents.resource("container.sh");
+          JSON.convertValue(
+              Documents.yaml(Documents.resource("kubelet/features.yaml")), Feature[].class));
+  private static final String SCRIPT = Documents.resource("kubelet/container.sh");
 
   /** A feature, applied to a container. */
   public record Part(Feature feature, String container) {

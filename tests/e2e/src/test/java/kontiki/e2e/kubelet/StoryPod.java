@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import kontiki.e2e.fixture.ApiProxy;
+import kontiki.e2e.fixture.Documents;
 import kontiki.e2e.fixture.Host;
 import tools.jackson.databind.JsonNode;
 

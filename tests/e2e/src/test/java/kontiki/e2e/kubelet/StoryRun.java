@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import kontiki.e2e.fixture.ApiProxy;
 import org.awaitility.Awaitility;
 
 /**

@@ -1,0 +1,66 @@
+package kontiki.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import kontiki.e2e.fixture.ApiProxy;
+import kontiki.e2e.fixture.Cluster;
+import kontiki.e2e.fixture.Documents;
+import kontiki.e2e.fixture.Host;
+import kontiki.e2e.fixture.NamespaceHost;
+import kontiki.e2e.fixture.Poll;
+import kontiki.e2e.fixture.Testbed;
+import kontiki.e2e.tenant.HostileEditor;
+import kontiki.e2e.tenant.Neighbor;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * An editor of one namespace creates and deletes the largest objects that the API server accepts,
+ * while another tenant and an administrator work. docs/tenants.md describes its variables.
+ */
+@Tag("cluster")
+class HostileTenantTest {
+  /** The datastore keeps deleted objects until it is compacted, and has no quota for a tenant. */
+  private static final long MAX_BYTES_PER_SECOND = 2 << 20;
+
+  @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
+
+  @Test
+  @Timeout(value = 3, unit = TimeUnit.HOURS)
+  void largeObjectsOfOneTenantHarmNoOther() {
+    long seed = Long.parseLong(System.getenv().getOrDefault("TENANT_SEED", "1"));
+    int rounds = Integer.parseInt(System.getenv().getOrDefault("ROUNDS", "12"));
+    Host host = testbed.addHost("alpha");
+    Cluster cluster = new Cluster(host);
+    // The heap of a host with 512 MB, so that what is kept without a limit soon fills it.
+    cluster.init("--jvm-options", "node=-Xmx128m");
+    cluster.apply(Documents.resource("tenant/namespace.yaml"));
+    Neighbor neighbor = new Neighbor(host, cluster);
+    var editor = new HostileEditor(new ApiProxy(testbed, host).as("editor"), "hostile", seed);
+    testbed.step("TENANT_SEED=%d, with %s".formatted(seed, editor.kinds()));
+    assertThat(editor.kinds())
+        .extracting(Object::toString)
+        .contains("Pod", "Service", "Job", "Secret");
+    Map<String, String> processes = Cluster.componentPids(host);
+    Instant start = Instant.now();
+
+    for (int round = 1; round <= rounds; round++) {
+      testbed.step("round %d: %s".formatted(round, editor.createLargeObjects()));
+      neighbor.check();
+      editor.deleteObjects();
+      while (editor.writtenBytes()
+          > MAX_BYTES_PER_SECOND * (100 + Duration.between(start, Instant.now()).toSeconds())) {
+        neighbor.check();
+      }
+      if (round % 4 == 0 || round == rounds) {
+        Poll.within(30, () -> assertThat(Cluster.componentPids(host)).isEqualTo(processes));
+      }
+    }
+  }
+}
