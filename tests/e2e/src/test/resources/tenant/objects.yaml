@@ -16,4 +16,7 @@ PersistentVolumeClaim: {spec: {accessModes: [ReadWriteOnce], resources: {request
 HorizontalPodAutoscaler: {spec: {maxReplicas: 1, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: a}}}
 NetworkPolicy: {spec: {podSelector: {}}}
 Ingress: {spec: {rules: [{host: a.example, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: a, port: {number: 80}}}}]}}]}}
-Event: {involvedObject: {namespace: hostile}}
+events.k8s.io/v1/Event:
+  {regarding: {namespace: hostile}, eventTime: "2026-01-01T00:00:00.000000Z", type: Warning, reason: A, action: A,
+   reportingController: a.example/a, reportingInstance: a}
+Event: {involvedObject: {namespace: hostile}, type: Warning}

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -47,11 +48,13 @@ final class LoadBalancerAnnouncements {
             .map(one -> one.getMetadata().getName())
             .collect(Collectors.toSet());
     SortedSet<String> addresses = new TreeSet<>();
+    Map<String, List<EndpointSlice>> byService = ProxyObjectReader.byService(slices);
     for (Service service : services) {
       for (String address : poolAddresses(service)) {
         Set<String> candidates =
             "Local".equals(service.getSpec().getExternalTrafficPolicy())
-                ? nodesWithEndpoints(service, slices, eligible)
+                ? nodesWithEndpoints(
+                    byService.getOrDefault(Store.key(service), List.of()), eligible)
                 : eligible;
         if (electNode(address, candidates.isEmpty() ? eligible : candidates)
             .filter(node::equals)
@@ -87,10 +90,8 @@ final class LoadBalancerAnnouncements {
         .toList();
   }
 
-  private static Set<String> nodesWithEndpoints(
-      Service service, Collection<EndpointSlice> slices, Set<String> eligible) {
+  private static Set<String> nodesWithEndpoints(List<EndpointSlice> slices, Set<String> eligible) {
     return slices.stream()
-        .filter(slice -> ProxyObjectReader.serviceKeys(slice).contains(Store.key(service)))
         .flatMap(slice -> list(slice.getEndpoints()).stream())
         .filter(endpoint ->
             endpoint.getConditions() == null

@@ -3,8 +3,11 @@ package kontiki.node.proxy;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.peers.ConnectivityProbeTarget;
 import kontiki.node.proxy.rules.ServicePlan;
@@ -39,6 +42,16 @@ final class ProxyObjectReader {
     return service == null || "FQDN".equals(slice.getAddressType())
         ? List.of()
         : List.of(slice.getMetadata().getNamespace() + "/" + service);
+  }
+
+  /** Groups slices by the key of their Service. */
+  static Map<String, List<EndpointSlice>> byService(Collection<EndpointSlice> slices) {
+    Map<String, List<EndpointSlice>> groups = new HashMap<>();
+    for (EndpointSlice slice : slices) {
+      serviceKeys(slice)
+          .forEach(key -> groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(slice));
+    }
+    return groups;
   }
 
   /** Returns a peer for each node that already has an address. */

@@ -16,6 +16,7 @@ import java.util.function.BooleanSupplier;
 import kontiki.node.proxy.rules.ServiceEndpoint;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.Store;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.TlsServer;
@@ -53,9 +54,11 @@ final class ServiceHealthServer {
                     && one.getSpec().getHealthCheckNodePort() != null
                     && one.getSpec().getHealthCheckNodePort() > 0)
             .toList();
+    Map<String, List<EndpointSlice>> byService = ProxyObjectReader.byService(slices);
     for (Service service : checked) {
+      List<EndpointSlice> own = byService.getOrDefault(Store.key(service), List.of());
       long localEndpoints =
-          ProxyObjectReader.servicePorts(List.of(service), slices, node).stream()
+          ProxyObjectReader.servicePorts(List.of(service), own, node).stream()
               .mapToLong(
                   port -> port.localEndpoints().stream().filter(ServiceEndpoint::ready).count())
               .max()

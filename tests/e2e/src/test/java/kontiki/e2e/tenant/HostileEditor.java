@@ -7,12 +7,16 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import kontiki.e2e.fixture.ApiProxy;
+import kontiki.e2e.fixture.Documents;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A user with the role edit, who creates and deletes objects that are as large as possible. */
 public final class HostileEditor {
-  /** Above the API server's limit for an object. */
-  private static final int MAX_OBJECT_BYTES = 3 << 20;
+  /** Just below the datastore's limit, which a dry run does not check. */
+  private static final int MAX_OBJECT_BYTES = 1900 << 10;
+
+  /** A field that the API server limits to less is not worth a round. */
+  private static final int MIN_OBJECT_BYTES = 8 << 10;
 
   private static final int MAX_COPIES = 40;
   private static final int MAX_ROUND_BYTES = 48 << 20;
@@ -32,14 +36,16 @@ public final class HostileEditor {
     this.api = api;
     this.random = new Random(seed);
     this.kinds = Kind.creatable(api, namespace);
+    List<String> errors = new ArrayList<>();
     for (Kind kind : kinds) {
       ObjectNode small = kind.base().deepCopy();
       small.withObject("/metadata").put("name", "probe");
-      ApiProxy.Response response = api.send("POST", kind.path() + "?dryRun=All", small);
-      assertThat(response.code())
-          .as("add a valid %s to tenant/objects.yaml: %s", kind, response.body())
-          .isEqualTo(201);
+      ApiProxy.Response response = post(kind, small, "?dryRun=All");
+      if (response.code() != 201) {
+        errors.add(Documents.json(response.body()).path("message").asString());
+      }
     }
+    assertThat(errors).as("kinds that need a valid object in tenant/objects.yaml").isEmpty();
   }
 
   public List<Kind> kinds() {
@@ -59,9 +65,9 @@ public final class HostileEditor {
       Kind kind = choice.get(random.nextInt(choice.size()));
       LargeField field = new LargeField(kind, random.nextLong());
       // A component may have a lower limit than the API server, and be weakest just below it.
-      int limit =
-          random.nextInt(4) == 0 ? MAX_OBJECT_BYTES >> random.nextInt(10) : MAX_OBJECT_BYTES;
-      if (isAccepted(kind, field.object(0))) {
+      int limit = random.nextInt(4) == 0 ? MAX_OBJECT_BYTES >> random.nextInt(8) : MAX_OBJECT_BYTES;
+      ApiProxy.Response probe = post(kind, field.object(MIN_OBJECT_BYTES), "?dryRun=All");
+      if (probe.code() == 201 && probe.body().length() > MIN_OBJECT_BYTES) {
         ObjectNode object = field.object(largestSize(kind, field, limit));
         int bytes = object.toString().length();
         int copies = create(kind, object, Math.min(MAX_COPIES, MAX_ROUND_BYTES / bytes));
@@ -73,9 +79,9 @@ public final class HostileEditor {
 
   /** Returns the largest size that the API server accepts, to within a tenth. */
   private int largestSize(Kind kind, LargeField field, int limit) {
-    int accepted = 0;
-    for (int refused = limit; refused > 1.1 * accepted + 8; ) {
-      int size = (int) Math.ceil(Math.sqrt((double) Math.max(accepted, 4) * refused));
+    int accepted = MIN_OBJECT_BYTES;
+    for (int refused = limit; refused > 1.1 * accepted; ) {
+      int size = (int) Math.ceil(Math.sqrt((double) accepted * refused));
       if (isAccepted(kind, field.object(size))) {
         accepted = size;
       } else {

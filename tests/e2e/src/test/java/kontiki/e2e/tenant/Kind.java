@@ -34,13 +34,11 @@ public record Kind(String name, String path, ObjectNode base, JsonNode root, Jso
         String name = resource.path("kind").asString();
         String plural = resource.path("name").asString();
         String path = version + "/namespaces/" + namespace + "/" + plural;
-        ObjectNode base =
-            JSON.createObjectNode()
-                .setAll(
-                    bases.has(name)
-                        ? bases.get(name).asObject().deepCopy()
-                        : JSON.createObjectNode());
-        base.put("kind", name).put("apiVersion", list.path("groupVersion").asString());
+        String apiVersion = list.path("groupVersion").asString();
+        JsonNode known =
+            bases.path(bases.has(apiVersion + "/" + name) ? apiVersion + "/" + name : name);
+        ObjectNode base = known.isObject() ? known.asObject().deepCopy() : JSON.createObjectNode();
+        base.put("kind", name).put("apiVersion", apiVersion);
         if (resource.path("namespaced").asBoolean()
             && !plural.contains("/")
             && resource.path("verbs").toString().contains("\"list\"")

@@ -30,6 +30,10 @@ public final class WatchCache {
   private final HistoryCompressor compressor = new HistoryCompressor();
   private EventRingBuffer history = new EventRingBuffer(0);
   private long revision;
+
+  /** The revision up to which the updater has applied all events. All its caches share it. */
+  private AtomicLong appliedRevision = new AtomicLong();
+
   private long epoch;
   private boolean synced;
   private boolean closed;
@@ -103,6 +107,7 @@ public final class WatchCache {
     lock.lock();
     try {
       closed = true;
+      appliedRevision = new AtomicLong(currentRevision());
       epoch++;
       changed.signalAll();
     } finally {
@@ -163,14 +168,20 @@ public final class WatchCache {
     outdated.forEach(compressor::add);
   }
 
-  /** Records that the resource did not change up to a revision. */
-  void advance(long toRevision) {
+  /**
+   * Counts as current up to this revision from now on, so that a write need not visit each cache.
+   */
+  void follow(AtomicLong applied) {
     lock.lock();
     try {
-      revision = Math.max(revision, toRevision);
+      appliedRevision = applied;
     } finally {
       lock.unlock();
     }
+  }
+
+  private long currentRevision() {
+    return Math.max(revision, appliedRevision.get());
   }
 
   private void countChanges(int count) {
@@ -223,7 +234,7 @@ public final class WatchCache {
               : objects
                   .subMap(from, true, from.substring(0, from.length() - 1) + '0', false)
                   .values();
-      return new Snapshot(List.copyOf(part), revision);
+      return new Snapshot(List.copyOf(part), currentRevision());
     } finally {
       lock.unlock();
     }
@@ -333,7 +344,7 @@ public final class WatchCache {
             return take();
           }
           if (left <= 0) {
-            return new PollResult.Changes(List.of(), Math.max(revision, startRevision));
+            return new PollResult.Changes(List.of(), Math.max(currentRevision(), startRevision));
           }
           left = changed.awaitNanos(left);
         }
@@ -350,7 +361,7 @@ public final class WatchCache {
       }
       next += count;
       return new PollResult.Changes(
-          changes, next == history.next() ? revision : changes.get(count - 1).revision());
+          changes, next == history.next() ? currentRevision() : changes.get(count - 1).revision());
     }
   }
 }

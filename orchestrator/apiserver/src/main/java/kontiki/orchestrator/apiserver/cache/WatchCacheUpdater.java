@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -47,6 +48,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
   private final CompletableFuture<KubeApiserverDataException> foreignStoreDetected =
       new CompletableFuture<>();
   private long revision;
+  private final AtomicLong appliedRevision = new AtomicLong();
   private volatile boolean synced;
   private volatile boolean closed;
   private volatile @Nullable String problem = "the caches have not synced yet";
@@ -61,6 +63,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
   }
 
   private void register(WatchCache cache) {
+    cache.follow(appliedRevision);
     cachesByPrefix.merge(
         cache.prefix(),
         List.of(cache),
@@ -88,13 +91,14 @@ public final class WatchCacheUpdater implements AutoCloseable {
 
   /** Removes a cache and closes it. */
   public void remove(WatchCache cache) {
+    // First, so that it does not count as current once it gets no events.
+    cache.close();
     cachesByPrefix.computeIfPresent(
         cache.prefix(),
         (prefix, known) -> {
           List<WatchCache> left = known.stream().filter(each -> each != cache).toList();
           return left.isEmpty() ? null : left;
         });
-    cache.close();
   }
 
   /** Returns whether all caches have synced. */
@@ -204,6 +208,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
                     .add(CachedObject.of(entry, cache.index()));
               }
             });
+    appliedRevision.set(0); // a restored datastore may have a lower revision
     for (WatchCache cache : caches) {
       cache.reset(states.getOrDefault(cache, List.of()), at);
     }
@@ -317,9 +322,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
   }
 
   private void advanceTo(long upTo) {
-    for (List<WatchCache> caches : cachesByPrefix.values()) {
-      caches.forEach(cache -> cache.advance(upTo));
-    }
+    appliedRevision.accumulateAndGet(upTo, Math::max);
     lock.lock();
     try {
       revision = Math.max(revision, upTo);
