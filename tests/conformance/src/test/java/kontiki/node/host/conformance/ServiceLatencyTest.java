@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.ResourceList;
 import kontiki.orchestrator.client.Watch;
@@ -27,27 +30,33 @@ class ServiceLatencyTest {
 
   @Test
   @DisplayName("Service endpoints latency should not be very high")
-  void endpointLatencyIsLow(TestNamespace space) {
+  void endpointLatencyIsLow(TestNamespace space) throws Exception {
     NetworkTestPods.web(space, "web", "web", "");
     space.awaitReady("web");
     ResourceList<EndpointSlice> none = space.of(EndpointSlice.class).list(ListOptions.ALL);
-    Map<String, Instant> made = new HashMap<>();
+    Map<String, Instant> made = new ConcurrentHashMap<>();
     Map<String, Duration> took = new TreeMap<>();
     ListOptions next = ListOptions.ALL.watchFrom(none.resourceVersion(), TIMEOUT_SECONDS);
-    try (Watch<EndpointSlice> watch = space.of(EndpointSlice.class).watch(next)) {
-      for (int i = 0; i < SERVICES; i++) {
-        made.put("web-" + i, Instant.now());
-        NetworkTestPods.service(space, "web-" + i, "selector: {app: web}, ports: [{port: 80}]");
-      }
-      for (WatchEvent<EndpointSlice> event = watch.next();
-          event != null && took.size() < SERVICES;
-          event = watch.next()) {
+    try (Watch<EndpointSlice> watch = space.of(EndpointSlice.class).watch(next);
+        ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+      // Events are read meanwhile, or their times would include the creation of the later Services.
+      Future<?> creation =
+          executor.submit(() -> {
+            for (int i = 0; i < SERVICES; i++) {
+              made.put("web-" + i, Instant.now());
+              NetworkTestPods.service(
+                  space, "web-" + i, "selector: {app: web}, ports: [{port: 80}]");
+            }
+          });
+      for (WatchEvent<EndpointSlice> event;
+          took.size() < SERVICES && (event = watch.next()) != null; ) {
         if (event.type() != WatchEvent.Type.BOOKMARK && !event.object().getEndpoints().isEmpty()) {
           String service =
               event.object().getMetadata().getLabels().get("kubernetes.io/service-name");
           took.putIfAbsent(service, Duration.between(made.get(service), Instant.now()));
         }
       }
+      creation.get();
     }
     assertThat(took).hasSize(SERVICES);
     List<Duration> sorted = took.values().stream().sorted().toList();
