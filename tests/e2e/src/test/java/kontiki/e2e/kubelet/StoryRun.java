@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import kontiki.e2e.fixture.ApiProxy;
 import org.awaitility.Awaitility;
 
@@ -152,7 +153,7 @@ final class StoryRun {
     if (!step.equals("started") && story.all(Feature::kills).contains("sandbox")) {
       if (own.count("status.initContainerStatuses.", "") > 0
           && ours.state().startsWith("Running")
-          && upstream.state().startsWith("Succeeded")) {
+          && (upstream.state().startsWith("Succeeded") || runsAgainOnlyHere(own, theirs))) {
         return List.of(); // With init containers, Kubernetes forgets that it stopped the others.
       }
       // Kubernetes removes the init containers of the old sandbox, maybe before it reports them.
@@ -162,6 +163,14 @@ final class StoryRun {
       }
     }
     return own.differences(theirs, step + " " + ours.state());
+  }
+
+  private static boolean runsAgainOnlyHere(Observation own, Observation theirs) {
+    return Stream.of("main", "second")
+        .map(name -> "status.containerStatuses." + name + ".state.")
+        .anyMatch(state ->
+            own.has(state + "running.startedAt")
+                && theirs.count(state + "terminated.reason", "Completed") > 0);
   }
 
   /** Each condition has its own deadline. */
