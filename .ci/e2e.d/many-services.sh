@@ -8,14 +8,15 @@ part_many_services() {
   check "$count Services are created" create_services "$count"
   serve_endpoints alpha
   check 'the node has rules for all of them' within 120 has_service_rules "$count"
-  check 'DNS has the last of them' says '^10\.96\.' in_machine alpha dig +short @10.96.0.10 "s$((count - 1)).many.svc.cluster.local"
+  check 'DNS has the last of them' says '^10\.96\.' \
+    in_machine alpha dig +short @10.96.0.10 "s$((count - 1)).many-$(((count - 1) % 4)).svc.cluster.local"
   TRANSCRIPT=1 check 'Kontiki follows changes' time_changes alpha "$node_process"
   TRANSCRIPT=1 check 'the node starts again' restart_node "$count"
   [ -z "${KUBE_PROXY:-}" ] || compare_kube_proxy
-  check 'the Services are deleted' kubectl_on_alpha delete namespace many --timeout=600s
+  check 'the Services are deleted' kubectl_on_alpha delete namespace many-{0..3} --timeout=600s
   check 'their rules are removed' within 60 has_service_rules 0
   TRANSCRIPT=1 check 'the node has used' peak_memory alpha "$node_process"
-  check 'the node restarted only when it was killed' says 'kubelet .* 1 +[^ ]+$' in_machine alpha "$kontiki" status
+  check 'the node restarted only when it was killed' says '^1$' grep -c 'exited: process=alpha/node' "$work/alpha/kontiki/log/supervisor.log"
   stop_machines
 }
 
@@ -24,8 +25,8 @@ first_service_ip=10.96.200.1
 
 create_services() { # create_services COUNT
   local part pids=()
-  kubectl_on_alpha create namespace many || return 1
-  for part in 0 1 2 3; do
+  for part in 0 1 2 3; do # one namespace may not have that many rules
+    kubectl_on_alpha create namespace many-$part || return 1
     jq -nc --argjson part $part --argjson count "$1" --arg ip $first_service_ip '
       range($part; $count; 4) as $i | "s\($i)" as $name
       | {apiVersion: "v1", kind: "Service", metadata: {name: $name},
@@ -36,7 +37,7 @@ create_services() { # create_services COUNT
            addresses: ["10.\(128 + (. / 65536 | floor)).\(. / 256 % 256).\(. % 256)"], nodeName: "node-\(. % 3000)",
            conditions: {ready: true, serving: true, terminating: false},
            targetRef: {kind: "Pod", name: "\($name)-5d4f7c9b8-\(.)", uid: "\(10000000 + .)-0000-4000-8000-000000000000"}}]}' |
-      kubectl_on_alpha -n many create --validate=false -f - >/dev/null &
+      kubectl_on_alpha -n many-$part create --validate=false -f - >/dev/null &
     pids+=($!)
   done
   for part in "${pids[@]}"; do wait "$part" || return 1; done
@@ -49,7 +50,7 @@ serve_endpoints() { # serve_endpoints MACHINE: the endpoints of the first Servic
   run_on_machine "$1" endpoints python3 -m http.server --directory /nonexistent 8080
 }
 set_endpoint_port() {
-  kubectl_on_alpha -n many patch endpointslice s0 --type merge -p "{\"ports\": [{\"name\": \"\", \"port\": $1}]}" >/dev/null
+  kubectl_on_alpha -n many-0 patch endpointslice s0 --type merge -p "{\"ports\": [{\"name\": \"\", \"port\": $1}]}" >/dev/null
 }
 await_service() { # await_service MACHINE SECONDS EXIT_CODE: until curl gets a response (0), or is refused (7)
   # shellcheck disable=SC2016 # the machine's shell expands them
@@ -78,22 +79,21 @@ restart_node() { # restart_node COUNT
 compare_kube_proxy() {
   new_machine beta 10.201.0.2
   serve_endpoints beta
-  TRANSCRIPT=1 check 'kube-proxy starts' start_kube_proxy
-  TRANSCRIPT=1 check 'kube-proxy follows changes' time_changes beta "^$KUBE_PROXY"
+  TRANSCRIPT=1 check 'kube-proxy follows changes' measure_kube_proxy
   stop_machine beta
 }
-start_kube_proxy() {
+measure_kube_proxy() {
   local start=$EPOCHREALTIME
   sed 's,//127.0.0.1:,//10.201.0.1:,' "$work/alpha/kontiki/admin.kubeconfig" >"$work/beta/admin.kubeconfig"
   kubectl_on_alpha create -f - <<<'{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "beta"},
     "status": {"addresses": [{"type": "InternalIP", "address": "10.201.0.2"}]}}' &&
-    in_machine beta ip route add 10.96.0.0/16 via 10.201.0.1 && set_endpoint_port 8080 || return 1
+    in_machine beta ip route add 10.96.0.0/16 dev lo && set_endpoint_port 8080 || return 1
   run_on_machine beta kube-proxy "$KUBE_PROXY" --kubeconfig /var/lib/admin.kubeconfig --proxy-mode nftables --hostname-override beta \
     --conntrack-max-per-core 0
-  if within "${KUBE_PROXY_SECONDS:-600}" in_machine beta nft list chain ip kube-proxy services >/dev/null; then
-    await_service beta 60 0 && seconds_since "$start" 'its start took' && set_endpoint_port 9 && await_service beta 120 7
-  else
-    peak_memory beta "^$KUBE_PROXY"
+  if ! await_service beta "${KUBE_PROXY_SECONDS:-900}" 0; then
+    seconds_since "$start" 'it has no rules after' && peak_memory beta "^$KUBE_PROXY"
     return 1
   fi
+  seconds_since "$start" 'its start took' && set_endpoint_port 9 && await_service beta 120 7 &&
+    time_changes beta "^$KUBE_PROXY"
 }
