@@ -155,6 +155,7 @@ export const chinese = {
   Set: "证书组",
   "Shift+Tab leaves the terminal.": "按 Shift+Tab 离开终端。",
   "Short of resources": "资源不足",
+  "Logs are not rotated": "日志未轮转",
   "Show the newest lines": "显示最新日志",
   "Show the object": "显示对象",
   "Show the values to edit this object.": "显示值之后才能编辑此对象。",

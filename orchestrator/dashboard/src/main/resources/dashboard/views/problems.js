@@ -33,6 +33,7 @@ const TITLES = new Map(
       KubeObjectStuckTerminating: "The deletion is stuck",
       KubeNodeNotReady: "Not ready",
       KubeNodePressure: "Short of resources",
+      KontikiLogRotationFailing: "Logs are not rotated",
       DatastoreUnhealthy: "The datastore is not healthy",
       KontikiCertificateExpiresSoon: "A certificate expires soon",
     }),

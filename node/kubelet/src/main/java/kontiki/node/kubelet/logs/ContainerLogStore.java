@@ -35,6 +35,7 @@ public final class ContainerLogStore implements ContainerLogs {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerLogStore.class);
 
   private final LogDirectories directories;
+  private final ArchiveLoadGuard guard;
   private final LogArchiveSettings settings;
   private final InstantSource clock;
   private final Map<String, PodLogFiles> pods = new ConcurrentHashMap<>();
@@ -48,6 +49,7 @@ public final class ContainerLogStore implements ContainerLogs {
 
   private ContainerLogStore(PodPaths paths, LogArchiveSettings settings, InstantSource clock) {
     this.directories = new LogDirectories(paths);
+    this.guard = new ArchiveLoadGuard(directories);
     this.settings = settings;
     this.clock = clock;
   }
@@ -56,7 +58,9 @@ public final class ContainerLogStore implements ContainerLogs {
   public static ContainerLogStore open(
       PodPaths paths, LogArchiveSettings settings, InstantSource clock) throws IOException {
     ContainerLogStore store = new ContainerLogStore(paths, settings, clock);
-    for (String name : store.directories.open()) {
+    store.directories.open();
+    store.guard.loading();
+    for (String name : store.directories.podNames()) {
       Optional<PodLogMetadata> metadata =
           PodLogFiles.readMetadata(store.directories.archive().resolve(name));
       try {
@@ -67,6 +71,7 @@ public final class ContainerLogStore implements ContainerLogs {
         LOG.warn("directory={} event=logs-not-loaded error={}", name, unreadable.toString());
       }
     }
+    store.guard.loaded();
     return store;
   }
 
@@ -313,6 +318,7 @@ public final class ContainerLogStore implements ContainerLogs {
       }
     }
     Instant oldest = clock.instant().minus(settings.maxAge());
+    guard.deleteSetAside(oldest);
     evict(archivedFiles(file -> file.last().isBefore(oldest)), Reason.AGE);
     long maxBytes = settings.isEnabled() ? settings.maxBytes() : 0;
     evict(ArchiveEvictionPlanner.overBudget(archivedFiles(_ -> true), maxBytes), Reason.SIZE);
@@ -322,6 +328,9 @@ public final class ContainerLogStore implements ContainerLogs {
   public boolean shrinkArchive() {
     long before = archiveBytes();
     try {
+      if (guard.deleteSetAside(Instant.MAX)) {
+        return true;
+      }
       evict(
           ArchiveEvictionPlanner.overBudget(archivedFiles(_ -> true), before / 2),
           Reason.DISK_PRESSURE);

@@ -25,13 +25,17 @@ record LogDirectories(PodPaths paths) {
     return paths.rootDir().resolve("log-archive").resolve(FORMAT_VERSION);
   }
 
-  /** Creates the top directories, and returns the directory names of the pods that have logs. */
-  Set<String> open() throws IOException {
+  /** Creates the top directories. */
+  void open() throws IOException {
     Files.createDirectories(paths.logRoot());
     Files.createDirectories(paths.defaultLogRoot());
     new ContainerLogLinks(paths.logRoot()).createDirectory();
     Files.createDirectories(archive());
     Files.setPosixFilePermissions(archive(), PosixFilePermissions.fromString("rwx------"));
+  }
+
+  /** Returns the directory names of the pods that have logs. */
+  Set<String> podNames() throws IOException {
     Set<String> names = new TreeSet<>();
     for (Path root : Set.of(archive(), paths.defaultLogRoot())) {
       DirectoryListing.of(root).forEach(pod -> names.add(pod.getFileName().toString()));

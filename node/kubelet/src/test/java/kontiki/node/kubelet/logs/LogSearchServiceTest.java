@@ -23,9 +23,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import kontiki.base.limits.NamespaceBudget;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.logs.NodeLogsFixture.RunningContainer;
+import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.orchestrator.logs.LogItem;
 import kontiki.orchestrator.logs.LogItemReader;
 import kontiki.orchestrator.logs.LogQuery;
@@ -211,6 +213,32 @@ class LogSearchServiceTest {
             .isEqualTo(expected.subList(Math.max(0, expected.size() - tail), expected.size()));
       }
     }
+  }
+
+  @Test
+  void archiveThatStoppedTheKubeletTwiceIsSetAside() throws Exception {
+    RunningContainer deleted = node.start(pod("a", "deleted"), 0);
+    node.print(deleted, "archived");
+    node.deletePod(deleted);
+    node.print(node.start(pod("a", "web"), 0), "live");
+    var guard =
+        new ArchiveLoadGuard(
+            new LogDirectories(new PodPaths(directory, directory.resolve("log/pods"))));
+
+    List<List<String>> found = new ArrayList<>();
+    for (int crashes : List.of(1, 1, 2)) {
+      IntStream.range(0, crashes).forEach(_ -> guard.loading());
+      node.restart();
+      service = new LogSearchService(node.manager(), node.clock());
+      found.add(messages(search(LogScope.ALL)));
+    }
+
+    assertThat(found)
+        .containsExactly(List.of("archived", "live"), List.of("archived", "live"), List.of("live"));
+    Path aside = directory.resolve("log-archive/set-aside/a_deleted_uid-deleted");
+    assertThat(aside).isNotEmptyDirectory();
+    assertThat(node.store().shrinkArchive()).isTrue();
+    assertThat(aside).doesNotExist();
   }
 
   @Test

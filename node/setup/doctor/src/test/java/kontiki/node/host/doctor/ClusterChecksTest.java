@@ -44,6 +44,17 @@ class ClusterChecksTest {
   }
 
   @Test
+  void nodeMustRotateLogs() {
+    JsonObject node = node("a", "True", "False");
+    node.ensureObject("status")
+        .ensureList("conditions")
+        .append(
+            JsonObject.of(
+                "type", "LogRotationFailing", "status", "True", "message", "cannot rotate 0.log"));
+    assertThat(ClusterChecks.nodes(List.of(node)).message()).isEqualTo("a cannot rotate 0.log");
+  }
+
+  @Test
   void probesFewReadyNodesLocalFirst() {
     List<JsonObject> nodes =
         IntStream.range(0, 100)

@@ -222,6 +222,7 @@ class ProblemFinderTest {
           KubeHpaMaxedOut | 3 | 1 | kind: HorizontalPodAutoscaler, spec: {minReplicas: 1, maxReplicas: 3}, status: {conditions: [{type: ScalingLimited, status: 'True', reason: TooManyReplicas, lastTransitionTime: @400}]}
           KubeNodeNotReady | @400 | @5 | kind: Node, metadata: {creationTimestamp: @400}, status: {conditions: [{type: Ready, status: 'False'}]}
           KubeNodePressure | DiskPressure | Other | kind: Node, status: {conditions: [{type: Ready, status: 'True'}, {type: DiskPressure, status: 'True'}]}
+          KontikiLogRotationFailing | LogRotation | Other | kind: Node, status: {conditions: [{type: Ready, status: 'True'}, {type: LogRotationFailing, status: 'True'}]}
           KontikiCertificateExpiresSoon | 1894 | 1994 | kind: Node, metadata: {creationTimestamp: @5, annotations: {kontiki.io/certificates: apiserver/admin=1894000000}}
           KubeAggregatedAPIDown | False | True | kind: APIService, status: {conditions: [{type: Available, status: 'False'}]}
           KubeSchedulerDown | @100 | @70 | kind: Lease, metadata: {namespace: kube-system, name: kube-scheduler}, spec: {leaseDurationSeconds: 60, renewTime: @100}
