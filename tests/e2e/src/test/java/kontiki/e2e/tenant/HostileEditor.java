@@ -12,8 +12,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** A user with the role edit, who creates and deletes objects that are as large as possible. */
 public final class HostileEditor {
-  /** Just below the datastore's limit, which a dry run does not check. */
-  private static final int MAX_OBJECT_BYTES = 1900 << 10;
+  /** The datastore's limit, which a dry run does not check. */
+  private static final int MAX_OBJECT_BYTES = 1536 << 10;
 
   /** A field that the API server limits to less is not worth a round. */
   private static final int MIN_OBJECT_BYTES = 8 << 10;
@@ -68,11 +68,18 @@ public final class HostileEditor {
       int limit = random.nextInt(4) == 0 ? MAX_OBJECT_BYTES >> random.nextInt(8) : MAX_OBJECT_BYTES;
       ApiProxy.Response probe = post(kind, field.object(MIN_OBJECT_BYTES), "?dryRun=All");
       if (probe.code() == 201 && probe.body().length() > MIN_OBJECT_BYTES) {
-        ObjectNode object = field.object(largestSize(kind, field, limit));
-        int bytes = object.toString().length();
-        int copies = create(kind, object, Math.min(MAX_COPIES, MAX_ROUND_BYTES / bytes));
-        writtenBytes += (long) copies * bytes;
-        return "%d x %d bytes: %s".formatted(copies, bytes, field);
+        // The stored object is larger than the request, for example by its managed fields.
+        for (int size = largestSize(kind, field, limit);
+            size >= MIN_OBJECT_BYTES;
+            size = size / 4 * 3) {
+          ObjectNode object = field.object(size);
+          int bytes = object.toString().length();
+          int copies = create(kind, object, Math.min(MAX_COPIES, MAX_ROUND_BYTES / bytes));
+          if (copies > 0) {
+            writtenBytes += (long) copies * bytes;
+            return "%d x %d bytes: %s".formatted(copies, bytes, field);
+          }
+        }
       }
     }
   }

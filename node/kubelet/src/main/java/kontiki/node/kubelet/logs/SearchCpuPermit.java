@@ -25,7 +25,7 @@ final class SearchCpuPermit {
     this.response = response;
   }
 
-  /** Waits for a permit, and meanwhile tells the client that the search is alive. */
+  /** Waits for a permit, and meanwhile sends progress to the client. */
   void acquire() throws IOException, InterruptedException {
     while (!cpus.tryAcquire(1, TimeUnit.SECONDS)) {
       response.checkpoint(Instant.EPOCH);
