@@ -58,6 +58,7 @@ await_service() { # await_service MACHINE SECONDS EXIT_CODE: until curl gets a r
 }
 time_changes() { # time_changes MACHINE PROCESS_PATTERN
   local change start
+  set_endpoint_port 8080 && await_service "$1" 120 0 && set_endpoint_port 9 && await_service "$1" 120 7 || return 1 # the server may still be starting
   for change in 8080:0 9:7 8080:0 9:7 8080:0 9:7; do
     sleep 2 # kube-proxy waits a second between two syncs
     start=$EPOCHREALTIME
@@ -94,6 +95,5 @@ measure_kube_proxy() {
     seconds_since "$start" 'it has no rules after' && peak_memory beta "^$KUBE_PROXY"
     return 1
   fi
-  seconds_since "$start" 'its start took' && set_endpoint_port 9 && await_service beta 120 7 &&
-    time_changes beta "^$KUBE_PROXY"
+  seconds_since "$start" 'its start took' && time_changes beta "^$KUBE_PROXY"
 }
