@@ -67,14 +67,14 @@ abstract sealed class Sender permits BulkSender, OtlpSender {
     Deque<Batch> parts = new ArrayDeque<>(List.of(batch));
     for (int requests = 0; requests < MAX_REQUESTS && !parts.isEmpty(); requests++) {
       Batch part = parts.pop();
-      int sent = requests;
+      int earlierRequests = requests;
       switch (request(part)) {
         case Result.Done() -> {}
         case Result.Blocked(ExportException failure) -> blocked = Optional.of(failure);
-        case Result.Split(Batch.Outcome outcome) when isDropped(part, outcome, sent) ->
+        case Result.Split(Batch.Outcome outcome) when isDropped(part, outcome, earlierRequests) ->
             part.setAll(outcome);
         case Result.Failed(ExportException failure)
-            when isDropped(part, Batch.Outcome.REJECTED, sent) -> {
+            when isDropped(part, Batch.Outcome.REJECTED, earlierRequests) -> {
           failed = Optional.of(failure);
           failedParts.add(part);
         }

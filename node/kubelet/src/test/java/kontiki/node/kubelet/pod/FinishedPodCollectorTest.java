@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import kontiki.node.cri.pb.Container;
@@ -16,6 +17,7 @@ import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.runtime.CriLabels;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.Resource;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,8 +66,11 @@ class FinishedPodCollectorTest {
       finish(node, "quiet", 2);
       finish(node, "busy", 125);
 
-      KubeletUnderTest.await(() -> "all are kept", () -> containers(node, "busy").size() < 116);
-      assertThat(containers(node, "busy")).hasSizeGreaterThan(100);
+      // 116 such pods fit. The count must stay there, and not only pass it on the way down.
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .during(Duration.ofSeconds(2))
+          .untilAsserted(() -> assertThat(containers(node, "busy")).hasSizeBetween(112, 115));
       assertThat(containers(node, "quiet")).hasSize(2);
       Resource<Pod> busy = node.kubelet().client().resource(Pod.class).inNamespace("busy");
       assertThat(hasPhase(busy, 125, "Succeeded")).isTrue();
