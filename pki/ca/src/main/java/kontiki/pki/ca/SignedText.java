@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -77,15 +78,8 @@ public final class SignedText {
   public static String verify(String text, String signature, Path caFile, Instant now)
       throws IOException {
     List<X509Certificate> cas = Pem.certificates(Files.readString(caFile), caFile.toString());
-    int separatorIndex = signature.indexOf(SEPARATOR);
-    if (separatorIndex < 0) {
-      throw new PkiException("it does not include a certificate");
-    }
     try {
-      List<X509Certificate> chain =
-          Arrays.stream(signature.substring(0, separatorIndex).split(","))
-              .map(SignedText::certificate)
-              .toList();
+      List<X509Certificate> chain = chain(signature);
       X509Certificate leaf = chain.getFirst();
       Optional<String> chainError = CertificateChecks.chainError(chain, cas, now);
       if (chainError.isPresent()) {
@@ -97,7 +91,8 @@ public final class SignedText {
       Signature verifier = Signature.getInstance(algorithm(leaf.getPublicKey()));
       verifier.initVerify(leaf.getPublicKey());
       verifier.update(text.getBytes(StandardCharsets.UTF_8));
-      if (!verifier.verify(Base64.getDecoder().decode(signature.substring(separatorIndex + 1)))) {
+      String value = signature.substring(signature.indexOf(SEPARATOR) + 1);
+      if (!verifier.verify(Base64.getDecoder().decode(value))) {
         throw new PkiException("it does not match the signed text");
       }
       return SubjectIdentity.of(leaf).name();
@@ -113,6 +108,24 @@ public final class SignedText {
   public static String signer(String text, String signature, Path caFile, Instant now)
       throws IOException {
     return verify(text, signature, caFile, now);
+  }
+
+  /** Returns when the first certificate of a verified signature expires. */
+  public static Instant expiry(String signature) {
+    return chain(signature).stream()
+        .map(certificate -> certificate.getNotAfter().toInstant())
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  private static List<X509Certificate> chain(String signature) {
+    int separatorIndex = signature.indexOf(SEPARATOR);
+    if (separatorIndex < 0) {
+      throw new PkiException("it does not include a certificate");
+    }
+    return Arrays.stream(signature.substring(0, separatorIndex).split(","))
+        .map(SignedText::certificate)
+        .toList();
   }
 
   private static String algorithm(Key key) {

@@ -1,12 +1,16 @@
 package kontiki.node.proxy.network;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
@@ -120,19 +124,11 @@ public final class PodNetwork {
     filter.apply(plan);
     SortedMap<String, String> desired = way.prepare(plan);
     SortedMap<String, String> current = routes();
-    unreachable = new TreeMap<>();
-    desired.forEach((cidr, nextHop) -> {
-      if (!nextHop.equals(current.get(cidr))) {
-        String peer = Objects.requireNonNull(plan.peers().get(cidr)).node();
-        setRoute(cidr, nextHop).ifPresent(error -> unreachable.put(peer, error));
-      }
-    });
-    for (String staleCidr : current.keySet()) {
-      if (!desired.containsKey(staleCidr)) {
-        node.run("ip", "route", "del", staleCidr, "proto", ROUTE_PROTOCOL);
-        LOG.info("route removed: pods={}", staleCidr);
-      }
-    }
+    setRoutes(
+        plan,
+        Maps.filterEntries(
+            desired, route -> !route.getValue().equals(current.get(route.getKey()))));
+    removeRoutes(Sets.difference(current.keySet(), desired.keySet()));
     removeLinks(node, way.link());
     if (!activeBackend.equals(Optional.of(way))) {
       removeOtherBackends(way);
@@ -158,20 +154,34 @@ public final class PodNetwork {
     }
   }
 
-  /** Sets a route. Returns the error instead of throwing, so that other routes are still set. */
-  private Optional<String> setRoute(String cidr, String way) {
-    List<String> words = new ArrayList<>(List.of("ip", "route", "replace", cidr));
-    words.addAll(List.of(way.split(" ")));
-    words.addAll(List.of("proto", ROUTE_PROTOCOL));
-    try {
-      node.run(words.toArray(String[]::new));
-      LOG.info("route set: pods={} nextHop=\"{}\"", cidr, way);
-      return Optional.empty();
-    } catch (IOException e) {
-      return Optional.of(
-          "no route to the pods %s: %s; for nodes on different network segments use --pod-network vxlan"
-              .formatted(cidr, e.getMessage()));
-    }
+  /** Records the routes that fail instead of throwing, so that the others are still set. */
+  private void setRoutes(PodNetworkPlan plan, Map<String, String> nextHops) throws IOException {
+    IpBatch batch = new IpBatch(node, "ip");
+    nextHops.forEach((cidr, nextHop) -> batch.add(replaceRoute(cidr, nextHop)));
+    Map<String, String> errors = batch.tryRun();
+    unreachable = new TreeMap<>();
+    nextHops.forEach((cidr, nextHop) -> {
+      String error = errors.get(replaceRoute(cidr, nextHop));
+      if (error == null) {
+        LOG.info("route set: pods={} nextHop=\"{}\"", cidr, nextHop);
+      } else {
+        unreachable.put(
+            Objects.requireNonNull(plan.peers().get(cidr)).node(),
+            "no route to the pods %s: %s; for nodes on different network segments use --pod-network vxlan"
+                .formatted(cidr, error));
+      }
+    });
+  }
+
+  private static String replaceRoute(String cidr, String nextHop) {
+    return "route replace " + cidr + " " + nextHop + " proto " + ROUTE_PROTOCOL;
+  }
+
+  private void removeRoutes(Set<String> cidrs) throws IOException {
+    IpBatch batch = new IpBatch(node, "ip");
+    cidrs.forEach(cidr -> batch.add("route del " + cidr + " proto " + ROUTE_PROTOCOL));
+    batch.run();
+    cidrs.forEach(cidr -> LOG.info("route removed: pods={}", cidr));
   }
 
   private void removeOtherBackends(PodNetworkBackend way) throws IOException {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -126,26 +127,7 @@ final class VxlanBackend implements PodNetworkBackend {
         .lines()
         .forEach(
             line -> current.put(IpOutputParser.first(line), IpOutputParser.after(line, "lladdr")));
-    for (Map.Entry<String, String> entry : desired.entrySet()) {
-      if (!entry.getValue().equals(current.get(entry.getKey()))) {
-        node.run(
-            "ip",
-            "neigh",
-            "replace",
-            entry.getKey(),
-            "lladdr",
-            entry.getValue(),
-            "dev",
-            LINK,
-            "nud",
-            "permanent");
-      }
-    }
-    for (String stale : current.keySet()) {
-      if (!desired.containsKey(stale)) {
-        node.run("ip", "neigh", "del", stale, "dev", LINK);
-      }
-    }
+    sync("ip", "neigh", current, desired, mac -> "lladdr " + mac + " nud permanent");
   }
 
   private void syncFdb(Map<String, String> desired) throws IOException {
@@ -155,16 +137,29 @@ final class VxlanBackend implements PodNetworkBackend {
         .filter(line -> IpOutputParser.has(line, "dst"))
         .forEach(
             line -> current.put(IpOutputParser.first(line), IpOutputParser.after(line, "dst")));
-    for (Map.Entry<String, String> entry : desired.entrySet()) {
-      if (!entry.getValue().equals(current.get(entry.getKey()))) {
-        node.run("bridge", "fdb", "replace", entry.getKey(), "dev", LINK, "dst", entry.getValue());
+    sync("bridge", "fdb", current, desired, address -> "dst " + address);
+  }
+
+  /** Changes a table of the interface. {@code arguments} describes the value of an entry. */
+  private void sync(
+      String program,
+      String table,
+      Map<String, String> current,
+      Map<String, String> desired,
+      UnaryOperator<String> arguments)
+      throws IOException {
+    IpBatch batch = new IpBatch(node, program);
+    desired.forEach((key, value) -> {
+      if (!value.equals(current.get(key))) {
+        batch.add("%s replace %s dev %s %s".formatted(table, key, LINK, arguments.apply(value)));
       }
-    }
+    });
     for (String stale : current.keySet()) {
       if (!desired.containsKey(stale)) {
-        node.run("bridge", "fdb", "del", stale, "dev", LINK);
+        batch.add("%s del %s dev %s".formatted(table, stale, LINK));
       }
     }
+    batch.run();
   }
 
   /** Returns a locally administered MAC containing the IPv4 address or the IPv6 address's hash. */

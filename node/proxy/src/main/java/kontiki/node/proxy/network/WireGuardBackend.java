@@ -1,5 +1,6 @@
 package kontiki.node.proxy.network;
 
+import com.google.common.collect.Lists;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -43,6 +44,9 @@ final class WireGuardBackend implements PodNetworkBackend {
 
   /** The number of characters that fit in an interface name after the prefix. */
   private static final int NAME_DIGITS = 8;
+
+  /** Keeps a command line below the kernel's limit. */
+  private static final int PEERS_PER_COMMAND = 500;
 
   private static final int DUMP_ENDPOINT = 2;
   private static final int DUMP_ALLOWED_IPS = 3;
@@ -107,11 +111,12 @@ final class WireGuardBackend implements PodNetworkBackend {
     keys.publish(plan.node(), plan.localKey(), ensureKey());
     Map<String, SortedSet<String>> allowedIps = new HashMap<>();
     Map<String, String> addresses = new HashMap<>();
+    Map<Peer, String> peerKeys = keys.peerKeys(plan.peers().values());
     for (Map.Entry<String, Peer> entry : plan.peers().entrySet()) {
-      Optional<String> key = keys.peerKey(entry.getValue());
-      if (key.isPresent()) {
-        allowedIps.computeIfAbsent(key.get(), absent -> new TreeSet<>()).add(entry.getKey());
-        addresses.put(key.get(), IpAddresses.withPort(entry.getValue().address(), PORT));
+      String key = peerKeys.get(entry.getValue());
+      if (key != null) {
+        allowedIps.computeIfAbsent(key, absent -> new TreeSet<>()).add(entry.getKey());
+        addresses.put(key, IpAddresses.withPort(entry.getValue().address(), PORT));
         routes.put(entry.getKey(), "dev " + link);
       }
     }
@@ -200,10 +205,10 @@ final class WireGuardBackend implements PodNetworkBackend {
       current.put(fields[0], new TreeSet<>(List.of(fields[DUMP_ALLOWED_IPS].split(","))));
       endpoints.putIfAbsent(fields[0], fields[DUMP_ENDPOINT]);
     }
-    List<String> change = new ArrayList<>();
+    List<List<String>> changes = new ArrayList<>();
     for (String staleKey : current.keySet()) {
       if (!allowedIps.containsKey(staleKey)) {
-        change.addAll(List.of("peer", staleKey, "remove"));
+        changes.add(List.of("peer", staleKey, "remove"));
         endpoints.remove(staleKey);
       }
     }
@@ -211,14 +216,14 @@ final class WireGuardBackend implements PodNetworkBackend {
       SortedSet<String> desired = allowedIps.getOrDefault(key, new TreeSet<>());
       String address = addresses.getOrDefault(key, "");
       if (!desired.equals(current.get(key)) || !address.equals(endpoints.get(key))) {
-        change.addAll(
+        changes.add(
             List.of("peer", key, "endpoint", address, "allowed-ips", String.join(",", desired)));
         endpoints.put(key, address);
       }
     }
-    if (!change.isEmpty()) {
+    for (List<List<String>> part : Lists.partition(changes, PEERS_PER_COMMAND)) {
       List<String> command = new ArrayList<>(List.of("wg", "set", link));
-      command.addAll(change);
+      part.forEach(command::addAll);
       node.run(command.toArray(String[]::new));
     }
   }

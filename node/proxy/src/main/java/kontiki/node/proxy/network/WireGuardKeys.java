@@ -1,17 +1,22 @@
 package kontiki.node.proxy.network;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import kontiki.node.proxy.network.PodNetworkPlan.Peer;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.ca.Revocations;
 import kontiki.pki.ca.SignedText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +53,8 @@ public final class WireGuardKeys {
   private final Publisher publisher;
   private final InstantSource clock;
   private final Map<String, String> loggedProblems = new HashMap<>();
+  private Map<Peer, Instant> validUntil = new HashMap<>();
+  private String verifiedWith = "";
 
   public WireGuardKeys(Identity identity, Publisher publisher, InstantSource clock) {
     this.identity = identity;
@@ -78,20 +85,44 @@ public final class WireGuardKeys {
     }
   }
 
-  /** Returns a value that changes whenever this node's certificate or CA bundle changes. */
+  /** Returns a value that changes whenever this node's certificate, CA bundle or CRL changes. */
   String credentials() throws IOException {
     StringBuilder text = new StringBuilder();
-    for (Path file : List.of(identity.certificate(), identity.caFile())) {
+    Path caFile = identity.caFile();
+    for (Path file : List.of(identity.certificate(), caFile, Revocations.crlFile(caFile))) {
       if (Files.isRegularFile(file)) {
-        text.append(Files.readString(file));
+        text.append(Files.readString(file, StandardCharsets.ISO_8859_1));
       }
     }
     return text.toString();
   }
 
-  /** Returns another node's key if its signature is valid. Otherwise logs the reason. */
-  Optional<String> peerKey(Peer peer) {
-    return verifiedKey(peer.node(), peer.key());
+  /**
+   * Returns the keys of the peers whose signatures are valid, and logs why the others are not. A
+   * valid signature is checked again when its certificate expires or the credentials change.
+   */
+  Map<Peer, String> peerKeys(Collection<Peer> peers) throws IOException {
+    String credentials = credentials();
+    Map<Peer, Instant> before = credentials.equals(verifiedWith) ? validUntil : Map.of();
+    verifiedWith = credentials;
+    validUntil = new HashMap<>();
+    Map<Peer, String> keys = new HashMap<>();
+    for (Peer peer : peers) {
+      Instant until = before.get(peer);
+      boolean isKnown = until != null && clock.instant().isBefore(until);
+      Optional<String> key =
+          isKnown ? claimedKey(peer.key()) : verifiedKey(peer.node(), peer.key());
+      if (key.isPresent()) {
+        keys.put(peer, key.get());
+        validUntil.put(peer, isKnown ? until : SignedText.expiry(signature(peer.key())));
+      }
+    }
+    loggedProblems.keySet().retainAll(peers.stream().map(Peer::node).collect(Collectors.toSet()));
+    return keys;
+  }
+
+  private static String signature(String annotation) {
+    return annotation.substring(annotation.indexOf(' ') + 1);
   }
 
   /** Returns an annotation's unverified public key, or empty if none is in WireGuard's format. */
@@ -110,10 +141,7 @@ public final class WireGuardKeys {
     try {
       String signer =
           SignedText.verify(
-              signedMessage(node, key),
-              annotation.substring(key.length() + 1),
-              identity.caFile(),
-              clock.instant());
+              signedMessage(node, key), signature(annotation), identity.caFile(), clock.instant());
       if (signer.equals(node)) {
         loggedProblems.remove(node);
         return Optional.of(key);

@@ -138,9 +138,32 @@ class PodNetworkTest {
           Optional.empty(),
           true);
       assertThat(run(ip, "route")).contains("10.9.0.0/16").doesNotContain("10.244.");
+
+      checkManyNodes(network, ip);
     } finally {
       CommandRunner.run("ip", "netns", "del", name);
     }
+  }
+
+  /** The routes take several batches, and two of the nodes are on another network segment. */
+  private static void checkManyNodes(PodNetwork network, List<String> ip) throws IOException {
+    List<NodeNetwork> nodes = new ArrayList<>();
+    for (int i = 0; i < 2_500; i++) {
+      String address = i == 7 || i == 2_400 ? "10.201.0.1" : "10.200.0.12";
+      nodes.add(node("n" + i, "100.%d.%d.0/24".formatted(i / 256, i % 256), address));
+    }
+    assertThatThrownBy(
+            () -> network.apply(plan(PodNetworkMode.ROUTES, nodes), Optional.empty(), true))
+        .isInstanceOfSatisfying(
+            NodeRoutesRejectedException.class,
+            rejected -> {
+              assertThat(rejected.errors()).containsOnlyKeys("n7", "n2400");
+              assertThat(rejected.errors().get("n7"))
+                  .containsPattern("100.0.7.0/24 .* failed: \\w");
+            });
+    assertThat(run(ip, "route", "show", "proto", PodNetwork.ROUTE_PROTOCOL).lines()).hasSize(2_498);
+    network.apply(plan(PodNetworkMode.ROUTES, List.of()), Optional.empty(), true);
+    assertThat(run(ip, "route", "show", "proto", PodNetwork.ROUTE_PROTOCOL)).isEmpty();
   }
 
   private static String run(List<String> ip, String... arguments) throws IOException {
