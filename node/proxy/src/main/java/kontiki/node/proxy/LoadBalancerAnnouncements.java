@@ -8,10 +8,8 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -31,8 +29,7 @@ final class LoadBalancerAnnouncements {
   /** Marks Services with an IP from the built-in pool. Other load balancers announce their own. */
   private static final String FROM_POOL = "kontiki.io/AddressFromPool";
 
-  private static final String EXCLUDE_LABEL =
-      "node.kubernetes.io/exclude-from-external-load-balancers";
+  static final String EXCLUDE_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers";
 
   private LoadBalancerAnnouncements() {}
 
@@ -56,9 +53,7 @@ final class LoadBalancerAnnouncements {
                 ? nodesWithEndpoints(
                     byService.getOrDefault(Store.key(service), List.of()), eligible)
                 : eligible;
-        if (electNode(address, candidates.isEmpty() ? eligible : candidates)
-            .filter(node::equals)
-            .isPresent()) {
+        if (isElected(node, address, candidates.isEmpty() ? eligible : candidates)) {
           addresses.add(address);
         }
       }
@@ -101,9 +96,14 @@ final class LoadBalancerAnnouncements {
         .collect(Collectors.toSet());
   }
 
-  /** Picks the node with the highest hash, so that removing a node moves only that node's IPs. */
-  private static Optional<String> electNode(String address, Set<String> candidates) {
-    return candidates.stream()
-        .max(Comparator.comparing((String node) -> Sha256.hex(address + "/" + node)));
+  /**
+   * The node with the highest hash wins, so that removing a node moves only that node's IPs. Most
+   * nodes find a higher one after a few hashes.
+   */
+  private static boolean isElected(String node, String address, Set<String> candidates) {
+    String own = Sha256.hex(address + "/" + node);
+    return candidates.contains(node)
+        && candidates.stream()
+            .allMatch(other -> Sha256.hex(address + "/" + other).compareTo(own) <= 0);
   }
 }

@@ -26,8 +26,7 @@ public final class NetworkConditionReporter {
   /**
    * A cloud's route controller resets the first condition, so the kubelet also reads the second.
    */
-  private static final List<String> TYPES =
-      List.of("NetworkUnavailable", "NetworkPolicyUnavailable");
+  static final List<String> TYPES = List.of("NetworkUnavailable", "NetworkPolicyUnavailable");
 
   private static final String FAILED = "NetworkPoliciesFailed";
   private static final Logger LOG = LoggerFactory.getLogger(NetworkConditionReporter.class);

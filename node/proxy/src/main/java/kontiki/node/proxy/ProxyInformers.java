@@ -40,7 +40,7 @@ final class ProxyInformers implements AutoCloseable {
             .transform(EndpointSliceTrimmer::trim)
             .withinProcessBudget(events)
             .index(BY_SERVICE, ProxyObjectReader::serviceKeys);
-    nodes = Informer.of(api.resource(Node.class).trimmed());
+    nodes = Informer.of(api.resource(Node.class).trimmed()).transform(ProxyNodeTrimmer::trim);
     // The metrics come first, so that the sync for a change finds it recorded.
     services
         .handler(metrics.serviceHandler())

@@ -20,6 +20,8 @@ import kontiki.orchestrator.client.LabelSelectors;
  */
 final class ProxyObjectReader {
 
+  static final String ZONE_LABEL = "topology.kubernetes.io/zone";
+
   private static final String SERVICE_NAME = "kubernetes.io/service-name";
 
   private ProxyObjectReader() {}
@@ -66,6 +68,6 @@ final class ProxyObjectReader {
 
   /** Returns a node's zone, or an empty string if it has none. */
   static String zone(Node node) {
-    return LabelSelectors.labels(node).getOrDefault("topology.kubernetes.io/zone", "");
+    return LabelSelectors.labels(node).getOrDefault(ZONE_LABEL, "");
   }
 }

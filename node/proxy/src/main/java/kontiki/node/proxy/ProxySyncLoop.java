@@ -28,6 +28,17 @@ final class ProxySyncLoop {
 
   private static final Duration BURST = MIN_SYNC_INTERVAL.multipliedBy(10);
 
+  /**
+   * In a large cluster, changes never stop and a stage takes long. After {@link #STAGE_BURST}, a
+   * stage gets only one part in this many of the thread's time.
+   */
+  private static final int STAGE_SHARE = 5;
+
+  /** The longest time from one start of a stage to the next that its share can cause. */
+  private static final Duration MAX_STAGE_INTERVAL = Duration.ofSeconds(3);
+
+  private static final Duration STAGE_BURST = Duration.ofSeconds(10);
+
   /** How often to check whether a stage is due. */
   private static final Duration TICK = Duration.ofMillis(500);
 
@@ -66,6 +77,10 @@ final class ProxySyncLoop {
   private final Set<Stage> dirty = ConcurrentHashMap.newKeySet();
   private final Map<Stage, Failure> failures = new ConcurrentSkipListMap<>();
   private final Map<Stage, Long> dueNanos = new EnumMap<>(Stage.class);
+
+  /** For each stage, the time by which its share covers all runs so far. */
+  private final Map<Stage, Long> coveredNanos = new EnumMap<>(Stage.class);
+
   private volatile @Nullable Long lastRoundNanos;
 
   ProxySyncLoop(StageRunner runner, LongSupplier nanos) {
@@ -90,7 +105,7 @@ final class ProxySyncLoop {
     while (true) {
       wake.drainPermits();
       runRound();
-      Duration wait = failures.isEmpty() ? IDLE_TICK : TICK;
+      Duration wait = !dirty.isEmpty() ? MIN_SYNC_INTERVAL : failures.isEmpty() ? IDLE_TICK : TICK;
       if (wake.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
         long now = nanos.getAsLong();
         long backlogNanos = Math.max(nextFreeNanos - now, 0);
@@ -104,10 +119,15 @@ final class ProxySyncLoop {
   void runRound() {
     lastRoundNanos = nanos.getAsLong();
     for (Stage stage : Stage.values()) {
+      long start = nanos.getAsLong();
+      long backlog = Math.max(coveredNanos.getOrDefault(stage, start) - start, 0);
       Long due = dueNanos.get(stage);
-      boolean isDue = due != null && nanos.getAsLong() - due >= 0;
-      if (dirty.remove(stage) || isDue) {
+      boolean isDue = due != null && start - due >= 0;
+      if (backlog <= STAGE_BURST.toNanos() && (dirty.remove(stage) || isDue)) {
         attempt(stage, isDue);
+        long cost =
+            Math.min((nanos.getAsLong() - start) * STAGE_SHARE, MAX_STAGE_INTERVAL.toNanos());
+        coveredNanos.put(stage, start + backlog + cost);
       }
     }
   }

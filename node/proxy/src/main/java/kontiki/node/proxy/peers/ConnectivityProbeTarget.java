@@ -1,8 +1,9 @@
 package kontiki.node.proxy.peers;
 
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import kontiki.orchestrator.api.value.Sha256;
 
@@ -12,10 +13,6 @@ public record ConnectivityProbeTarget(String name, String address) {
   /** The number of nodes that each node probes, and is probed by. */
   public static final int MAX_WATCHED = 8;
 
-  private static final Comparator<ConnectivityProbeTarget> RING_ORDER =
-      Comparator.comparing((ConnectivityProbeTarget peer) -> Sha256.hex(peer.name()))
-          .thenComparing(ConnectivityProbeTarget::name);
-
   /**
    * Returns the nodes that the local node probes: all others in a small cluster, or else its
    * successors in a hash ring. Hashing spreads out nodes with similar names, which may share a
@@ -23,7 +20,9 @@ public record ConnectivityProbeTarget(String name, String address) {
    */
   public static List<ConnectivityProbeTarget> watchedBy(
       String localNode, Collection<ConnectivityProbeTarget> nodes) {
-    List<ConnectivityProbeTarget> ring = nodes.stream().sorted(RING_ORDER).toList();
+    SortedMap<String, ConnectivityProbeTarget> byHash = new TreeMap<>();
+    nodes.forEach(node -> byHash.put(Sha256.hex(node.name()), node));
+    List<ConnectivityProbeTarget> ring = List.copyOf(byHash.values());
     int self = ring.stream().map(ConnectivityProbeTarget::name).toList().indexOf(localNode);
     if (self < 0) {
       return List.of();

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import kontiki.node.proxy.input.ProxySkippedObjectWarning;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
+import kontiki.node.proxy.policy.PolicyPeerIndex.IndexedPod;
 import kontiki.node.proxy.rules.NftablesTables;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.ApiClient;
@@ -36,8 +37,8 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
   /** Short, because waiting blocks the sync of Service rules. */
   private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(1);
 
-  /** How long a first list may take before it counts as a failure to enforce policies. */
-  private static final Duration FIRST_LIST_TIMEOUT = Duration.ofSeconds(15);
+  /** How long a first list may stall before it counts as a failure to enforce policies. */
+  private static final Duration LIST_STALL_TIMEOUT = Duration.ofSeconds(15);
 
   /** The policies are not applied yet, because a cache is still loading without errors. */
   public static final class CacheLoadingException extends IOException {
@@ -62,7 +63,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
   private @Nullable PeerInformers peerInformers;
   private boolean clean;
   private boolean waited;
-  private long informersStartedNanos = System.nanoTime();
+  private volatile long lastProgressNanos = System.nanoTime();
 
   /**
    * Starts watching NetworkPolicies.
@@ -125,10 +126,9 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
     }
     for (String cidr : podCidrs) {
       IpFamily family = IpFamily.of(cidr);
-      List<PolicyPod> pods =
+      Stream<IndexedPod> pods =
           informers.pods().store().list().stream()
-              .flatMap(pod -> PolicyPod.of(pod, family).stream())
-              .toList();
+              .flatMap(pod -> CachedPolicyPod.of(pod).in(family));
       PolicyPeerIndex peers = new PolicyPeerIndex(family, pods, namespaces, nodes);
       PolicyNode policyNode = new PolicyNode(node, cidr, dnsAddress, hook, scope);
       problems.addAll(planner.apply(all, peers, policyNode, tables.of(family)));
@@ -196,7 +196,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
 
   private IOException notSynced(List<Informer<?>> informers, String message) {
     boolean isLoading =
-        System.nanoTime() - informersStartedNanos < FIRST_LIST_TIMEOUT.toNanos()
+        System.nanoTime() - lastProgressNanos < LIST_STALL_TIMEOUT.toNanos()
             && informers.stream().allMatch(informer -> informer.listCounts().errors() == 0);
     return isLoading
         ? new CacheLoadingException("the caches for network policies are still loading")
@@ -218,6 +218,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
       informers =
           new PeerInformers(
               Informer.of(api.resource(Pod.class).trimmed())
+                  .transform(this::received)
                   .within(ObjectBudget.OF_PROCESS)
                   .handler(
                       ResourceHandler.onChange(
@@ -227,7 +228,7 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
                   .handler(ResourceHandler.each(_ -> onChange.run()))
                   .start());
       peerInformers = informers;
-      informersStartedNanos = System.nanoTime();
+      lastProgressNanos = System.nanoTime();
     }
     if (!awaitSync(informers.pods()) || !awaitSync(informers.namespaces())) {
       throw notSynced(
@@ -237,10 +238,14 @@ public final class NetworkPolicyEnforcer implements AutoCloseable {
     return informers;
   }
 
+  private Pod received(Pod pod) {
+    lastProgressNanos = System.nanoTime();
+    return CachedPolicyPod.of(pod);
+  }
+
   /** Ignores pod updates that do not affect policies, which is most of them. */
   private static boolean affectsPolicies(Pod old, Pod pod) {
-    return Stream.of(IpFamily.values())
-        .anyMatch(family -> !PolicyPod.of(old, family).equals(PolicyPod.of(pod, family)));
+    return !CachedPolicyPod.of(old).getPolicyPods().equals(CachedPolicyPod.of(pod).getPolicyPods());
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.node.proxy.input.IpAddressParser;
 import kontiki.node.proxy.network.PodNetworkPlan.NodeNetwork;
 import kontiki.node.proxy.policy.NetworkPolicyRule.PortName;
@@ -25,7 +26,11 @@ public final class PolicyPeerIndex {
       Map.of("app.kubernetes.io/name", "kontiki-gateway");
 
   /** A pod and its numeric address. */
-  record IndexedPod(PolicyPod pod, Interval address) {}
+  record IndexedPod(PolicyPod pod, Interval address) {
+    static IndexedPod of(PolicyPod pod) {
+      return new IndexedPod(pod, interval(pod.address()));
+    }
+  }
 
   /** A named port of a pod. */
   record PodPort(IndexedPod member, int number) {}
@@ -49,9 +54,17 @@ public final class PolicyPeerIndex {
       List<PolicyPod> pods,
       Map<String, Map<String, String>> namespaces,
       List<NodeNetwork> nodes) {
+    this(family, pods.stream().map(IndexedPod::of), namespaces, nodes);
+  }
+
+  PolicyPeerIndex(
+      IpFamily family,
+      Stream<IndexedPod> pods,
+      Map<String, Map<String, String>> namespaces,
+      List<NodeNetwork> nodes) {
     this.namespaces = namespaces;
-    for (PolicyPod pod : pods) {
-      IndexedPod member = new IndexedPod(pod, interval(pod.address()));
+    for (IndexedPod member : pods.toList()) {
+      PolicyPod pod = member.pod();
       members.computeIfAbsent(pod.namespace(), _ -> new ArrayList<>()).add(member);
       for (PolicyPod.NamedPort port : pod.ports()) {
         listeners
