@@ -53,7 +53,9 @@ class HostileTenantTest {
     for (int round = 1; round <= rounds; round++) {
       testbed.step("round %d: %s".formatted(round, editor.createLargeObjects()));
       neighbor.check();
-      editor.deleteObjects();
+      if (round % 4 == 0 || round == rounds) {
+        editor.deleteObjects();
+      }
       while (editor.writtenBytes()
           > MAX_BYTES_PER_SECOND * (100 + Duration.between(start, Instant.now()).toSeconds())) {
         neighbor.check();

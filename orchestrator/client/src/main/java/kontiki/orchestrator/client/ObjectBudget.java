@@ -6,29 +6,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import kontiki.base.limits.NamespaceBudget;
+import kontiki.base.limits.NamespaceBudget.Limits;
 
 /**
- * Limits the memory that unusually large objects use in a process's informers, per namespace and in
- * total. An object can exceed a megabyte, so a few hundred would fill the heap of a node component.
- * Only the size above {@link #FREE_BYTES} is charged, so ordinary objects are never rejected.
- * Thread-safe.
+ * Limits the memory that tenants' objects use in a process's informers. An object can exceed a
+ * megabyte, so a few hundred would fill the heap of a node component. The size above {@link
+ * #ORDINARY_BYTES} has a limit per namespace and in total. The rest has only a limit per namespace,
+ * so that no tenant can displace the ordinary objects of another. Thread-safe.
  */
 public final class ObjectBudget {
-  /** For node components: an eighth of the heap per namespace, and a quarter in total. */
-  public static final ObjectBudget OF_PROCESS =
-      new ObjectBudget(Runtime.getRuntime().maxMemory() / 8, Runtime.getRuntime().maxMemory() / 4);
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
-  static final int FREE_BYTES = 64 << 10;
+  /** For node components, in parts of the heap. */
+  public static final ObjectBudget OF_PROCESS =
+      new ObjectBudget(HEAP_BYTES / 3, new Limits(HEAP_BYTES / 8, HEAP_BYTES / 4));
+
+  static final int ORDINARY_BYTES = 64 << 10;
 
   /** The estimated heap overhead per JSON object and per quote character (two per string). */
   private static final int STRUCT_BYTES = 128;
 
   private static final int QUOTE_BYTES = 16;
 
-  private final NamespaceBudget budget;
+  private final NamespaceBudget ordinary;
+  private final NamespaceBudget large;
 
-  ObjectBudget(long namespaceLimit, long totalLimit) {
-    budget = new NamespaceBudget(new NamespaceBudget.Limits(namespaceLimit, totalLimit));
+  ObjectBudget(long ordinaryPerNamespace, Limits largeLimits) {
+    ordinary = new NamespaceBudget(new Limits(ordinaryPerNamespace, Long.MAX_VALUE));
+    large = new NamespaceBudget(largeLimits);
   }
 
   private static long estimatedBytes(HasMetadata object) {
@@ -50,23 +55,33 @@ public final class ObjectBudget {
      */
     boolean admit(HasMetadata object) {
       String key = Store.key(object);
-      return admit(key, Math.max(0, estimatedBytes(object) - FREE_BYTES));
+      return admit(key, estimatedBytes(object));
     }
 
     private synchronized boolean admit(String key, long bytes) {
       List<String> namespace = List.of(Store.namespaceOf(key));
-      Long old = charges.get(key);
-      long growth = bytes - (old == null ? 0 : old);
-      if (growth < 0) {
-        budget.release(namespace, -growth);
-      } else if (growth > 0
-          && !(old == null
-              ? budget.tryCharge(namespace, growth)
-              : budget.tryExtend(namespace, growth))) {
+      long old = charges.getOrDefault(key, 0L);
+      long ordinaryOld = Math.min(old, ORDINARY_BYTES);
+      long ordinaryNew = Math.min(bytes, ORDINARY_BYTES);
+      long ordinaryGrowth = ordinaryNew - ordinaryOld;
+      if (!change(ordinary, namespace, ordinaryOld, ordinaryNew)) {
+        return false;
+      }
+      if (!change(large, namespace, old - ordinaryOld, bytes - ordinaryNew)) {
+        ordinary.release(namespace, ordinaryGrowth);
         return false;
       }
       charges.compute(key, (_, _) -> bytes == 0 ? null : bytes);
       return true;
+    }
+
+    private static boolean change(
+        NamespaceBudget budget, List<String> namespace, long old, long next) {
+      if (next <= old) {
+        budget.release(namespace, old - next);
+        return true;
+      }
+      return old == 0 ? budget.tryCharge(namespace, next) : budget.tryExtend(namespace, next - old);
     }
 
     void release(String key) {

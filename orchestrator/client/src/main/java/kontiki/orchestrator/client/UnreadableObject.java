@@ -36,7 +36,7 @@ public record UnreadableObject(PartialObjectMetadata metadata, String reason) {
     meta.setName(object.getMetadata().getName());
     meta.setUid(object.getMetadata().getUid());
     meta.setResourceVersion(object.getMetadata().getResourceVersion());
-    return of(meta, ref, "it is very large, and the node's memory for such objects is used up");
+    return of(meta, ref, "its namespace has too many or too large objects for the node's memory");
   }
 
   private static UnreadableObject of(ObjectMeta meta, ResourceRef ref, String reason) {

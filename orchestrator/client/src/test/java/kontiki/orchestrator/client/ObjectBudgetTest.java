@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import kontiki.base.limits.NamespaceBudget.Limits;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
@@ -17,12 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that large objects in one namespace cannot fill the heap of a process that watches them.
  */
 class ObjectBudgetTest {
-  private static final int LARGE = ObjectBudget.FREE_BYTES + 100_000;
+  private static final int LARGE = ObjectBudget.ORDINARY_BYTES + 100_000;
 
   private final SteppingClock clock = new SteppingClock();
   private final MemoryApi api = new MemoryApi(clock, new Random(1));
   private final Resource<ConfigMap> maps = new ApiClient(api).resource(ConfigMap.class);
-  private final ObjectBudget budget = new ObjectBudget(210_000, 350_000);
+  private final ObjectBudget budget = new ObjectBudget(300_000, new Limits(210_000, 350_000));
   private final Informer<ConfigMap> informer = informer();
 
   private Informer<ConfigMap> informer() {
@@ -49,7 +50,7 @@ class ObjectBudgetTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void limitsEachNamespaceAndExemptsSmallObjects(boolean byWatch) {
+  void largeObjectsLeaveRoomForSmallOnes(boolean byWatch) {
     if (byWatch) {
       assertThat(cached(informer)).isEmpty();
     }
@@ -62,6 +63,24 @@ class ObjectBudgetTest {
     assertThat(informer.store().unreadable())
         .extracting(UnreadableObject::key)
         .containsExactly("a/3", "b/2");
+  }
+
+  @Test
+  void manySmallObjectsDisplaceOnlyThoseOfTheirNamespace() {
+    for (int i = 0; i < 10; i++) {
+      maps.create(map("a", "" + i, 55_000));
+    }
+    maps.create(map("b", "0", 55_000));
+    assertThat(cached(informer)).containsExactly("a/0", "a/1", "a/2", "a/3", "a/4", "b/0");
+  }
+
+  @Test
+  void refusedObjectsAreNotCharged() {
+    for (int i = 0; i < 10; i++) {
+      maps.create(map("a", "" + i, 500_000));
+    }
+    maps.create(map("a", "small", 55_000));
+    assertThat(cached(informer)).containsExactly("a/small");
   }
 
   @Test

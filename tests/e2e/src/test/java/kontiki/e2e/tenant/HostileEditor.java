@@ -18,7 +18,7 @@ public final class HostileEditor {
   /** A field that the API server limits to less is not worth a round. */
   private static final int MIN_OBJECT_BYTES = 8 << 10;
 
-  private static final int MAX_COPIES = 40;
+  private static final int MAX_COPIES = 200;
   private static final int MAX_ROUND_BYTES = 48 << 20;
 
   /** Nodes keep or process these, so they get half of the rounds. */
