@@ -12,6 +12,7 @@ import kontiki.orchestrator.api.table.TableLayout;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.validation.FieldError;
+import kontiki.orchestrator.api.value.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,7 @@ public final class CustomVersion {
       Set.of("kubernetes", "orphan", "foregroundDeletion");
 
   private final JsonObject definition;
+  private final String digest;
   private final VersionConverter converter;
   private final StructuralSchema schema;
   private final CustomResourceValidator validator;
@@ -55,6 +57,7 @@ public final class CustomVersion {
   CustomVersion(String kind, JsonObject definition, VersionConverter converter, String successor) {
     this.successor = successor;
     this.definition = definition;
+    this.digest = Sha256.hex(definition.toString());
     this.converter = converter;
     this.schema = StructuralSchema.of(definition.objectOrEmpty("schema", "openAPIV3Schema"));
 
@@ -195,8 +198,9 @@ public final class CustomVersion {
     return definition.hashCode();
   }
 
+  /** Returns a hash of the definition, from which the hashes of OpenAPI documents are made. */
   @Override
   public String toString() {
-    return definition.toString();
+    return digest;
   }
 }
