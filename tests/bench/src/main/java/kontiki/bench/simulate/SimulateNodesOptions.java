@@ -1,5 +1,7 @@
 package kontiki.bench.simulate;
 
+import java.util.Optional;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.cli.simulate.SimulatedNodes;
 import picocli.CommandLine.Option;
 
@@ -22,6 +24,14 @@ final class SimulateNodesOptions {
       defaultValue = "5",
       description = "The number of zones (default: ${DEFAULT-VALUE}).")
   int zones;
+
+  @Option(
+      names = "--node-ips",
+      paramLabel = "CIDR",
+      description =
+          "Give the nodes InternalIPs from this unused range. Real nodes then add routes for them"
+              + " and probe them, as in a cluster of that size (default: no addresses).")
+  private String nodeIps = "";
 
   @Option(
       names = "--pods",
@@ -68,11 +78,21 @@ final class SimulateNodesOptions {
     check("--pods", pods, 0, MAX_PODS);
     check("--lose", lostNodes, 0, nodes);
     check("--silence", outageSeconds, 1, MAX_SECONDS);
+    if (!nodeIps.isEmpty()
+        && nodeIps().filter(range -> Math.pow(2, range.hostBits()) >= nodes + 2).isEmpty()) {
+      throw new IllegalArgumentException(
+          "--node-ips must be a CIDR with room for %d nodes, such as 10.202.0.0/16"
+              .formatted(nodes));
+    }
     if (kind == SimulatedPodKind.POD_ANTI_AFFINITY && pods > nodes) {
       throw new IllegalArgumentException(
           "--kind pod-anti-affinity needs one node per pod: there are %d pods and %d nodes"
               .formatted(pods, nodes));
     }
+  }
+
+  Optional<Cidr> nodeIps() {
+    return Cidr.parse(nodeIps);
   }
 
   /** Describes the workload, for the report. */

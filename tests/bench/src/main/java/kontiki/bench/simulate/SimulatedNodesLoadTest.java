@@ -131,7 +131,7 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
             SimulationApiClient.forEachParallel(
                 options.nodes,
                 number -> {
-                  nodes.register(number, true);
+                  nodes.register(number, true, options.nodeIps());
                   registered.incrementAndGet();
                 }));
     await("nodes", options.nodes, registered::get, start, creation);

@@ -28,6 +28,8 @@ class SimulateNodesOptionsTest {
     "--nodes=0, --nodes must be 1 to 16384",
     "--pods=-1, --pods must be 0 to 1000000",
     "--lose=101, --lose must be 0 to 100",
+    "--node-ips=10.0.0.0/26, --node-ips must be a CIDR with room for 100 nodes",
+    "--node-ips=10.0.0.1, --node-ips must be a CIDR",
     "--zones=0, --zones must be 1 to 100",
     "--kind=pod-anti-affinity, there are 1000 pods and 100 nodes"
   })

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.cli.simulate;
 
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import kontiki.orchestrator.client.ApiClient;
@@ -30,7 +31,8 @@ public final class SimulatedKubelets implements AutoCloseable {
 
   /** Registers the nodes, and then runs their heartbeats and pods in the background. */
   public void start() throws InterruptedException {
-    SimulationApiClient.forEachParallel(count, number -> nodes.register(number, false));
+    SimulationApiClient.forEachParallel(
+        count, number -> nodes.register(number, false, Optional.empty()));
     var _ =
         executor.submit(() -> {
           nodes.runHeartbeats(executor);

@@ -1,14 +1,17 @@
 package kontiki.orchestrator.cli.simulate;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Cidr;
 import kontiki.orchestrator.api.value.Timestamps;
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +90,9 @@ public final class SimulatedNodes {
    * Registers a node and creates its lease. Each zone gets a consecutive range of nodes.
    *
    * @param tainted whether to keep away the pods that do not tolerate simulated nodes
+   * @param addresses the range of the InternalIPs; without one, real nodes add no route to the node
    */
-  public void register(int number, boolean tainted) {
+  public void register(int number, boolean tainted, Optional<Cidr> addresses) {
     String name = name(number);
     String zone = "zone-" + (long) number * zones / count;
     String podCidr = "100." + (64 + number / 256) + "." + number % 256 + ".0/24";
@@ -98,6 +102,15 @@ public final class SimulatedNodes {
       JsonObject taint = JsonObject.of("key", "kontiki.simulated", "effect", "NoSchedule");
       node.ensureObject("spec").ensureList("taints").append(taint);
     }
+    addresses.ifPresent(range ->
+        node.ensureObject("status")
+            .ensureList("addresses")
+            .append(
+                JsonObject.of(
+                    "type",
+                    "InternalIP",
+                    "address",
+                    range.addressAt(BigInteger.valueOf(number + 1)))));
     api.send("create node", "POST", NODES, node);
     leases.set(
         number,
