@@ -28,7 +28,7 @@ public final class PodPhase {
         boolean sidecar =
             PodSpecContainers.isSidecar(PodSpecContainers.initContainers(spec).get(i));
         ContainerStatus status = inits.get(i);
-        if (!sidecar && exitedWithError(status) && (neverRestarts || stopping)) {
+        if (!sidecar && exitedWithError(status) && neverRestarts) {
           return FAILED;
         }
         initializing |= !(sidecar ? status.getStarted() : status.getReady());

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PodStatusGeneratorTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:10:00Z");
@@ -73,7 +75,28 @@ class PodStatusGeneratorTest {
         .containsExactly("192.0.2.1", "fd00::1");
   }
 
+  @ParameterizedTest
+  @CsvSource({"Never, PodFailed", "OnFailure, ContainersNotReady", "Always, ContainersNotReady"})
+  void initContainerKilledByDeletionFailsThePod(String restartPolicy, String reason) {
+    Pod pod = pod(1);
+    pod.getSpec().setRestartPolicy(restartPolicy);
+    pod.getSpec()
+        .setInitContainers(
+            List.of(new ContainerBuilder().withName("init").withImage("image").build()));
+    run("init", ContainerInstance.State.EXITED, 137);
+    PodStatus status = status(pod, true);
+    assertThat(status.getPhase()).isEqualTo("Failed");
+    assertThat(status.getConditions())
+        .filteredOn(condition -> condition.getType().endsWith("Ready"))
+        .extracting(PodCondition::getReason)
+        .containsExactly(reason, reason);
+  }
+
   private PodStatus status(Pod pod) {
+    return status(pod, false);
+  }
+
+  private PodStatus status(Pod pod, boolean stopping) {
     SandboxInstance sandbox =
         new SandboxInstance("s", 0, true, false, NOW, List.of("10.0.0.1", "10.0.0.2", "fd00::2"));
     return PodStatusGenerator.of(
@@ -84,7 +107,7 @@ class PodStatusGeneratorTest {
             Map.of(),
             Map.of(),
             Map.of(),
-            false,
+            stopping,
             null,
             List.of("192.0.2.1", "fd00::1"),
             () -> false,
