@@ -16,12 +16,12 @@ part_large_cluster() {
 
   local control_plane cpu_before
   control_plane=$(in_machine alpha pgrep -f 'kontiki.node.host.Main (together )?(etcd|apiserve[r])' | paste -sd,)
-  cpu_before=$(cpu_ticks "$control_plane")
+  cpu_before=$(control_plane_ticks "$control_plane")
   in_machine alpha "$kontiki" simulate --yes --kubeconfig /var/lib/kontiki/admin.kubeconfig --pids "$control_plane" \
     --nodes "$nodes" --node-ips 10.202.0.0/16 --pods "$pods" --lose 1 --silence $((35 + nodes / 200)) >"$work/simulation" 2>&1 &
   simulation=$!
   check "$pods pods run on $nodes nodes" await_simulated_pods $simulation
-  echo "      the control plane used $((($(cpu_ticks "$control_plane") - cpu_before) * 10000 / pods)) µs of CPU per pod until then"
+  echo "      the control plane used $((($(control_plane_ticks "$control_plane") - cpu_before) * 10000 / pods)) µs of CPU per pod until then"
   check 'the node has a route to each of the others' within 60 has_pod_routes "$nodes"
   TRANSCRIPT=1 check 'a pod starts in the large cluster' time_policy_pod second
   TRANSCRIPT=1 check 'the node follows changes of a Service' time_changes alpha "$node_process"
@@ -37,7 +37,7 @@ part_large_cluster() {
   stop_machines
 }
 
-cpu_ticks() { # cpu_ticks PID,...: in hundredths of a second
+control_plane_ticks() { # control_plane_ticks PID,...: in hundredths of a second
   local pid
   for pid in ${1//,/ }; do in_machine alpha cat "/proc/$pid/stat"; done | awk '{ sum += $14 + $15 } END { print sum }'
 }
@@ -47,7 +47,7 @@ await_simulated_pods() { # await_simulated_pods PID: the simulation fails by its
     sleep 0.5
   done
 }
-has_pod_routes() { says "^$1\$" in_machine alpha sh -c 'ip route show proto 75 | wc -l'; } # has_pod_routes COUNT
+has_pod_routes() { says "^$1\$" in_machine alpha sh -c 'ip route show proto 75 | grep via | wc -l'; } # has_pod_routes COUNT
 time_policy_pod() { # time_policy_pod NAME: until the pod is Ready, and the policy's rules know its address
   local start=$EPOCHREALTIME address
   kubectl_on_alpha run "$1" --image=kontiki/pause:1 >/dev/null &&
