@@ -1,5 +1,6 @@
 package kontiki.node.proxy.policy;
 
+import com.google.common.base.Suppliers;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPeer;
 import java.math.BigInteger;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.proxy.input.IpAddressParser;
@@ -41,7 +43,7 @@ public final class PolicyPeerIndex {
   private final Map<String, Map<String, String>> namespaces;
   private final Map<String, List<IndexedPod>> members = new HashMap<>();
   private final Map<PortName, List<PodPort>> listeners = new HashMap<>();
-  private final List<GatewayHost> hosts = new ArrayList<>();
+  private final Supplier<List<GatewayHost>> hosts;
 
   /**
    * Builds the index.
@@ -72,11 +74,17 @@ public final class PolicyPeerIndex {
             .add(new PodPort(member, port.number()));
       }
     }
+    hosts = Suppliers.memoize(() -> hosts(family, nodes));
+  }
+
+  private static List<GatewayHost> hosts(IpFamily family, List<NodeNetwork> nodes) {
+    List<GatewayHost> hosts = new ArrayList<>();
     for (NodeNetwork node : nodes) {
       family.among(node.addresses()).stream()
           .findFirst()
           .ifPresent(address -> hosts.add(host(address, family.among(node.podCidrs()))));
     }
+    return hosts;
   }
 
   private static Interval interval(String address) {
@@ -126,8 +134,11 @@ public final class PolicyPeerIndex {
             .filter(peer -> covers(peer, namespace, GATEWAY_NAMESPACE))
             .anyMatch(peer -> matches(peer.getPodSelector(), GATEWAY_LABELS));
     NftIntervalSet blocks = peers.blocks(family);
+    if (!isSelected && blocks.isEmpty()) {
+      return NftIntervalSet.NONE;
+    }
     return NftIntervalSet.of(
-        hosts.stream()
+        hosts.get().stream()
             .filter(host -> isSelected || blocks.contains(host.address()))
             .flatMap(host -> host.sources().stream())
             .toList());
