@@ -94,10 +94,10 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     api.send(
         "create namespace", "POST", NAMESPACES, ResourceDiscovery.NAMESPACES.newObject(NAMESPACE));
     try {
-      registerNodes();
       Future<?> heartbeats = startTask(() -> nodes.runHeartbeats(executor));
       Future<?> podWatch = startTask(pods::runWatch);
       try {
+        registerNodes();
         createPods();
         if (options.lostNodes > 0) {
           simulateNodeLoss();
@@ -328,6 +328,9 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
           micros.getMaxValue() / 1e3,
           micros.getTotalCount());
     }
+    printLine(
+        "longest time between two heartbeats of a node: %d s",
+        nodes.longestHeartbeatInterval().toSeconds());
     api.failures().forEach((label, count) -> printLine("failed: %s %s", label, count));
   }
 

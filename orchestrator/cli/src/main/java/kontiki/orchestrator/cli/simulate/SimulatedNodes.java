@@ -2,6 +2,7 @@ package kontiki.orchestrator.cli.simulate;
 
 import java.math.BigInteger;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAccumulator;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Cidr;
@@ -60,6 +62,7 @@ public final class SimulatedNodes {
       """;
 
   private final SimulationApiClient api;
+  private final SimulationApiClient heartbeats;
   private final InstantSource clock;
   private final int count;
   private final int zones;
@@ -70,8 +73,11 @@ public final class SimulatedNodes {
   /** The nodes with a renewal in flight. A second renewal would conflict with it. */
   private final Set<Integer> renewing = ConcurrentHashMap.newKeySet();
 
+  private final LongAccumulator longestIntervalMillis = new LongAccumulator(Math::max, 0);
+
   public SimulatedNodes(SimulationApiClient api, InstantSource clock, int count, int zones) {
     this.api = api;
+    this.heartbeats = api.withOwnQueue();
     this.clock = clock;
     this.count = count;
     this.zones = zones;
@@ -143,17 +149,27 @@ public final class SimulatedNodes {
         return;
       }
       String path = LEASES + "/" + name(number);
+      Instant before = Instant.parse(lease.stringOrEmpty("spec", "renewTime"));
+      longestIntervalMillis.accumulate(Duration.between(before, clock.instant()).toMillis());
       String now = Timestamps.micros(clock.instant());
       JsonObject next = lease.deepCopy();
       next.ensureObject("spec").put("renewTime", now);
       JsonObject change = JsonObject.of("spec", JsonObject.of("renewTime", now));
-      api.trySend("renew lease", "PUT", path, next)
+      heartbeats
+          .trySend("renew lease", "PUT", path, next)
           // After a lost response the cached resourceVersion is stale; a patch does not need it.
-          .or(() -> api.trySend("retry lease renewal", "PATCH", path, change))
+          .or(() -> heartbeats.trySend("retry lease renewal", "PATCH", path, change))
           .ifPresent(renewed -> leases.updateAndGet(number, old -> old == null ? null : renewed));
     } finally {
       renewing.remove(number);
     }
+  }
+
+  /**
+   * Returns the longest time between two heartbeats of a node. It grows if the server is behind.
+   */
+  public Duration longestHeartbeatInterval() {
+    return Duration.ofMillis(longestIntervalMillis.get());
   }
 
   /** Stops the heartbeats of the first nodes. */

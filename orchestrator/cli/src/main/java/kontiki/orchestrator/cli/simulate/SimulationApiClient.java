@@ -30,11 +30,25 @@ public final class SimulationApiClient {
 
   private final ApiClient client;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENCY);
-  private final SortedMap<String, AtomicHistogram> micros = new ConcurrentSkipListMap<>();
-  private final Map<String, LongAdder> failures = new ConcurrentSkipListMap<>();
+  private final SortedMap<String, AtomicHistogram> micros;
+  private final Map<String, LongAdder> failures;
 
   public SimulationApiClient(ApiClient client) {
+    this(client, new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
+  }
+
+  private SimulationApiClient(
+      ApiClient client,
+      SortedMap<String, AtomicHistogram> micros,
+      Map<String, LongAdder> failures) {
     this.client = client;
+    this.micros = micros;
+    this.failures = failures;
+  }
+
+  /** Returns a client with the same statistics, whose requests do not queue behind these. */
+  SimulationApiClient withOwnQueue() {
+    return new SimulationApiClient(client, micros, failures);
   }
 
   /**
