@@ -37,6 +37,7 @@ final class ProxySyncLoop {
   /** The longest time from one start of a stage to the next that its share can cause. */
   private static final Duration MAX_STAGE_INTERVAL = Duration.ofSeconds(3);
 
+  /** How far a stage may get ahead of its share, so that a slow first sync delays nothing. */
   private static final Duration STAGE_BURST = Duration.ofSeconds(10);
 
   /** How often to check whether a stage is due. */
