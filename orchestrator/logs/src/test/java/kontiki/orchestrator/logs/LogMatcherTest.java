@@ -3,6 +3,7 @@ package kontiki.orchestrator.logs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -81,6 +82,12 @@ class LogMatcherTest {
     return text.toString();
   }
 
+  private static boolean hangsRe2j(String pattern) {
+    Throwable refusal = catchThrowable(() -> RegularExpressions.compile(pattern));
+    return refusal instanceof PatternSyntaxException invalid
+        && invalid.getDescription().contains("case-insensitively");
+  }
+
   @Test
   void agreesWithThePatternAloneAndNeverSkipsAMatchingLine() {
     long seed = Long.getLong("seed", 1);
@@ -89,6 +96,11 @@ class LogMatcherTest {
       String text = random(random, PATTERN_PARTS, 6);
       boolean fixed = random.nextInt(5) == 0;
       boolean ignoreCase = random.nextBoolean();
+      if (!fixed && hangsRe2j((ignoreCase ? "(?i)" : "") + text)) {
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> LogMatcher.of(text, false, ignoreCase, List.of()));
+        continue;
+      }
       Pattern expected;
       try {
         expected =

@@ -206,8 +206,8 @@ public final class RegularExpressions {
 
   private void characterClass() {
     position += text.startsWith("^", position) ? 1 : 0;
-    position += text.startsWith("]", position) ? 1 : 0;
-    while (position < text.length() && text.charAt(position) != ']') {
+    int first = position; // A "]" here is a member, and may start a range.
+    while (position < text.length() && (text.charAt(position) != ']' || position == first)) {
       tables++;
       check(Cost.NONE);
       if (text.startsWith("[:", position) && text.indexOf(":]", position) >= 0) {

@@ -54,12 +54,42 @@ class RegularExpressionsTest {
         "(?i:\\x{1C88})",
         "(?si)[\u0100-\uffff]",
         "(?i)[a-\\x{2000}]",
+        "(?i)[]-中]",
+        "(?i)[^]-中]",
         "(?i)\\Q\u1c81",
         "(?i)\\\u1c82"
       })
   void rejectsExpressionsThatHangRe2j(String text) {
     assertThatThrownBy(() -> RegularExpressions.compile(text))
         .hasMessageContaining("case-insensitively");
+  }
+
+  /** Tries every class of up to five parts. Its case-sensitive form tells what it contains. */
+  @Test
+  void rejectsEveryClassThatHangsRe2j() {
+    List<String> parts = List.of("]", "-", "^", "a", "中", "\\", "\\d", "\\x{2000}", "[:word:]");
+    List<String> bodies = List.of("");
+    int rejected = 0;
+    for (int length = 1; length <= 5; length++) {
+      bodies = bodies.stream().flatMap(body -> parts.stream().map(body::concat)).toList();
+      for (String body : bodies) {
+        String text = "[" + body + "]";
+        if (hasLetterThatHangs(text)) {
+          assertThat(RegularExpressions.size("(?i)" + text)).as(text).isZero();
+          rejected++;
+        }
+      }
+    }
+    assertThat(rejected).isGreaterThan(1000);
+  }
+
+  private static boolean hasLetterThatHangs(String characterClass) {
+    try {
+      return Pattern.matches(characterClass, "\u1c80") != characterClass.startsWith("[^")
+          && Pattern.compile(characterClass).programSize() == Pattern.compile("[ac]").programSize();
+    } catch (PatternSyntaxException invalid) {
+      return false;
+    }
   }
 
   @Test
