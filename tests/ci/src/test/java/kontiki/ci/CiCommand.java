@@ -93,7 +93,7 @@ final class CiCommand {
   }
 
   private boolean run(Plan plan) throws IOException {
-    SuiteRunner runner = new SuiteRunner(repository.root(), out);
+    SuiteRunner runner = new SuiteRunner(repository.root(), SuiteRunner.GRACE, out);
     for (Optional<Plan.Step> step;
         runner.allPassed() && (step = plan.next(elapsed())).isPresent(); ) {
       boolean rotation = step.get().reason() == Plan.Reason.ROTATION;
@@ -109,7 +109,7 @@ final class CiCommand {
       suites.forEach(suite -> out.println(suite.name()));
       return true;
     }
-    SuiteRunner runner = new SuiteRunner(repository.root(), out);
+    SuiteRunner runner = new SuiteRunner(repository.root(), SuiteRunner.GRACE, out);
     for (Suite suite : suites) {
       runner.run(suite, OptionalLong.of(seed()));
     }

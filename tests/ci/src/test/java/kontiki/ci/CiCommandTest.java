@@ -9,8 +9,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +70,19 @@ class CiCommandTest {
     assertThat(ran()).containsExactly("quick");
     assertThat(execute(Map.of("SEED", "3"), "full", "quick", "web")).isFalse();
     assertThat(ran()).containsExactly("quick", "quick3", "web3");
+  }
+
+  @Test
+  void aSuiteThatHangsFails() throws IOException {
+    PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
+    Suite suite =
+        new Suite(
+            "hangs", Duration.ZERO, Suite.Kind.COMMAND, List.of("tail -f /dev/null"), List.of());
+    SuiteRunner runner = new SuiteRunner(root, Duration.ofMillis(200), out);
+    assertThat(runner.run(suite, OptionalLong.empty())).isFalse();
+    assertThat(printed()).contains("The suite timed out", "The suite hangs failed");
+    assertThat(ProcessHandle.current().descendants())
+        .noneMatch(process -> process.info().command().orElse("").endsWith("/tail"));
   }
 
   @Test

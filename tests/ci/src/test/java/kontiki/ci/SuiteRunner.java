@@ -7,10 +7,13 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs suites one after another, and keeps their results. Not thread-safe. */
 final class SuiteRunner {
@@ -24,12 +27,19 @@ final class SuiteRunner {
     }
   }
 
+  /** What a suite may take beyond twice its stated time, for downloads and busy machines. */
+  static final Duration GRACE = Duration.ofMinutes(10);
+
+  private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(1);
+
   private final Path root;
+  private final Duration grace;
   private final PrintStream out;
   private final List<Result> results = new ArrayList<>();
 
-  SuiteRunner(Path root, PrintStream out) {
+  SuiteRunner(Path root, Duration grace, PrintStream out) {
     this.root = root;
+    this.grace = grace;
     this.out = out;
   }
 
@@ -53,16 +63,9 @@ final class SuiteRunner {
           "MAVEN_OPTS", " -Dmaven.compiler.useIncrementalCompilation=false", String::concat);
     }
     long startNanos = System.nanoTime();
-    boolean ok =
-        process
-                .redirectOutput(Redirect.INHERIT)
-                .redirectError(Redirect.INHERIT)
-                .redirectInput(new File("/dev/null"))
-                .start()
-                .onExit()
-                .join()
-                .exitValue()
-            == 0;
+    process.redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT);
+    Process started = process.redirectInput(new File("/dev/null")).start();
+    boolean ok = succeeds(started, suite.time().multipliedBy(2).plus(grace));
     Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
     results.add(new Result(suite.name(), ok, Files.readAllLines(counts), time));
     Files.delete(counts);
@@ -70,6 +73,33 @@ final class SuiteRunner {
       out.printf("The suite %s failed. To repeat it: %s%n", suite.name(), command);
     }
     return ok;
+  }
+
+  /** Waits for a suite's process. After the timeout, stops it and all processes that it started. */
+  private boolean succeeds(Process process, Duration timeout) {
+    if (exits(process.toHandle(), timeout)) {
+      return process.onExit().join().exitValue() == 0;
+    }
+    List<ProcessHandle> processes =
+        Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
+    out.printf("The suite timed out after %d minutes. Stopping:%n", timeout.toMinutes());
+    processes.forEach(each -> out.printf("  %.150s%n", each.info().commandLine().orElse("?")));
+    processes.forEach(ProcessHandle::destroy);
+    Instant deadline = Instant.now().plus(CLEANUP_TIMEOUT);
+    for (ProcessHandle each : processes) {
+      if (!exits(each, Duration.between(Instant.now(), deadline))) {
+        each.destroyForcibly();
+      }
+    }
+    return false;
+  }
+
+  private static boolean exits(ProcessHandle process, Duration timeout) {
+    return process
+        .onExit()
+        .thenApply(_ -> true)
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
   }
 
   boolean allPassed() {
