@@ -2,7 +2,10 @@ package kontiki.orchestrator.client;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import kontiki.base.tls.ForeignCertificates;
+import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.transport.TlsIdentity;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,7 @@ public record Connection(
    * @throws kontiki.pki.ca.PkiException if a file has invalid contents
    */
   public TlsIdentity identity() throws IOException {
-    if (authority instanceof PemSource.File caFile) {
+    if (authority instanceof PemSource.File caFile && !hasNamelessCa()) {
       if (certificate == null || key == null) {
         return TlsIdentity.trusting(caFile.path());
       }
@@ -47,6 +50,14 @@ public record Connection(
         certificate == null ? null : certificate.pem(),
         key == null ? null : key.pem(),
         authority.pem());
+  }
+
+  /** Such a bundle is not Kontiki's, so it has no CRLs and need not be reloaded. */
+  private boolean hasNamelessCa() throws IOException {
+    return authority instanceof PemSource.File file
+        && Files.isRegularFile(file.path())
+        && Pem.foreignCertificates(authority.pem(), file.path().toString()).stream()
+            .anyMatch(ForeignCertificates::isNameless);
   }
 
   /** Returns the current bearer token, or null if there is none. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
+import kontiki.base.tls.Der;
 
 /**
  * The subject of a certificate or CSR. This is the only subject parser, so that the component that
@@ -45,12 +46,12 @@ public record CertificateSubject(
     List<String> organizations = new ArrayList<>();
     boolean others = false;
     // X500Principal has checked the structure: a sequence of sets of (type, value).
-    ByteBuffer parts = content(ByteBuffer.wrap(subject.getEncoded()));
+    ByteBuffer parts = Der.content(ByteBuffer.wrap(subject.getEncoded()));
     while (parts.hasRemaining()) {
-      ByteBuffer attributes = content(parts);
+      ByteBuffer attributes = Der.content(parts);
       while (attributes.hasRemaining()) {
-        ByteBuffer attribute = content(attributes);
-        ByteBuffer type = content(attribute);
+        ByteBuffer attribute = Der.content(attributes);
+        ByteBuffer type = Der.content(attribute);
         if (type.equals(COMMON_NAME)) {
           commonNames.add(text(attribute));
         } else if (type.equals(ORGANIZATION)) {
@@ -84,21 +85,6 @@ public record CertificateSubject(
     return commonNames.isEmpty() ? "" : commonNames.getFirst();
   }
 
-  /** Consumes one DER element and returns its content. */
-  private static ByteBuffer content(ByteBuffer der) {
-    der.get();
-    int length = der.get() & 0xff;
-    if (length >= 0x80) {
-      int bytes = length - 0x80;
-      for (length = 0; bytes > 0; bytes--) {
-        length = length << 8 | der.get() & 0xff;
-      }
-    }
-    ByteBuffer content = der.slice(der.position(), length);
-    der.position(der.position() + length);
-    return content;
-  }
-
   private static String text(ByteBuffer der) {
     Charset charset =
         switch (der.get(der.position())) {
@@ -109,7 +95,7 @@ public record CertificateSubject(
           default -> throw new PkiException("cannot parse the subject: a name is not a string");
         };
     try {
-      return charset.newDecoder().decode(content(der)).toString();
+      return charset.newDecoder().decode(Der.content(der)).toString();
     } catch (CharacterCodingException e) {
       throw new PkiException("cannot parse the subject: a name is not valid " + charset, e);
     }

@@ -1,20 +1,18 @@
 package kontiki.pki.ca;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import kontiki.base.tls.ForeignCertificates;
 import kontiki.pki.ca.internal.x509.KeyCodec;
 import kontiki.pki.ca.internal.x509.PemBlocks;
 import kontiki.pki.ca.internal.x509.PublicKeys;
@@ -36,11 +34,9 @@ public final class Pem {
   public static List<X509Certificate> certificates(String text, String origin) {
     List<X509Certificate> certificates = new ArrayList<>();
     try {
-      CertificateFactory factory = CertificateFactory.getInstance("X.509");
       for (PemBlocks.Block block : PemBlocks.blocks(text, origin)) {
         if (block.label().equals("CERTIFICATE")) {
-          Certificate read = factory.generateCertificate(new ByteArrayInputStream(block.der()));
-          certificates.add((X509Certificate) read);
+          certificates.add(ForeignCertificates.parse(block.der()));
         }
       }
     } catch (GeneralSecurityException e) {
@@ -48,6 +44,41 @@ public final class Pem {
     }
     if (certificates.isEmpty()) {
       throw new PkiException(origin + ": contains no PEM certificate (BEGIN CERTIFICATE)");
+    }
+    if (certificates.stream().anyMatch(ForeignCertificates::isNameless)) {
+      throw new PkiException(
+          origin
+              + ": contains a certificate with an empty issuer or subject: issue it with a common"
+              + " name");
+    }
+    return List.copyOf(certificates);
+  }
+
+  /**
+   * Parses another program's certificates as Kubernetes does: their issuer and subject may be
+   * empty, and malformed ones are skipped.
+   *
+   * @throws PkiException if no certificate is usable
+   */
+  public static List<X509Certificate> foreignCertificates(String text, String origin) {
+    List<X509Certificate> certificates = new ArrayList<>();
+    PkiException problem =
+        new PkiException(origin + ": contains no PEM certificate (BEGIN CERTIFICATE)");
+    for (String part : text.split("(?=-----BEGIN )", -1)) {
+      try {
+        for (PemBlocks.Block block : PemBlocks.blocks(part, origin)) {
+          if (block.label().equals("CERTIFICATE")) {
+            certificates.add(ForeignCertificates.parse(block.der()));
+          }
+        }
+      } catch (GeneralSecurityException e) {
+        problem = new PkiException(origin + ": contains a malformed certificate", e);
+      } catch (PkiException e) {
+        problem = e;
+      }
+    }
+    if (certificates.isEmpty()) {
+      throw problem;
     }
     return List.copyOf(certificates);
   }

@@ -9,7 +9,7 @@ import java.net.http.HttpResponse;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
+import kontiki.base.tls.ForeignCertificates;
 import kontiki.base.tls.InsecureTrustManager;
 import kontiki.pki.ca.PkiException;
 
@@ -33,9 +33,7 @@ public class InsecureHttpClient implements HttpRequester, AutoCloseable {
 
   private static SSLContext insecureContext() {
     try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new InsecureTrustManager()}, null);
-      return context;
+      return ForeignCertificates.clientContext(null, new InsecureTrustManager());
     } catch (GeneralSecurityException e) {
       throw new PkiException("cannot create a TLS context", e);
     }

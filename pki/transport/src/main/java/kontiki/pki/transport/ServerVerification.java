@@ -1,5 +1,9 @@
 package kontiki.pki.transport;
 
+import java.util.List;
+import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.transport.internal.tls.TlsMaterial;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,5 +28,17 @@ public record ServerVerification(
    */
   public static ServerVerification skip(String name) {
     return new ServerVerification(name, null, true);
+  }
+
+  /**
+   * Returns a trust manager for the servers or clients of another program. It verifies them by the
+   * rules of Kubernetes, which accept some certificates that the JDK refuses, and the reverse.
+   *
+   * @param caPem the trusted CAs; null for the JDK's default CAs and rules
+   * @throws kontiki.pki.ca.PkiException if no CA is usable
+   */
+  public static X509ExtendedTrustManager trustManager(@Nullable String caPem, String origin) {
+    return TlsMaterial.foreignTrustManager(
+        caPem == null ? List.of() : Pem.foreignCertificates(caPem, origin));
   }
 }

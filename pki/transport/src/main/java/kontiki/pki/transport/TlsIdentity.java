@@ -23,6 +23,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.base.tls.ForeignCertificates;
 import kontiki.base.tls.InsecureTrustManager;
 import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.Pem;
@@ -212,11 +213,13 @@ public final class TlsIdentity {
     try {
       SSLContext created = context;
       if (created == null || contextGeneration != material.generation()) {
-        created = SSLContext.getInstance("TLS");
-        created.init(
-            new KeyManager[] {new IdentityKeyManager(() -> material)},
-            new TrustManager[] {material.trust()},
-            null);
+        KeyManager[] keys = {new IdentityKeyManager(() -> material)};
+        if (material.anchors().stream().anyMatch(ForeignCertificates::isNameless)) {
+          created = ForeignCertificates.clientContext(keys, material.trust());
+        } else {
+          created = SSLContext.getInstance("TLS");
+          created.init(keys, new TrustManager[] {material.trust()}, null);
+        }
         context = created;
         contextGeneration = material.generation();
       }
@@ -232,22 +235,15 @@ public final class TlsIdentity {
   SSLContext sslContextFor(ServerVerification server) {
     TlsMaterial material = material();
     String name = server.name();
-    String caPem = server.caPem();
-    List<X509Certificate> anchors =
-        caPem == null ? List.of() : Pem.certificates(caPem, "the server's CA bundle");
+
     X509ExtendedTrustManager trust =
-        TlsMaterial.trustManager(anchors, PeerCertificateCheck.ALLOW_ALL);
+        server.skipVerify()
+            ? new InsecureTrustManager()
+            : ServerVerification.trustManager(server.caPem(), "the server's CA bundle");
     try {
-      SSLContext created = SSLContext.getInstance("TLS");
-      created.init(
+      return ForeignCertificates.clientContext(
           new KeyManager[] {new IdentityKeyManager(() -> material)},
-          new TrustManager[] {
-            server.skipVerify()
-                ? new InsecureTrustManager()
-                : name == null ? trust : new ServerNameTrustManager(trust, name)
-          },
-          null);
-      return created;
+          name == null || server.skipVerify() ? trust : new ServerNameTrustManager(trust, name));
     } catch (GeneralSecurityException e) {
       throw new PkiException("cannot create a TLS context", e);
     }
@@ -369,11 +365,11 @@ public final class TlsIdentity {
       }
       case Source.FromText text -> {
         if (text.chain != null && text.key != null) {
-          chain = Pem.certificates(text.chain, "client certificate");
+          chain = Pem.foreignCertificates(text.chain, "client certificate");
           key = Pem.privateKey(text.key, "client key");
         }
         if (text.trust != null) {
-          anchors.addAll(Pem.certificates(text.trust, "certificate authority"));
+          anchors.addAll(Pem.foreignCertificates(text.trust, "certificate authority"));
         }
       }
     }

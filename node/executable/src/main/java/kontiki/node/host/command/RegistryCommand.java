@@ -146,7 +146,7 @@ public final class RegistryCommand extends HostCommand {
       case MIRRORS -> value;
       case INSECURE -> value.replace("https", "unverified HTTPS").replace(" http", ", then http");
       case CA -> {
-        List<X509Certificate> all = Pem.certificates(value, "the stored CA");
+        List<X509Certificate> all = Pem.foreignCertificates(value, "the stored CA");
         yield all.getFirst().getSubjectX500Principal().getName()
             + ", expires "
             + all.getFirst().getNotAfter().toInstant()

@@ -116,7 +116,7 @@ public final class GatewayCaBundlePoller implements AutoCloseable {
 
   private static boolean isValid(String key, String pem) {
     try {
-      return !Pem.certificates(pem, key).isEmpty();
+      return !Pem.foreignCertificates(pem, key).isEmpty();
     } catch (PkiException invalid) {
       LOG.warn("invalid CAs configMap={} reason=\"{}\"", key, invalid.getMessage());
       return false;

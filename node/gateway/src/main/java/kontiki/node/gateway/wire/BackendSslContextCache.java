@@ -7,15 +7,14 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import kontiki.node.gateway.route.BackendTls;
 import kontiki.node.gateway.route.BackendTls.Trust;
-import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.ServerVerification;
 
 /** A thread-safe cache of backend TLS contexts, one per trust setting and protocol. */
 final class BackendSslContextCache {
@@ -56,8 +55,8 @@ final class BackendSslContextCache {
           case Trust.SystemCas systemCas -> builder;
           case Trust.CustomCas customCas ->
               builder.trustManager(
-                  Pem.certificates(customCas.caBundle(), "the CAs of a BackendTLSPolicy")
-                      .toArray(X509Certificate[]::new));
+                  ServerVerification.trustManager(
+                      customCas.caBundle(), "the CAs of a BackendTLSPolicy"));
         };
     try {
       return trusting.build();

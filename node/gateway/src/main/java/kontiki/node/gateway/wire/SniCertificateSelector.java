@@ -27,6 +27,7 @@ import javax.net.ssl.SSLException;
 import kontiki.node.gateway.route.GatewayClientCertPolicy;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.ServerVerification;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +100,9 @@ public final class SniCertificateSelector implements Mapping<String, SslContext>
     }
     String clientCas = clients.requiredCas();
     if (!clientCas.isEmpty()) {
-      builder.clientAuth(ClientAuth.REQUIRE).trustManager(Pem.certificates(clientCas, origin));
+      builder
+          .clientAuth(ClientAuth.REQUIRE)
+          .trustManager(ServerVerification.trustManager(clientCas, origin));
     } else if (clients.isRequested()) {
       builder.clientAuth(ClientAuth.OPTIONAL).trustManager(InsecureTrustManagerFactory.INSTANCE);
     }
@@ -124,7 +127,7 @@ public final class SniCertificateSelector implements Mapping<String, SslContext>
   }
 
   private static List<X509Certificate> chain(String pem, PrivateKey key, String origin) {
-    List<X509Certificate> all = Pem.certificates(pem, origin).stream().distinct().toList();
+    List<X509Certificate> all = Pem.foreignCertificates(pem, origin).stream().distinct().toList();
     if (all.size() > MAX_CHAIN_LENGTH) {
       throw new PkiException(
           origin + ": the chain has more than " + MAX_CHAIN_LENGTH + " certificates");

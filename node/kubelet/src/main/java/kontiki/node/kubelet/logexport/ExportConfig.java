@@ -177,7 +177,7 @@ record ExportConfig(
     String caPem = data.get("ca.crt");
     try {
       if (caPem != null) {
-        Pem.certificates(caPem, "ca.crt");
+        Pem.foreignCertificates(caPem, "ca.crt");
       }
     } catch (PkiException malformed) {
       throw invalid("ca.crt must be one or more certificates in PEM format");

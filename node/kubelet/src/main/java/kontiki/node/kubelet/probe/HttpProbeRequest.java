@@ -9,7 +9,6 @@ import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -22,7 +21,7 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
+import kontiki.base.tls.ForeignCertificates;
 import kontiki.base.tls.InsecureTrustManager;
 import kontiki.orchestrator.api.value.IpAddresses;
 import org.jspecify.annotations.Nullable;
@@ -215,8 +214,7 @@ record HttpProbeRequest(
    * certificates.
    */
   private Socket startTls(Socket plain) throws IOException, GeneralSecurityException {
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, new TrustManager[] {new InsecureTrustManager()}, new SecureRandom());
+    SSLContext context = ForeignCertificates.clientContext(null, new InsecureTrustManager());
     SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, host, port, true);
     socket.startHandshake();
     return socket;

@@ -1,15 +1,14 @@
 package kontiki.orchestrator.api.validation;
 
-import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.base.tls.ForeignCertificates;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -161,7 +160,7 @@ final class CsrValidation {
       }
       try {
         byte[] der = Base64.getMimeDecoder().decode(block.group(2));
-        CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+        ForeignCertificates.parse(der);
       } catch (CertificateException | IllegalArgumentException e) {
         return List.of("x509: malformed certificate");
       }

@@ -171,7 +171,7 @@ final class CreateSecretCommand {
       byte[] certificate = CreateDataFromOptions.content(Path.of(certificateFile));
       byte[] key = CreateDataFromOptions.content(Path.of(keyFile));
       if (!Pem.matches(
-          Pem.certificates(new String(certificate, StandardCharsets.UTF_8), certificateFile)
+          Pem.foreignCertificates(new String(certificate, StandardCharsets.UTF_8), certificateFile)
               .getFirst(),
           Pem.privateKey(new String(key, StandardCharsets.UTF_8), keyFile))) {
         throw new IllegalArgumentException(

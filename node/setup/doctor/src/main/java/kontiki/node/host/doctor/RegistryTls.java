@@ -5,16 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
+import kontiki.base.tls.ForeignCertificates;
 import kontiki.base.tls.InsecureTrustManager;
 import kontiki.node.host.machine.DirectoryTrees;
-import kontiki.pki.ca.Pem;
+import kontiki.pki.transport.ServerVerification;
 
 /** Builds TLS contexts that trust the same registry certificates as containerd. */
 final class RegistryTls {
@@ -33,33 +30,19 @@ final class RegistryTls {
       throws IOException, GeneralSecurityException {
     List<Path> files = new ArrayList<>(files(directory, ".crt"));
     SYSTEM_BUNDLES.stream().map(Path::of).filter(Files::exists).limit(1).forEach(files::add);
-    List<X509Certificate> cas = new ArrayList<>();
+    StringBuilder cas = new StringBuilder(pem);
     for (Path file : files) {
-      cas.addAll(
-          Pem.certificates(Files.readString(file, StandardCharsets.ISO_8859_1), file.toString()));
+      cas.append('\n').append(Files.readString(file, StandardCharsets.ISO_8859_1));
     }
-    if (!pem.isEmpty()) {
-      cas.addAll(Pem.certificates(pem, "the registry's CA"));
-    }
-    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    for (X509Certificate ca : cas) {
-      store.setCertificateEntry("ca" + store.size(), ca);
-    }
-    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(store);
-    return context(trust.getTrustManagers());
+    return ForeignCertificates.clientContext(
+        null,
+        ServerVerification.trustManager(
+            cas.isEmpty() ? null : cas.toString(), "the registry's CAs"));
   }
 
   /** Skips verification, for a registry declared with {@code --insecure-registry}. */
   static SSLContext insecure() throws GeneralSecurityException {
-    return context(new InsecureTrustManager());
-  }
-
-  private static SSLContext context(TrustManager... trust) throws GeneralSecurityException {
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, trust, null);
-    return context;
+    return ForeignCertificates.clientContext(null, new InsecureTrustManager());
   }
 
   static List<Path> files(Path directory, String suffix) throws IOException {

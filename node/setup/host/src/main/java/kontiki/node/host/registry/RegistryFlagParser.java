@@ -51,7 +51,7 @@ public final class RegistryFlagParser {
     String host = RegistryAddresses.host(parts[0]);
     try {
       String pem =
-          Pem.certificates(read(parts[1]), parts[1]).stream()
+          Pem.foreignCertificates(read(parts[1]), parts[1]).stream()
               .map(Pem::encode)
               .collect(Collectors.joining());
       return RegistrySettings.NONE.with(Kind.CA, host, pem);

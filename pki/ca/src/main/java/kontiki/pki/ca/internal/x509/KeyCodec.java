@@ -1,6 +1,5 @@
 package kontiki.pki.ca.internal.x509;
 
-import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
@@ -13,6 +12,7 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import kontiki.base.tls.Der;
 import kontiki.pki.ca.PkiException;
 
 /** Decodes and encodes keys in their DER formats. Depends only on the JDK. */
@@ -36,8 +36,9 @@ public final class KeyCodec {
     int length = Math.min(size, magnitude.length);
     System.arraycopy(magnitude, magnitude.length - length, secret, size - length, length);
     byte[] version = {2, 1, 1};
-    byte[] bits = concat(new byte[] {0}, point(publicKey));
-    byte[] sec1 = der(0x30, concat(concat(version, der(0x04, secret)), der(0xa1, der(0x03, bits))));
+    byte[] bits = Der.encode(0x03, new byte[] {0}, point(publicKey));
+    byte[] sec1 =
+        Der.encode(Der.SEQUENCE, version, Der.encode(0x04, secret), Der.encode(0xa1, bits));
     byte[] spki = publicKey.getEncoded();
     // SubjectPublicKeyInfo starts with the AlgorithmIdentifier that PKCS#8 needs.
     byte[] algorithm = Arrays.copyOfRange(spki, 2, 2 + 2 + spki[3]);
@@ -96,7 +97,7 @@ public final class KeyCodec {
   private static byte[] ecAlgorithm(byte[] sec1, String origin) {
     for (byte[] curve : CURVES) {
       if (contains(sec1, curve)) {
-        return der(0x30, concat(EC_PUBLIC_KEY, curve));
+        return Der.encode(Der.SEQUENCE, EC_PUBLIC_KEY, curve);
       }
     }
     throw new PkiException(origin + ": unsupported EC curve: use P-256, P-384 or P-521");
@@ -104,31 +105,7 @@ public final class KeyCodec {
 
   private static byte[] wrap(byte[] algorithm, byte[] key) {
     byte[] version = {2, 1, 0};
-    return der(0x30, concat(concat(version, algorithm), der(0x04, key)));
-  }
-
-  private static byte[] der(int tag, byte[] content) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream(content.length + 5);
-    out.write(tag);
-    if (content.length < 0x80) {
-      out.write(content.length);
-    } else if (content.length < 0x100) {
-      out.write(0x81);
-      out.write(content.length);
-    } else {
-      out.write(0x82);
-      out.write(content.length >> 8);
-      out.write(content.length);
-    }
-    out.writeBytes(content);
-    return out.toByteArray();
-  }
-
-  private static byte[] concat(byte[] a, byte[] b) {
-    byte[] both = new byte[a.length + b.length];
-    System.arraycopy(a, 0, both, 0, a.length);
-    System.arraycopy(b, 0, both, a.length, b.length);
-    return both;
+    return Der.encode(Der.SEQUENCE, version, algorithm, Der.encode(0x04, key));
   }
 
   private static boolean contains(byte[] all, byte[] part) {

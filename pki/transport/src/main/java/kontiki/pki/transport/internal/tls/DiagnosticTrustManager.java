@@ -57,10 +57,11 @@ public final class DiagnosticTrustManager extends ForwardingTrustManager {
         root instanceof CertPathValidatorException invalid
             && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR;
     if (sameName || root instanceof CertPathBuilderException) {
+      String issuer = chain[chain.length - 1].getIssuerX500Principal().getName();
       return new UnknownAuthorityException(
           describe(chain[0])
               + " is signed by "
-              + chain[chain.length - 1].getIssuerX500Principal().getName()
+              + (issuer.isEmpty() ? "an issuer without a name" : issuer)
               + ", which is not trusted here"
               + (sameName ? ": the trusted CA has the same name, but another key" : ""));
     }
@@ -71,7 +72,10 @@ public final class DiagnosticTrustManager extends ForwardingTrustManager {
   }
 
   public static String describe(X509Certificate certificate) {
-    return "the certificate of " + certificate.getSubjectX500Principal().getName();
+    String subject = certificate.getSubjectX500Principal().getName();
+    return subject.isEmpty()
+        ? "the certificate without a subject"
+        : "the certificate of " + subject;
   }
 
   @Override

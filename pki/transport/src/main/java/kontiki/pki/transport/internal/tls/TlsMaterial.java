@@ -15,6 +15,7 @@ import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.base.tls.ForeignCertificates;
 import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,14 @@ public record TlsMaterial(
       @Nullable PrivateKey key,
       List<X509Certificate> anchors,
       PeerCertificateCheck admission) {
-    return new TlsMaterial(generation, chain, key, anchors, trustManager(anchors, admission));
+    // Only a bundle that was given as text can have such a CA, and it has no admission check.
+    boolean isForeign = anchors.stream().anyMatch(ForeignCertificates::isNameless);
+    return new TlsMaterial(
+        generation,
+        chain,
+        key,
+        anchors,
+        isForeign ? foreignTrustManager(anchors) : trustManager(anchors, admission));
   }
 
   /** Returns a trust manager for the anchors, or for the JDK's default CAs if there are none. */
@@ -63,6 +71,14 @@ public record TlsMaterial(
     } catch (GeneralSecurityException e) {
       throw new PkiException("cannot use the trust bundle", e);
     }
+  }
+
+  /** Like {@link #trustManager}, but with Go's rules for the anchors, if there are any. */
+  public static X509ExtendedTrustManager foreignTrustManager(List<X509Certificate> anchors) {
+    return anchors.isEmpty()
+        ? trustManager(anchors, PeerCertificateCheck.ALLOW_ALL)
+        : new DiagnosticTrustManager(
+            new ForeignTrustManager(anchors), PeerCertificateCheck.ALLOW_ALL);
   }
 
   /** Avoids a key store, whose initialization would take a client longer than its handshake. */
