@@ -81,7 +81,10 @@ public final class ClusterStarter {
     PrintWriter out = command.out();
     ClusterSpec existing = ClusterLocator.find(wanted.dataDirectory()).orElse(wanted);
     ClusterSpec changed =
-        existing.withOutbound(wanted.outbound()).withArguments(wanted.arguments());
+        existing
+            .withOutbound(wanted.outbound())
+            .withArguments(wanted.arguments())
+            .withNetwork(existing.network().withMoreSans(wanted.network().extraSans()));
     if (hasNewRegistries && ClusterReconfigurer.isSupported(existing)
         || !changed.equals(existing)) {
       new ClusterReconfigurer(printer).run(existing, changed);

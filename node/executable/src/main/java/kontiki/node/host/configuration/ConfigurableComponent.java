@@ -101,12 +101,13 @@ public enum ConfigurableComponent {
   }
 
   /**
-   * Returns whether the user may set a flag to this value, or remove it. The controller manager and
-   * the scheduler may listen on all addresses, which include the one that Kontiki uses.
+   * Returns whether the user may set a flag to this value, or remove it. The API server, the
+   * controller manager and the scheduler may listen on all addresses, which include the one that
+   * Kontiki uses.
    */
   public boolean isSettable(String flag) {
     return !isReserved(ComponentArguments.name(flag))
-        || (this == CONTROLLERS || this == SCHEDULER) && ALL_ADDRESSES.matcher(flag).matches();
+        || isControlPlane() && this != ETCD && ALL_ADDRESSES.matcher(flag).matches();
   }
 
   /** Returns whether the component has this flag and the user may set it to this value. */

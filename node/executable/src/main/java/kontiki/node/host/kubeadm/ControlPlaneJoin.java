@@ -156,7 +156,7 @@ final class ControlPlaneJoin {
             network.node(),
             network.address(),
             IpAddresses.withPort(network.address(), Long.parseLong(port)),
-            List.of(),
+            settings.extraSans(),
             network.podCidr(),
             network.serviceCidr(),
             network.domain(),

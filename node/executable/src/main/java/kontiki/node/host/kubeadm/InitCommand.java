@@ -84,8 +84,11 @@ public final class InitCommand extends HostCommand {
       names = "--apiserver-cert-extra-sans",
       split = ",",
       paramLabel = "NAME",
-      description = "Extra DNS names and IP addresses (SANs) for the API server's certificate.")
-  private @Nullable List<String> extraSans;
+      description = {
+        "Extra DNS names and IP addresses (SANs) for the API server's certificate.",
+        "On an existing control plane, they are added to the earlier ones."
+      })
+  private List<String> extraSans = List.of();
 
   @Option(
       names = "--control-plane-endpoint",
@@ -245,6 +248,12 @@ public final class InitCommand extends HostCommand {
     if (loadBalancerPool != null) {
       var _ = LoadBalancerAddressPool.of(loadBalancerPool);
     }
+    for (String san : extraSans) {
+      if (!IpAddresses.isAddress(san) && !san.matches("[-\\w.*]+")) {
+        throw usageError(
+            "--apiserver-cert-extra-sans: '" + san + "' is not a DNS name or an IP address");
+      }
+    }
     var _ = podNetwork.mode();
     proxyMode.check();
     cloud.check();
@@ -262,11 +271,12 @@ public final class InitCommand extends HostCommand {
       Path directory, ClusterStarter starter, StepPrinter printer, Set<InitPhase> wanted)
       throws IOException, InterruptedException {
     Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
-    NetworkSpec network = networkSpec(existing);
+    NetworkSpec network = networkSpec(existing).withMoreSans(extraSans);
     if (reportProblems(network.problems())) {
       return Main.FAILED;
     }
-    ClusterSpec base = existing.isPresent() ? existing.get() : newCluster(directory, network);
+    ClusterSpec base =
+        existing.isPresent() ? existing.get().withNetwork(network) : newCluster(directory, network);
     ClusterSpec cluster = cloud.applyTo(components.applyTo(proxyMode.applyTo(base)));
     checkIngressConfig(cluster);
     boolean hasNewRegistries = registries.save(cluster);
@@ -341,7 +351,7 @@ public final class InitCommand extends HostCommand {
         name,
         addresses.getFirst(),
         IpAddresses.withPort(addresses.getFirst(), port == null ? defaults.serverPort() : port),
-        extraSans == null ? defaults.extraSans() : extraSans,
+        defaults.extraSans(),
         podCidr == null ? defaults.podCidr() : podCidr,
         serviceCidr == null ? defaults.serviceCidr() : serviceCidr,
         domain == null ? defaults.domain() : domain,

@@ -25,8 +25,11 @@ record FlagTranslator(List<String> skipped, boolean kubeletInsecureTls, Migratio
       Set.of(
           "requestheader-allowed-names", "use-service-account-credentials", "allocate-node-cidrs");
 
+  private static final String BIND_ADDRESS = "bind-address";
+
   ComponentArguments translate(KubeadmControlPlane source, Instant now) throws IOException {
     List<String> apiServer = translate(source.apiServer(), ConfigurableComponent.APISERVER);
+    keepListenAddresses(source.apiServer(), apiServer);
     apiServer.add("kubeadm-nodes-before=" + now.truncatedTo(ChronoUnit.SECONDS));
     Optional<Path> kubeletCa =
         source.apiServer().value("kubelet-certificate-authority").map(source.apiServer()::hostPath);
@@ -57,6 +60,22 @@ record FlagTranslator(List<String> skipped, boolean kubeletInsecureTls, Migratio
         .with("apiserver", apiServer)
         .with("controllers", controllers)
         .with("scheduler", translate(source.scheduler(), ConfigurableComponent.SCHEDULER));
+  }
+
+  /** kube-apiserver listens on all addresses by default, which a virtual IP relies on. */
+  private void keepListenAddresses(StaticPodManifest manifest, List<String> flags)
+      throws IOException {
+    Optional<String> address = manifest.value(BIND_ADDRESS);
+    if (address.isEmpty()) {
+      flags.add(BIND_ADDRESS + "=0.0.0.0");
+    } else if (!Set.of("0.0.0.0", "::").contains(address.get())
+        && !address.get().equals(manifest.required("advertise-address"))) {
+      report.warn(
+          "--" + BIND_ADDRESS,
+          "the API server will not listen on "
+              + address.get()
+              + " unless you run 'init --apiserver-arg bind-address=0.0.0.0'");
+    }
   }
 
   private List<String> translate(StaticPodManifest manifest, ConfigurableComponent component) {

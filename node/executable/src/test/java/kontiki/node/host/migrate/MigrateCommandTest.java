@@ -180,7 +180,7 @@ class MigrateCommandTest {
     assertThat(spec().network().domain()).isEqualTo("corp");
     assertThat(spec().arguments().of("apiserver"))
         .map(ComponentArguments::name)
-        .containsExactly("anonymous-auth", "kubeadm-nodes-before");
+        .containsExactly("anonymous-auth", "bind-address", "kubeadm-nodes-before");
     assertThat(spec().localNodes()).isEmpty();
     assertThat(spec().ports()).contains(6443).doesNotContain(10250);
     PkiDirectory issued = CertificatePlanner.issue(spec(), InstantSource.system());
@@ -207,6 +207,69 @@ class MigrateCommandTest {
             "Pod default/p: on a Kontiki node, hostUsers",
             "needs hugepages-2Mi");
     assertThat(target.root()).doesNotExist();
+  }
+
+  @Test
+  void checkNamesStaticPodsAndWhatNeedsCoreDns() throws Exception {
+    String mirror =
+        """
+        {apiVersion: v1, kind: Pod, spec: {containers: [{name: c}]},
+         metadata: {namespace: kube-system, name: %s, labels: {%s}, annotations: {kubernetes.io/config.mirror: a}}}
+        """;
+    source.put(
+        "/registry/pods/kube-system/kube-vip-cp", protobuf(mirror.formatted("kube-vip-cp", "")));
+    source.put(
+        "/registry/pods/kube-system/etcd-cp",
+        protobuf(mirror.formatted("etcd-cp", "tier: control-plane")));
+    source.put(
+        "/registry/daemonsets/kube-system/cilium",
+        protobuf(
+            "{apiVersion: apps/v1, kind: DaemonSet, metadata: {namespace: kube-system, name:"
+                + " cilium}}"));
+    source.put(
+        "/registry/configmaps/kube-system/coredns",
+        protobuf(
+            """
+            apiVersion: v1
+            kind: ConfigMap
+            metadata: {namespace: kube-system, name: coredns}
+            data:
+              Corefile: |
+                .:53 {
+                  forward . /etc/resolv.conf
+                  rewrite name a.example web.default.svc.cluster.local
+                }
+                corp.example:53 {
+                  forward . 10.1.0.53
+                }
+            """));
+
+    assertThat(migrate(0, "--check"))
+        .contains(
+            "Pod kube-system/kube-vip-cp: a static pod",
+            "DaemonSet kube-system/cilium: with this CNI plugin",
+            "move [rewrite, forward . 10.1.0.53] to")
+        .doesNotContain("etcd-cp");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "v=2, bind-address=0.0.0.0, false",
+    "bind-address=::, bind-address=::, false",
+    "bind-address=127.0.0.1, '', false",
+    "bind-address=192.0.2.1, '', true"
+  })
+  void theApiServerKeepsListeningOnAllAddresses(String flag, String kept, boolean warns)
+      throws Exception {
+    source.writeApiServer("--" + flag);
+
+    assertThat(migrate(0).contains("will not listen on")).isEqualTo(warns);
+    assertThat(
+            spec().arguments().of("apiserver").stream()
+                .filter(each -> each.startsWith("bind-address"))
+                .findFirst()
+                .orElse(""))
+        .isEqualTo(kept);
   }
 
   @ParameterizedTest

@@ -2,9 +2,11 @@ package kontiki.node.host.bringup;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kontiki.node.host.cluster.CertificatePlanner;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.HostClusters;
@@ -23,9 +25,9 @@ import kontiki.node.host.supervise.SupervisorStateFile;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Changes the outbound mode and the component flags of a running cluster. The supervisor restarts
- * the components whose flags differ; pods keep running. If a component does not start with its new
- * flags, the previous ones are restored.
+ * Changes the outbound mode, the SANs and the component flags of a running cluster. The supervisor
+ * restarts the components whose flags differ; pods keep running. If a component does not start with
+ * its new flags, the previous ones are restored.
  */
 public final class ClusterReconfigurer {
   private static final Duration TIMEOUT = Duration.ofSeconds(150);
@@ -58,6 +60,13 @@ public final class ClusterReconfigurer {
           "the cluster runs another release, which cannot apply new settings: run '"
               + before.slot().command("upgrade apply")
               + "' first");
+    }
+    if (!desired.network().extraSans().equals(before.network().extraSans())) {
+      // The API server reloads its certificate.
+      CertificatePlanner.issue(desired, InstantSource.system());
+      printer.step(
+          "the API server's certificate has the SANs "
+              + String.join(", ", desired.network().extraSans()));
     }
     try {
       apply(before, desired);

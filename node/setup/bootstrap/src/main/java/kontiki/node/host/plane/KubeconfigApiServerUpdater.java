@@ -234,7 +234,8 @@ public final class KubeconfigApiServerUpdater {
     if (!servers.isEmpty() && SavedApiServerAddresses.write(layout, servers)) {
       LOG.info("API servers: {}", String.join(", ", servers));
       if (spec.hasControlPlane()) {
-        CertificatePlanner.issue(spec, clock);
+        // SANs may have been added since the start.
+        CertificatePlanner.issue(ClusterSpec.read(layout.spec()).orElse(spec), clock);
       }
       new KubeconfigGenerator(pki, spec.network()).write(spec);
     }

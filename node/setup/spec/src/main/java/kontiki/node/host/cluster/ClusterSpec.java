@@ -240,6 +240,23 @@ public record ClusterSpec(
     return with(processes, kubeconfig, ingress, Optional.of(store), proxyMode, outbound, arguments);
   }
 
+  public ClusterSpec withNetwork(NetworkSpec other) {
+    return new ClusterSpec(
+        id,
+        machineId,
+        dataDirectory,
+        members,
+        nodes,
+        processes,
+        kubeconfig,
+        other,
+        ingress,
+        joined,
+        proxyMode,
+        outbound,
+        arguments);
+  }
+
   public ClusterSpec withNodes(int count) {
     return new ClusterSpec(
         id,

@@ -3,6 +3,7 @@ package kontiki.node.host.cluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
@@ -23,6 +24,7 @@ import kontiki.orchestrator.client.ApiClient;
  *     there is none
  * @param balancerPool the addresses that the controllers assign to LoadBalancer services; empty if
  *     there are none
+ * @param extraSans the SANs that every API server's certificate needs besides its own
  */
 public record KubeadmConfigMap(
     String podCidr,
@@ -31,7 +33,8 @@ public record KubeadmConfigMap(
     String kubeletClientCa,
     String nodeCa,
     String endpoint,
-    String balancerPool) {
+    String balancerPool,
+    List<String> extraSans) {
 
   public static final String NAME = "kubeadm-config";
   public static final String NAMESPACE = "kube-system";
@@ -39,6 +42,8 @@ public record KubeadmConfigMap(
   private static final String CONFIGURATION = "ClusterConfiguration";
   private static final String ENDPOINT = "controlPlaneEndpoint";
   private static final String CONTROLLER_MANAGER = "controllerManager";
+  private static final String API_SERVER = "apiServer";
+  private static final String CERT_SANS = "certSANs";
   private static final String EXTRA_ARGS = "extraArgs";
   private static final String BALANCER_POOL = "load-balancer-pool";
   private static final String KUBELET_CLIENT_CA_KEY = "kubelet-client-ca.crt";
@@ -53,7 +58,8 @@ public record KubeadmConfigMap(
         kubeletClientCa,
         nodeCa,
         network.endpoint(),
-        ingress.loadBalancerPool());
+        ingress.loadBalancerPool(),
+        network.extraSans());
   }
 
   private static String balancerPool(JsonObject configuration) {
@@ -77,6 +83,9 @@ public record KubeadmConfigMap(
             "networking",
             JsonObject.of("dnsDomain", domain, "podSubnet", podCidr, "serviceSubnet", serviceCidr));
     configuration.putUnlessEmpty(ENDPOINT, endpoint);
+    if (!extraSans.isEmpty()) {
+      configuration.put(API_SERVER, JsonObject.of(CERT_SANS, JsonArray.copyOf(extraSans)));
+    }
     if (!balancerPool.isEmpty()) {
       JsonObject pool = JsonObject.of("name", BALANCER_POOL, "value", balancerPool);
       configuration.put(CONTROLLER_MANAGER, JsonObject.of(EXTRA_ARGS, JsonArray.of(pool)));
@@ -120,7 +129,8 @@ public record KubeadmConfigMap(
             clientCa,
             data.getOrDefault(NODE_CA_KEY, ""),
             configuration.string(ENDPOINT, ""),
-            balancerPool(configuration));
+            balancerPool(configuration),
+            configuration.objectOrEmpty(API_SERVER).strings(CERT_SANS));
       }
     } catch (TreeSyntaxException unreadable) {
       throw new IOException(

@@ -3,6 +3,7 @@ package kontiki.node.host.cluster;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -95,6 +96,22 @@ public record NetworkSpec(
         ClusterNetworkDefaults.DOMAIN,
         "",
         secondaryAddress(hostAddresses),
+        slot);
+  }
+
+  /** Returns a copy that also has these SANs. */
+  public NetworkSpec withMoreSans(List<String> more) {
+    List<String> sans = Stream.concat(extraSans.stream(), more.stream()).distinct().toList();
+    return new NetworkSpec(
+        node,
+        address,
+        server,
+        sans,
+        podCidr,
+        serviceCidr,
+        domain,
+        endpoint,
+        secondaryAddress,
         slot);
   }
 
