@@ -10,7 +10,9 @@ final class DashedIpLabels {
   private DashedIpLabels() {}
 
   static String label(InetAddress address) {
-    return IpAddresses.text(address).replace('.', '-').replace(':', '-');
+    String label = IpAddresses.text(address).replace('.', '-').replace(':', '-');
+    // Resolvers reject a host name that ends with a hyphen.
+    return label.endsWith("-") ? label + "0" : label;
   }
 
   /** Parses a label as an IP address, without any DNS lookup. */

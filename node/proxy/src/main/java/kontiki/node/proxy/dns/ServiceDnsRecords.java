@@ -3,6 +3,7 @@ package kontiki.node.proxy.dns;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import kontiki.node.proxy.dns.DnsRecordData.Address;
 import kontiki.node.proxy.dns.DnsRecordData.Cname;
@@ -37,11 +38,11 @@ final class ServiceDnsRecords {
           type == DnsRecordData.SRV && service.externalName().isEmpty()
               ? serviceRecords(service).map(_ -> allSrvRecords(service))
               : serviceRecords(service);
-      case 1 -> lookupServiceChild(service, below.getFirst());
+      case 1 -> lookupServiceChild(service, below.getFirst(), type);
       case 2 ->
           below.getFirst().startsWith("_")
-              ? lookupPort(service, below.getFirst(), below.getLast())
-              : lookupServiceChild(service, String.join(".", below));
+              ? lookupPort(service, below.getFirst(), below.getLast(), type)
+              : lookupServiceChild(service, String.join(".", below), type);
       default -> Optional.empty();
     };
   }
@@ -81,7 +82,8 @@ final class ServiceDnsRecords {
     return all.isEmpty() ? Optional.empty() : Optional.of(all);
   }
 
-  private Optional<List<DnsRecordData>> lookupServiceChild(ServiceDnsInfo service, String label) {
+  private Optional<List<DnsRecordData>> lookupServiceChild(
+      ServiceDnsInfo service, String label, int type) {
     if (label.startsWith("_")) {
       boolean exists =
           ports(service).anyMatch(port -> !port.name().isEmpty() && isProtocol(port, label));
@@ -91,12 +93,14 @@ final class ServiceDnsRecords {
     if (service.hosts().stream().anyMatch(host -> host.hostname().endsWith(clusterSuffix))) {
       return Optional.of(List.of());
     }
+    Stream<Host> hosts = service.hosts().stream().filter(host -> host.hostname().equals(label));
     return nonEmpty(
-        service.hosts().stream()
-            .filter(host -> host.hostname().equals(label))
-            .map(Host::address)
-            .distinct()
-            .map(Address::new));
+        type == DnsRecordData.SRV
+            ? hosts
+                .flatMap(host -> srvRecords(host.ports(), nameOf(service, host)))
+                .distinct()
+                .limit(MAX_RECORDS)
+            : hosts.map(Host::address).distinct().<DnsRecordData>map(Address::new));
   }
 
   private static Stream<Port> ports(ServiceDnsInfo service) {
@@ -105,12 +109,27 @@ final class ServiceDnsRecords {
         : service.ports().stream();
   }
 
+  private static boolean isNamed(Port port, String name, String protocol) {
+    return !port.name().isEmpty() && name.equals("_" + port.name()) && isProtocol(port, protocol);
+  }
+
   private static boolean isProtocol(Port port, String label) {
     return label.equals("_" + port.protocol());
   }
 
   private Optional<List<DnsRecordData>> lookupPort(
-      ServiceDnsInfo service, String name, String protocol) {
+      ServiceDnsInfo service, String name, String protocol, int type) {
+    if (type == DnsRecordData.A || type == DnsRecordData.AAAA) {
+      Predicate<List<Port>> hasPort =
+          ports -> ports.stream().anyMatch(port -> isNamed(port, name, protocol));
+      Stream<InetAddress> addresses =
+          service.isHeadless()
+              ? service.hosts().stream()
+                  .filter(host -> hasPort.test(host.ports()))
+                  .map(Host::address)
+              : service.addresses().stream().filter(_ -> hasPort.test(service.ports()));
+      return nonEmpty(addresses.distinct().map(Address::new));
+    }
     if (!service.isHeadless()) {
       return nonEmpty(srvRecords(service.ports(), name, protocol, nameOf(service)));
     }
@@ -123,8 +142,7 @@ final class ServiceDnsRecords {
   private static Stream<DnsRecordData> srvRecords(
       List<Port> ports, String name, String protocol, DnsName target) {
     return ports.stream()
-        .filter(port -> !port.name().isEmpty())
-        .filter(port -> name.equals("_" + port.name()) && isProtocol(port, protocol))
+        .filter(port -> isNamed(port, name, protocol))
         .map(port -> new Srv(0, WEIGHT, port.number(), target));
   }
 

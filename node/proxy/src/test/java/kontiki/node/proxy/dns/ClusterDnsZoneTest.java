@@ -66,6 +66,16 @@ class ClusterDnsZoneTest {
   }
 
   @Test
+  void portsHaveAddressesAndEndpointsHaveSrvRecords() {
+    assertThat(data("_http._tcp.web.default.svc.cluster.local", DnsRecordData.A))
+        .containsExactly(at("10.96.0.80"));
+    assertThat(data("_http._tcp.db.default.svc.cluster.local", DnsRecordData.A))
+        .containsExactly(at("10.244.1.2"), at("10.244.2.2"));
+    assertThat(data("db-1.db.default.svc.cluster.local", DnsRecordData.SRV))
+        .containsExactly(new Srv(0, 100, 8080, DnsName.of("db-1.db.default.svc.cluster.local")));
+  }
+
+  @Test
   void srvResponseIncludesServiceAddress() {
     DnsName web = DnsName.of("web.default.svc.cluster.local");
     assertThat(data("_http._tcp.web.default.svc.cluster.local", DnsRecordData.SRV))
@@ -179,7 +189,7 @@ class ClusterDnsZoneTest {
     "web.default.svc.cluster.local, TXT",
     "_tcp.web.default.svc.cluster.local, TXT",
     "_tcp.db.default.svc.cluster.local, SRV",
-    "_http._tcp.web.default.svc.cluster.local, A",
+    "_http._tcp.web.default.svc.cluster.local, TXT",
     "10-244-1-2.default.pod.cluster.local, AAAA",
     "80.0.96.10.in-addr.arpa, A",
   })

@@ -9,7 +9,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DashedIpLabelsTest {
   /** Covers the forms in the specification and those in common use. */
   @ParameterizedTest
-  @CsvSource({"10.244.1.2, 10-244-1-2", "fd00::7, fd00--7", "fd00:0:0:1::a, fd00-0-0-1--a"})
+  @CsvSource({
+    "10.244.1.2, 10-244-1-2",
+    "fd00::7, fd00--7",
+    "fd00:0:0:1::a, fd00-0-0-1--a",
+    "fd00:1::, fd00-1--0"
+  })
   void labelUsesShortestAddressForm(String address, String label) {
     InetAddress literal = InetAddress.ofLiteral(address);
     assertThat(DashedIpLabels.label(literal)).isEqualTo(label);
