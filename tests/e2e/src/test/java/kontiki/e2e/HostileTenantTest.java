@@ -29,6 +29,9 @@ class HostileTenantTest {
   /** The datastore keeps deleted objects until it is compacted, and has no quota for a tenant. */
   private static final long MAX_BYTES_PER_SECOND = 2 << 20;
 
+  /** Less growth of the node's live heap in a round may have other causes. */
+  private static final long MIN_GROWTH_BYTES = 4 << 20;
+
   @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
 
   @Test
@@ -39,7 +42,7 @@ class HostileTenantTest {
     Host host = testbed.addHost("alpha");
     Cluster cluster = new Cluster(host);
     // The heap of a host with 512 MB, so that what is kept without a limit soon fills it.
-    cluster.init("--jvm-options", "node=-Xmx128m");
+    cluster.init("--gateway", "--jvm-options", "node=-Xmx128m");
     cluster.apply(Documents.resource("tenant/namespace.yaml"));
     Neighbor neighbor = new Neighbor(host, cluster);
     var editor = new HostileEditor(new ApiProxy(testbed, host).as("editor"), "hostile", seed);
@@ -48,21 +51,41 @@ class HostileTenantTest {
         .extracting(Object::toString)
         .contains("Pod", "Service", "Job", "Secret");
     Map<String, String> processes = Cluster.componentPids(host);
+    String node = processes.get("alpha/kubelet");
     Instant start = Instant.now();
 
     for (int round = 1; round <= rounds; round++) {
-      testbed.step("round %d: %s".formatted(round, editor.createLargeObjects()));
-      neighbor.check();
+      long liveBytes = liveHeapBytes(host, node);
+      HostileEditor.Batch batch = editor.createLargeObjects();
+      testbed.step("round %d: %s".formatted(round, batch));
+      // What the node keeps is repeated until a limit stops it, or until the node crashes.
+      while (true) {
+        do {
+          neighbor.check();
+        } while (editor.writtenBytes()
+            > MAX_BYTES_PER_SECOND * (100 + Duration.between(start, Instant.now()).toSeconds()));
+        Poll.within(
+            30,
+            () -> assertThat(Cluster.componentPids(host)).as("the processes").isEqualTo(processes));
+        long previous = liveBytes;
+        liveBytes = liveHeapBytes(host, node);
+        if (liveBytes < previous + MIN_GROWTH_BYTES) {
+          break;
+        }
+        testbed.step("again, because the node's heap grew to %d MB".formatted(liveBytes >> 20));
+        editor.repeat(batch);
+      }
       if (round % 4 == 0 || round == rounds) {
         editor.deleteObjects();
       }
-      while (editor.writtenBytes()
-          > MAX_BYTES_PER_SECOND * (100 + Duration.between(start, Instant.now()).toSeconds())) {
-        neighbor.check();
-      }
-      if (round % 4 == 0 || round == rounds) {
-        Poll.within(30, () -> assertThat(Cluster.componentPids(host)).isEqualTo(processes));
-      }
     }
+    neighbor.check();
+    assertThat(Cluster.componentPids(host)).as("the processes").isEqualTo(processes);
+  }
+
+  private static long liveHeapBytes(Host host, String pid) {
+    String jcmd = System.getProperty("java.home") + "/bin/jcmd";
+    String histogram = host.run(jcmd, pid, "GC.class_histogram").output().strip();
+    return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
   }
 }

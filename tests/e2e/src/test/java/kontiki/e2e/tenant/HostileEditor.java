@@ -56,8 +56,24 @@ public final class HostileEditor {
     return writtenBytes;
   }
 
-  /** Creates copies of an object with one large field, and returns what it has created. */
-  public String createLargeObjects() {
+  /** Copies of an object with one large field. */
+  public record Batch(Kind kind, LargeField field, ObjectNode object, int copies) {
+    @Override
+    public String toString() {
+      return "%d x %d bytes: %s".formatted(copies, object.toString().length(), field);
+    }
+  }
+
+  /** Creates as many copies again. If a quota is used up, it first deletes all objects. */
+  public void repeat(Batch batch) {
+    if (create(batch.kind(), batch.object(), batch.copies()) == 0) {
+      deleteObjects();
+      create(batch.kind(), batch.object(), batch.copies());
+    }
+  }
+
+  /** Chooses a field, and creates copies of an object in which it is large. */
+  public Batch createLargeObjects() {
     while (true) {
       boolean forNodes = random.nextBoolean();
       List<Kind> choice =
@@ -76,8 +92,7 @@ public final class HostileEditor {
           int bytes = object.toString().length();
           int copies = create(kind, object, Math.min(MAX_COPIES, MAX_ROUND_BYTES / bytes));
           if (copies > 0) {
-            writtenBytes += (long) copies * bytes;
-            return "%d x %d bytes: %s".formatted(copies, bytes, field);
+            return new Batch(kind, field, object, copies);
           }
         }
       }
@@ -107,15 +122,16 @@ public final class HostileEditor {
     int count = 0;
     while (count < copies) {
       String unique = "n" + nextName++;
-      object
-          .withObject("/metadata")
+      ObjectNode copy = LargeField.withOtherText(object, nextName);
+      copy.withObject("/metadata")
           .put("name", unique + name.substring(Math.min(name.length(), unique.length())));
-      if (post(kind, object, "").code() != 201) {
+      if (post(kind, copy, "").code() != 201) {
         break; // a quota, or a field that only one object may have
       }
-      created.add(kind.path() + "/" + object.at("/metadata/name").asString());
+      created.add(kind.path() + "/" + copy.at("/metadata/name").asString());
       count++;
     }
+    writtenBytes += (long) count * object.toString().length();
     return count;
   }
 

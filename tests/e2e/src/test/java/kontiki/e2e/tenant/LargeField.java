@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import kontiki.e2e.fixture.Documents;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -72,8 +73,15 @@ public final class LargeField {
     String fill = List.of("aaaa", "aaaa", "\u0001", "€aaa").get(random.nextInt(4));
     String text =
         (value.isString() ? value.asString() : "")
+            + "aaaa"
             + fill.repeat(bytes / (fill.equals("aaaa") ? 4 : 6));
     return value.isString() ? JSON.getNodeFactory().stringNode(text) : value;
+  }
+
+  /** Returns a copy whose generated strings differ, because a cache may share equal ones. */
+  static ObjectNode withOtherText(ObjectNode object, int number) {
+    String letters = "a" + Integer.toString(36 * 36 + number % (35 * 36 * 36), 36);
+    return Documents.json(object.toString().replace("aaaa", letters)).asObject();
   }
 
   private JsonNode child(JsonNode schema, String field) {
