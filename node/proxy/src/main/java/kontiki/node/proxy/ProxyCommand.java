@@ -100,8 +100,8 @@ public final class ProxyCommand implements Callable<Integer> {
       names = "--pod-network",
       paramLabel = "MODE",
       description = {
-        "Pod network between nodes: routes, vxlan, encrypted, cloud (default: the cluster's",
-        "setting, or routes if it has none)."
+        "Pod network between nodes: routes, vxlan, encrypted, cloud, none (default: the",
+        "cluster's setting, or else routes)."
       })
   private @Nullable String podNetwork;
 

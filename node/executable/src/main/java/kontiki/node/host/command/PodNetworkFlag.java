@@ -12,8 +12,9 @@ public final class PodNetworkFlag {
       paramLabel = "MODE",
       description =
           "How pod traffic crosses nodes: routes (all nodes on one network segment), vxlan (any"
-              + " network), encrypted (WireGuard) or cloud (routes of a cloud controller manager)"
-              + " (default: routes). Also applies to a running cluster.")
+              + " network), encrypted (WireGuard), cloud (routes of a cloud controller manager) or,"
+              + " for init, none (another CNI plugin) (default: routes). Also applies to a running"
+              + " cluster.")
   private @Nullable String value;
 
   /**

@@ -148,7 +148,11 @@ public final class UpCommand extends HostCommand {
   }
 
   private void checkOptions() throws IOException {
-    var _ = podNetwork.mode();
+    if (podNetwork.mode().equals(Optional.of(PodNetworkMode.NONE))) {
+      throw usageError(
+          "the nodes of 'up' cannot run another CNI plugin: for --pod-network none, use 'kontiki"
+              + " init'");
+    }
     proxyMode.check();
     registries.check();
     var _ = ipFamily.networkSpec();

@@ -87,6 +87,12 @@ final class InitFinalizer {
       BootstrapToken token = createToken(api);
       printNextSteps(
           admin, phases.contains(InitPhase.SHOW_JOIN_COMMAND) ? joinTarget(cluster) : null, token);
+      if (options.network().equals(Optional.of(PodNetworkMode.NONE))) {
+        out.println(
+            "Install your CNI plugin next, with the pod CIDR "
+                + cluster.network().podCidr()
+                + ". Nodes are NotReady until it runs.\n");
+      }
       if (cluster.arguments().hasExternalCloudProvider()) {
         out.println(
             "Install your cloud's controller manager next. Nodes stay tainted, and ordinary pods"

@@ -67,6 +67,12 @@ public final class CniConfigFiles {
     write(runtimeFile, other.map(ExternalCniPlugin::configuration).orElse(chain));
   }
 
+  /** Deletes both files, so that the runtime reports that its network is not ready. */
+  void delete() throws IOException {
+    Files.deleteIfExists(runtimeFile);
+    Files.deleteIfExists(standardFile);
+  }
+
   private void updateStandardFile(
       String builtIn, JsonObject current, Optional<ExternalCniPlugin> other) throws IOException {
     String wanted = withChainedPlugins(builtIn, current);

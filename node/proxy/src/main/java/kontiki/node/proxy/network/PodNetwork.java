@@ -101,13 +101,16 @@ public final class PodNetwork {
 
     if (!applied.equals(desired) || System.nanoTime() - nextResyncNanos >= 0) {
       applied = Optional.empty();
-      boolean routedExternally = replaced || plan.mode() == PodNetworkMode.CLOUD;
+      boolean routedExternally =
+          replaced || plan.mode() == PodNetworkMode.CLOUD || plan.mode() == PodNetworkMode.NONE;
       sync(routedExternally ? plan.withoutPeers() : plan);
       applied = desired;
       Duration interval = plan.peers().isEmpty() ? SOLE_NODE_RESYNC_INTERVAL : RESYNC_INTERVAL;
       nextResyncNanos = System.nanoTime() + interval.toNanos();
     }
-    if (writeCniConfig && !plan.localPodCidrs().isEmpty()) {
+    if (plan.mode() == PodNetworkMode.NONE && !replaced) {
+      cniFiles.delete();
+    } else if (writeCniConfig && !plan.localPodCidrs().isEmpty()) {
       cniFiles.write(CniConfiguration.render(plan.localPodCidrs(), cniDataDir, mtu), other);
       if (!replaced && !bridgeCidrs.equals(plan.localPodCidrs())) {
         removeStaleBridgeAddresses(plan.localPodCidrs());

@@ -13,7 +13,9 @@ public enum PodNetworkMode {
   /** WireGuard encryption, with keys signed by the nodes' certificates. */
   ENCRYPTED,
   /** No routes on the nodes. A cloud controller manager adds them to the cloud's network. */
-  CLOUD;
+  CLOUD,
+  /** No pod network. Pods wait until another CNI plugin is installed. */
+  NONE;
 
   /** Parses a mode name. */
   public static PodNetworkMode of(String name) {

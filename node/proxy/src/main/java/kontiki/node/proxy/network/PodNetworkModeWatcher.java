@@ -84,6 +84,16 @@ public final class PodNetworkModeWatcher implements AutoCloseable {
                     .build());
   }
 
+  /** Reads the cluster's mode once, and returns whether it is {@link PodNetworkMode#NONE}. */
+  public static boolean isNone(ApiClient api) {
+    return api.resource(ConfigMap.class)
+        .inNamespace(NAMESPACE)
+        .find(NAME)
+        .map(ConfigMap::getData)
+        .filter(data -> PodNetworkMode.NONE.flagValue().equals(data.get(KEY)))
+        .isPresent();
+  }
+
   /** Keeps the last mode if the ConfigMap is deleted, since a reset would disconnect pods. */
   private void update(ConfigMap configMap) {
     Map<String, String> data = configMap.getData() == null ? Map.of() : configMap.getData();

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -32,6 +33,7 @@ import kontiki.node.host.supervise.ComponentPhase;
 import kontiki.node.host.supervise.ComponentReport;
 import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.supervise.SupervisorStateFile;
+import kontiki.node.proxy.network.PodNetworkModeWatcher;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
@@ -252,11 +254,18 @@ final class ReadinessWaiter {
     try {
       for (LocalNode localNode : spec.localNodes()) {
         String name = localNode.name();
-        if (!readyNodes.contains(name)
-            && isReady(
-                api.get("/api/v1/nodes?fieldSelector=metadata.name%3D" + name), readySince)) {
+        if (readyNodes.contains(name)) {
+          continue;
+        }
+        byte[] list = api.get("/api/v1/nodes?fieldSelector=metadata.name%3D" + name);
+        if (isReady(list, readySince)) {
           readyNodes.add(name);
           reportProgress("node " + name + " is Ready");
+        } else if (spec.network().isHostNode()
+            && lacksCniPlugin(list, readySince)
+            && PodNetworkModeWatcher.isNone(api)) {
+          readyNodes.add(name);
+          reportProgress("node " + name + " becomes Ready once its CNI plugin runs");
         }
       }
       apiServerResponded = true;
@@ -271,12 +280,23 @@ final class ReadinessWaiter {
    * would slow the startup.
    */
   static boolean isReady(byte[] list, Instant since) {
+    return hasReadyCondition(list, since, one -> one.string("status", "").equals("True"));
+  }
+
+  /** The condition has the container runtime's reason only in its message. */
+  private static boolean lacksCniPlugin(byte[] list, Instant since) {
+    return hasReadyCondition(
+        list, since, one -> one.string("message", "").contains("NetworkPluginNotReady"));
+  }
+
+  private static boolean hasReadyCondition(
+      byte[] list, Instant since, Predicate<JsonObject> wanted) {
     List<JsonObject> nodes = Json.parseObject(list).objects("items");
     JsonObject status = nodes.isEmpty() ? null : nodes.getFirst().object("status");
     return status != null
         && status.objects("conditions").stream()
             .filter(one -> one.string("type", "").equals("Ready"))
-            .filter(one -> one.string("status", "").equals("True"))
+            .filter(wanted)
             .map(one -> Instant.parse(one.string("lastHeartbeatTime", "1970-01-01T00:00:00Z")))
             .anyMatch(heartbeat -> heartbeat.getEpochSecond() >= since.getEpochSecond());
   }

@@ -1,0 +1,74 @@
+package kontiki.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import kontiki.e2e.fixture.Cluster;
+import kontiki.e2e.fixture.Host;
+import kontiki.e2e.fixture.NamespaceHost;
+import kontiki.e2e.fixture.Poll;
+import kontiki.e2e.fixture.Testbed;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** With {@code --pod-network none}, nodes and pods wait for another CNI plugin. */
+@Tag("cluster")
+class NoPodNetworkTest {
+  /** Installs a plugin on every node as the real ones do, from a pod in the host's network. */
+  private static final String PLUGIN =
+      """
+      apiVersion: apps/v1
+      kind: DaemonSet
+      metadata: {name: plugin}
+      spec:
+        selector: {matchLabels: {app: plugin}}
+        template:
+          metadata: {labels: {app: plugin}}
+          spec:
+            hostNetwork: true
+            tolerations: [{operator: Exists}]
+            terminationGracePeriodSeconds: 0
+            volumes: [{name: conf, hostPath: {path: /etc/cni/net.d}}]
+            containers:
+            - name: main
+              image: kontiki/kubia
+              volumeMounts: [{name: conf, mountPath: /conf}]
+              command:
+              - sh
+              - -c
+              - |
+                echo '{"cniVersion": "0.3.1", "name": "other", "plugins": [{"type": "ptp", "ipam": {"type": "host-local",
+                  "dataDir": "/run/other", "subnet": "10.244.200.0/24", "routes": [{"dst": "0.0.0.0/0"}]}}]}' >/conf/10-other.conflist
+                sleep 3600
+      """;
+
+  @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
+
+  @Test
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void podsWaitForThePlugin() {
+    Host alpha = testbed.addHost("alpha");
+    Host beta = testbed.addHost("beta");
+    Cluster cluster = new Cluster(alpha, beta);
+    alpha.kontiki("up --yes --isolated --pod-network none").fails("use 'kontiki init'");
+    cluster.init("--pod-network=none").succeeds("Install your CNI plugin next");
+    beta.kontiki("join " + cluster.workerJoinCommand().arguments())
+        .succeeds("becomes Ready once its CNI plugin runs");
+    Poll.within(
+        60, () -> cluster.kubectl("get nodes").succeeds("alpha +NotReady", "beta +NotReady"));
+    assertThat(alpha.run("ip", "route", "show", "via", beta.address()).output()).isEmpty();
+
+    testbed.step("a pod that was created first gets its address from the plugin");
+    cluster.kubectl("run early --image=kontiki/kubia").succeeds();
+    cluster.apply(PLUGIN);
+    cluster.awaitReadyPods(1, "run=early");
+    assertThat(cluster.pods("run=early").getFirst().getStatus().getPodIP())
+        .startsWith("10.244.200.");
+    Poll.within(60, () -> cluster.kubectl("get nodes").succeeds("alpha +Ready", "beta +Ready"));
+    cluster
+        .kubectl("exec early -- nslookup kubernetes.default.svc.cluster.local")
+        .succeeds("10.96.0.1$");
+  }
+}
