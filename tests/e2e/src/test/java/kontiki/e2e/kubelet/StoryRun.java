@@ -59,6 +59,12 @@ final class StoryRun {
     return differences;
   }
 
+  /** Returns whether both pods should hold an address, or neither. A listed difference may not. */
+  boolean needsTheSameNetwork() {
+    return differences.isEmpty()
+        && !(ours.state().startsWith("Running") && upstream.state().startsWith("Succeeded"));
+  }
+
   void start() {
     if (story.deletion() == Feature.Deletion.EARLY) {
       Instant at = Instant.now().plusMillis(new Random(story.number()).nextInt(8000));

@@ -33,7 +33,7 @@ public final class StoryRunner {
     inParallel(runs, StoryRun::start);
     crashes.forEach(pair::restart);
     inParallel(runs, StoryRun::act);
-    if (runs.values().stream().allMatch(run -> run.differences().isEmpty())) {
+    if (runs.values().stream().allMatch(StoryRun::needsTheSameNetwork)) {
       nodeDifferences.addAll(network(pair.ours).differences(network(pair.upstream), "node"));
     }
     inParallel(runs, StoryRun::delete);
