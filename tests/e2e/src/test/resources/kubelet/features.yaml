@@ -138,9 +138,9 @@
 - {name: read-only-root, chance: 6, container: {securityContext: {readOnlyRootFilesystem: true}}}
 - {name: seccomp, chance: 8, pod: {securityContext: {seccompProfile: {type: RuntimeDefault}}}}
 - {name: safe-sysctl, chance: 4, group: [network], pod: {securityContext: {sysctls: [{name: net.ipv4.ip_unprivileged_port_start, value: '80'}]}}}
-- {name: unsafe-sysctl, chance: 1, pod: {securityContext: {sysctls: [{name: kernel.msgmax, value: '65536'}]}}}
+- {name: unsafe-sysctl, chance: 1, group: [ipc], pod: {securityContext: {sysctls: [{name: kernel.msgmax, value: '65536'}]}}}
 - {name: shared-processes, chance: 6, group: [processes], pod: {shareProcessNamespace: true}}
-- {name: host-processes, chance: 2, group: [processes], pod: {hostPID: true, hostIPC: true}}
+- {name: host-processes, chance: 2, group: [processes, ipc], pod: {hostPID: true, hostIPC: true}}
 
 # Names and the network
 - {name: host-network, chance: 5, group: [network], pod: {hostNetwork: true}}
