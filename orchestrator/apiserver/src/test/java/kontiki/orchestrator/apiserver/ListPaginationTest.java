@@ -107,6 +107,31 @@ class ListPaginationTest {
     assertThat(names).isEqualTo(wanted);
   }
 
+  @Test
+  void pagesOfLargeObjectsEndAt32MiB() throws Exception {
+    inNamespace("large");
+    for (int i = 10; i < 90; i++) {
+      client
+          .post(
+              path,
+              "{'metadata':{'name':'m%d'},'data':{'a':'%s'}}".formatted(i, "x".repeat(1_000_000)))
+          .ok();
+    }
+    for (String selector : List.of("", "&labelSelector=!absent")) {
+      List<String> pages = new ArrayList<>();
+      for (String token = ""; token != null; ) {
+        JsonObject list = client.get(path + "?limit=500" + selector + "&continue=" + token).ok();
+        List<JsonObject> items = list.objects("items");
+        pages.add(items.getFirst().stringAt("metadata", "name") + "+" + items.size());
+        if (pages.size() == 2 && selector.isEmpty()) {
+          assertThat(list.integerAt("metadata", "remainingItemCount")).isEqualTo(12);
+        }
+        token = list.stringAt("metadata", "continue");
+      }
+      assertThat(pages).containsExactly("m10+34", "m44+34", "m78+12");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
   void pagesFormConsistentSnapshot(int seed) throws Exception {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
@@ -143,7 +144,9 @@ public final class TestClient implements AutoCloseable {
         https.send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
     return new Response(
         response.statusCode(),
-        response.body().startsWith("{") ? Json.parseObject(response.body()) : new JsonObject(),
+        response.body().startsWith("{")
+            ? Json.parseObject(response.body().getBytes(StandardCharsets.UTF_8), JsonLimits.TRUSTED)
+            : new JsonObject(),
         String.join("\n", response.headers().allValues("warning")));
   }
 

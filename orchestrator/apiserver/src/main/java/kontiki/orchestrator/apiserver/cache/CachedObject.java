@@ -132,7 +132,7 @@ public final class CachedObject {
   }
 
   /** Returns the length of the JSON. */
-  int size() {
+  public int size() {
     return size;
   }
 

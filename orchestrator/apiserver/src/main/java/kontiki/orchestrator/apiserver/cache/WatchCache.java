@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.cache;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -260,15 +259,17 @@ public final class WatchCache {
     }
   }
 
-  /** Returns the key {@code count} positions later, or an empty string if there are too few. */
-  public String keyAfter(String key, int count) {
+  /**
+   * Returns the key at which the following objects reach either limit, or an empty string if they
+   * do not.
+   */
+  public String keyAfter(String key, int count, long bytes) {
     lock.lock();
     try {
-      Iterator<String> keys = objects.tailMap(key, false).keySet().iterator();
-      for (int position = 1; keys.hasNext(); position++) {
-        String next = keys.next();
-        if (position == count) {
-          return next;
+      for (CachedObject next : objects.tailMap(key, false).values()) {
+        bytes -= next.size();
+        if (--count == 0 || bytes <= 0) {
+          return next.key();
         }
       }
       return "";

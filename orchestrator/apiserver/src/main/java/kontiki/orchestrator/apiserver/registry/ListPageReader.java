@@ -21,6 +21,9 @@ final class ListPageReader {
   /** The minimum batch size when a selector may drop most objects. */
   static final int MIN_FILTERED_BATCH = 500;
 
+  /** A page ends early at this size. Otherwise 500 of a tenant's objects could fill 750 MB. */
+  static final long MAX_PAGE_BYTES = 32 << 20;
+
   private final Storage storage;
   private final StoredResource resource;
   private final String prefix;
@@ -28,6 +31,7 @@ final class ListPageReader {
   private final List<CachedObject> found = new ArrayList<>();
   private String after;
   private long revision;
+  private long foundBytes;
   private @Nullable Long remaining;
 
   /**
@@ -68,7 +72,7 @@ final class ListPageReader {
   }
 
   private boolean isFull() {
-    return options.limit() > 0 && found.size() == options.limit();
+    return options.limit() > 0 && (found.size() == options.limit() || foundBytes >= MAX_PAGE_BYTES);
   }
 
   /** Reads one range. Returns whether there may be more objects after the last one examined. */
@@ -76,24 +80,29 @@ final class ListPageReader {
     int needed = options.limit() == 0 ? 0 : options.limit() - found.size();
     int limit = needed > 0 && options.hasSelector() ? Math.max(needed, MIN_FILTERED_BATCH) : needed;
     boolean needsCount = remaining == null && !options.hasSelector();
-    String last = limit == 0 || needsCount ? "" : resource.cache().keyAfter(after, limit);
+    String last =
+        limit == 0 || needsCount
+            ? ""
+            : resource.cache().keyAfter(after, limit, MAX_PAGE_BYTES - foundBytes);
     if (!last.startsWith(prefix)) {
       last = "";
     }
     Storage.Page page = storage.list(prefix, after, last, limit, revision);
     revision = page.revision();
     Iterator<Storage.Entry> entries = page.entries().iterator();
+    if (needsCount) {
+      remaining = page.entries().size() + page.remaining();
+    }
     while (entries.hasNext() && !isFull()) {
       CachedObject object = ObjectReader.parse(resource, entries.next());
       after = object.key();
       if (filter.test(object)) {
         found.add(object);
+        foundBytes += object.size();
       }
-    }
-    if (needsCount) {
-      remaining = page.remaining();
-    } else if (remaining != null) {
-      remaining -= page.entries().size();
+      if (remaining != null) {
+        remaining--;
+      }
     }
     if (entries.hasNext() || page.remaining() > 0) {
       return true;

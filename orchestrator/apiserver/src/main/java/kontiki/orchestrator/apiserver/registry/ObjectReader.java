@@ -99,8 +99,11 @@ public final class ObjectReader {
     WatchCache.Snapshot snapshot = snapshot(call, options);
     List<CachedObject> matching = matching(snapshot.objects(), filter, options);
     boolean ignoresLimit = options.resourceVersion().equals("0");
-    int limit = options.limit();
-    if (limit == 0 || ignoresLimit || matching.size() <= limit) {
+    int limit =
+        options.limit() == 0 || ignoresLimit
+            ? matching.size()
+            : pageLength(matching, options.limit());
+    if (limit == matching.size()) {
       return new ObjectList(matching, snapshot.revision(), "", null);
     }
     List<CachedObject> page = List.copyOf(matching.subList(0, limit));
@@ -108,6 +111,16 @@ public final class ObjectReader {
     String start = relative(call.resource(), page.getLast().key());
     String token = new ContinueToken(snapshot.revision(), start, remaining).encode();
     return new ObjectList(page, snapshot.revision(), token, remaining);
+  }
+
+  private static int pageLength(List<CachedObject> objects, int limit) {
+    int length = 0;
+    for (long bytes = 0;
+        length < Math.min(limit, objects.size()) && bytes < ListPageReader.MAX_PAGE_BYTES;
+        length++) {
+      bytes += objects.get(length).size();
+    }
+    return length;
   }
 
   private WatchCache.Snapshot snapshot(ResourceCall call, ListOptions options)

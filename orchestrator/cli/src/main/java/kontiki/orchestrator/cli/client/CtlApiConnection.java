@@ -106,6 +106,13 @@ public final class CtlApiConnection implements AutoCloseable {
       if (response.status() >= 300) {
         throw ApiClient.exceptionFor(response.status(), bytes);
       }
+      if (bytes.length == MAX_RESPONSE_BYTES) {
+        throw new ApiException(
+            413,
+            "TooLarge",
+            "the response exceeds %d MiB: choose a namespace or a selector"
+                .formatted(MAX_RESPONSE_BYTES >> 20));
+      }
       String warning = response.header("warning");
       if (warning != null) {
         warnings.accept(warning.replaceFirst("^299 \\S+ ", ""));
