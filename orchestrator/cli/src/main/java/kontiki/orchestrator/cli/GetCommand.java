@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.client.ResourceArgument;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.JsonPathSorter;
@@ -208,7 +209,14 @@ final class GetCommand extends AbstractCtlCommand {
 
   private Table readTable(CtlApiConnection session, ResourceArgument target) {
     String path = path(session, target, sortBy == null ? "" : "includeObject=Object&");
-    return new Table(target.resource(), session.get(path, CtlApiConnection.TABLE));
+    return new Table(target.resource(), read(session, target, path, CtlApiConnection.TABLE));
+  }
+
+  private static JsonObject read(
+      CtlApiConnection session, ResourceArgument target, String path, String accept) {
+    return target.name().isPresent()
+        ? session.get(path, accept)
+        : PagedList.readAll(session, path, accept);
   }
 
   /** Joins neighboring tables of one kind, and sorts the rows of each. */
@@ -286,7 +294,8 @@ final class GetCommand extends AbstractCtlCommand {
   private List<JsonObject> readClusterObjects(String context, CtlApiConnection session) {
     List<JsonObject> items = new ArrayList<>();
     for (ResourceArgument target : targets(session)) {
-      items.addAll(objects(target, session.get(path(session, target, ""))));
+      items.addAll(
+          objects(target, read(session, target, path(session, target, ""), CtlApiConnection.JSON)));
     }
     for (JsonObject item : items) {
       item.ensureObject("metadata").ensureObject("annotations").put(CONTEXT_ANNOTATION, context);
@@ -321,7 +330,8 @@ final class GetCommand extends AbstractCtlCommand {
     forEach(
         targets,
         target -> {
-          JsonObject response = session.get(path(session, target, ""));
+          JsonObject response =
+              read(session, target, path(session, target, ""), CtlApiConnection.JSON);
           versions.add(response.stringOrEmpty("metadata", "resourceVersion"));
           items.addAll(objects(target, response));
         });

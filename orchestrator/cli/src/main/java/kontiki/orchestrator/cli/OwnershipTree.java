@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
 import kontiki.orchestrator.cli.output.RowStatus;
 import kontiki.orchestrator.client.ApiException;
@@ -60,7 +61,8 @@ public final class OwnershipTree {
     List<Node> objects = new ArrayList<>();
     for (ResourceDiscovery.Resource resource : resources(session.discovery(), namespace)) {
       try {
-        JsonObject table = session.get(resource.path(namespace), CtlApiConnection.TABLE);
+        JsonObject table =
+            PagedList.readAll(session, resource.path(namespace), CtlApiConnection.TABLE);
         List<JsonObject> columns = table.objects("columnDefinitions");
         for (JsonObject row : table.objects("rows")) {
           JsonObject metadata = row.objectAt("object", "metadata");

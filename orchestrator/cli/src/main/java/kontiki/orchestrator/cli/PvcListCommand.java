@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.output.TableFormatter;
 import kontiki.orchestrator.client.ApiException;
 import picocli.CommandLine.Command;
@@ -56,7 +57,7 @@ final class PvcListCommand extends AbstractCtlCommand {
   }
 
   private static List<JsonObject> list(CtlApiConnection session, String path) {
-    return session.get(path).objects("items");
+    return PagedList.readAll(session, path, CtlApiConnection.JSON).objects("items");
   }
 
   /** Lists the PVs. They are cluster-scoped, so the user may not be allowed to list them. */

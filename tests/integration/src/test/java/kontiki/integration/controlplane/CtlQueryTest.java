@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import kontiki.orchestrator.apiserver.KubectlRunner;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,6 +96,19 @@ class CtlQueryTest {
     try (ComponentProcess get = ComponentProcess.start(directory, "warn", raw)) {
       assertThat(get.awaitLines(1).getFirst()).startsWith("[+]");
     }
+  }
+
+  @Test
+  void getReadsAllPages(TestControlPlane cluster) throws Exception {
+    CtlKubectlComparison both = new CtlKubectlComparison(cluster, directory, "ctl-pages");
+    both.apply(
+        IntStream.rangeClosed(1000, 1500)
+            .mapToObj(
+                "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: m%d, labels: {a: b}}\n"
+                    ::formatted)
+            .collect(Collectors.joining("---\n")));
+    assertThat(both.assertSameOutput("get configmaps -l a=b -o name").lines()).hasSize(501);
+    both.ctl("get configmaps").ok().outputContains("m1000 ", "m1500 ");
   }
 
   @Test

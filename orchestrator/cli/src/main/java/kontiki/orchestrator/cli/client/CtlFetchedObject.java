@@ -23,7 +23,9 @@ public record CtlFetchedObject(ResourceDiscovery.Resource resource, JsonObject j
       String namespace,
       @Nullable String selector) {
     String query = selector == null ? "" : "?labelSelector=" + CtlApiConnection.urlEncode(selector);
-    return session.get(resource.path(namespace) + query).objects("items").stream()
+    return PagedList.readAll(session, resource.path(namespace) + query, CtlApiConnection.JSON)
+        .objects("items")
+        .stream()
         .map(item -> new CtlFetchedObject(resource, resource.withTypeMeta(item)))
         .toList();
   }

@@ -1,5 +1,7 @@
 package kontiki.orchestrator.cli.client;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -50,6 +52,21 @@ public final class PagedList {
       CtlApiConnection session, String path, String query, Predicate<JsonObject> consumer) {
     readPages(
         session, path + "?limit=" + PAGE_SIZE + "&" + query, "", CtlApiConnection.TABLE, consumer);
+  }
+
+  /**
+   * Returns a list or Table with the items or rows of all its pages.
+   *
+   * @param path may have a query
+   */
+  public static JsonObject readAll(CtlApiConnection session, String path, String accept) {
+    String separator = !path.contains("?") ? "?" : path.matches(".*[?&]") ? "" : "&";
+    List<JsonObject> pages = new ArrayList<>();
+    readPages(session, path + separator + "limit=" + PAGE_SIZE, "", accept, pages::add);
+    JsonObject all = pages.getFirst();
+    String key = all.has("rows") ? "rows" : "items";
+    pages.stream().skip(1).forEach(page -> all.ensureList(key).addAll(page.objects(key)));
+    return all;
   }
 
   private static Predicate<JsonObject> items(Predicate<JsonObject> consumer) {
