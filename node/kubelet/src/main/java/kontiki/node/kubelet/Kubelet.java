@@ -45,6 +45,7 @@ import kontiki.node.kubelet.runtime.CgroupDriverDetector;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.server.ContainerLogsHandler;
+import kontiki.node.kubelet.server.DiskHandler;
 import kontiki.node.kubelet.server.KubeletAuthorizer;
 import kontiki.node.kubelet.server.KubeletServer;
 import kontiki.node.kubelet.server.LogSearchHandler;
@@ -56,6 +57,7 @@ import kontiki.node.kubelet.stats.EvictionStatsProvider;
 import kontiki.node.kubelet.stats.KubeletCertificateMetrics;
 import kontiki.node.kubelet.stats.RuntimeOperationMetrics;
 import kontiki.node.kubelet.stats.StatsHandler;
+import kontiki.node.kubelet.volume.DeletedVolumeStore;
 import kontiki.node.kubelet.volume.Mounter;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
 import kontiki.node.kubelet.volume.NodeVolumeRecycler;
@@ -86,6 +88,7 @@ public final class Kubelet implements AutoCloseable {
   private final ApiPodWatcher podWatcher;
   private final Informer<Service> serviceInformer;
   private final CsiManager drivers;
+  private final DeletedVolumeStore deletedVolumes;
   private final DevicePluginRegistry devicePlugins;
   private final ContainerLogManager logs;
   private final LogExporter logExporter;
@@ -159,6 +162,8 @@ public final class Kubelet implements AutoCloseable {
     KubeletApiObjectCache objects =
         new KubeletApiObjectCache(client, serviceInformer, checkpoints, clock);
     NodeDiskDriver disks = NodeDiskDriver.open(paths.disks(), deps.mounts());
+    deletedVolumes =
+        DeletedVolumeStore.open(paths.disks(), config.settings().deletedVolumeMaxAge(), clock);
     devicePlugins = new DevicePluginRegistry(config.rootDir(), this::nodeWarning);
     drivers =
         new CsiManager(
@@ -206,12 +211,19 @@ public final class Kubelet implements AutoCloseable {
             serviceInformer,
             new ApiPodSource(pods, mirrors, checkpoints, events));
     images =
-        new ImageGarbageCollector(deps.runtime(), config.pauseImage(), limits, pods::pods, clock);
+        new ImageGarbageCollector(
+            deps.runtime(),
+            config.pauseImage(),
+            limits,
+            pods::pods,
+            deletedVolumes::freeOldest,
+            clock);
     evictor =
         new EvictionManager(
             config.settings().pressure(),
             new EvictionStatsProvider(config, deps.runtime(), pods::pods, machineInfo, clock),
-            new NodeResourceReclaimer(pods, images, logStore, podEvents),
+            new NodeResourceReclaimer(
+                pods, images, logStore, podEvents, deletedVolumes, config.rootDir()),
             clock);
     shutdown = new NodeShutdownManager(config.settings().shutdown(), pods, clock);
     node =
@@ -262,8 +274,10 @@ public final class Kubelet implements AutoCloseable {
                 new LogSearchHandler(new LogSearchService(logs, clock)),
                 streams,
                 stats,
-                disks,
-                new NodeVolumeRecycler(config.rootDir(), deps.mounts())));
+                new DiskHandler(
+                    disks,
+                    deletedVolumes,
+                    new NodeVolumeRecycler(config.rootDir(), deps.mounts()))));
   }
 
   /**
@@ -307,6 +321,7 @@ public final class Kubelet implements AutoCloseable {
     repeat("log-export-secret", logExporter::watchSecret);
     repeat("log-export", logExporter::sync);
     repeat("image-collection", images::sync);
+    repeat("deleted-volumes", deletedVolumes::sync);
     repeat("usage-history", stats::sampleUsage);
     repeat("certificates", certificates::check);
     podWatcher.start();

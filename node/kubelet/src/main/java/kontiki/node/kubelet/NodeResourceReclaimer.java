@@ -1,17 +1,32 @@
 package kontiki.node.kubelet;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import java.nio.file.Path;
 import kontiki.node.kubelet.logs.ContainerLogStore;
 import kontiki.node.kubelet.pod.ImageGarbageCollector;
 import kontiki.node.kubelet.pod.PodEventRecorder;
 import kontiki.node.kubelet.pod.PodKillRequest;
 import kontiki.node.kubelet.pod.PodWorkers;
 import kontiki.node.kubelet.pressure.EvictionManager;
+import kontiki.node.kubelet.pressure.EvictionSignal;
+import kontiki.node.kubelet.volume.DeletedVolumeStore;
 
 /** Reclaims node resources for the eviction manager. */
 record NodeResourceReclaimer(
-    PodWorkers pods, ImageGarbageCollector images, ContainerLogStore logs, PodEventRecorder events)
+    PodWorkers pods,
+    ImageGarbageCollector images,
+    ContainerLogStore logs,
+    PodEventRecorder events,
+    DeletedVolumeStore deletedVolumes,
+    Path rootDir)
     implements EvictionManager.ResourceReclaimer {
+  @Override
+  public boolean freeDeletedVolume(EvictionSignal signal) {
+    return signal == EvictionSignal.IMAGE_DISK || signal == EvictionSignal.IMAGE_INODES
+        ? images.filesystems().stream().anyMatch(deletedVolumes::freeOldest)
+        : deletedVolumes.freeOldest(rootDir);
+  }
+
   @Override
   public boolean shrinkLogArchive() {
     return logs.shrinkArchive();

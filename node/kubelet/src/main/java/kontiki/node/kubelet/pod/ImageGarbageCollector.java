@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.ContainerFilter;
-import kontiki.node.cri.pb.FilesystemUsage;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.kubelet.image.ImageNames;
@@ -36,8 +36,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Garbage collects images (docs: "Container image lifecycle"). When disk usage exceeds the
  * threshold in {@link PidLogImageLimits}, images that no container or volume uses are removed,
- * least recently used first. So are those beyond the maximum age. Imported images are kept, because
- * they cannot be pulled again. Runs every {@link #PERIOD} on one virtual thread.
+ * least recently used first, unless freeing deleted volumes is enough. So are those beyond the
+ * maximum age. Imported images are kept, because they cannot be pulled again. Runs every {@link
+ * #PERIOD} on one virtual thread.
  */
 public final class ImageGarbageCollector {
 
@@ -49,6 +50,7 @@ public final class ImageGarbageCollector {
   private final String pauseImage;
   private final PidLogImageLimits limits;
   private final Supplier<List<Pod>> pods;
+  private final Predicate<Path> freeDeletedVolume;
   private final InstantSource clock;
 
   /** When each image was last used, or else first seen, by image ID. */
@@ -59,13 +61,17 @@ public final class ImageGarbageCollector {
    *
    * @param pods supplies the node's pods; the runtime does not know which images are used as
    *     volumes
+   * @param freeDeletedVolume frees the oldest deleted volume on the file system of a path, and
+   *     returns false if there is none
    */
   public ImageGarbageCollector(
       CriRuntime runtime,
       String pauseImage,
       PidLogImageLimits limits,
       Supplier<List<Pod>> pods,
+      Predicate<Path> freeDeletedVolume,
       InstantSource clock) {
+    this.freeDeletedVolume = freeDeletedVolume;
     this.limits = limits;
     this.pods = pods;
     this.runtime = runtime;
@@ -102,14 +108,30 @@ public final class ImageGarbageCollector {
       remove(expired);
       images.removeAll(expired);
     }
-    for (FilesystemUsage disk : runtime.imageFilesystems()) {
-      Path mountPoint = Path.of(disk.getFsId().getMountpoint());
-      if (Files.exists(mountPoint)) {
-        FileStore store = Files.getFileStore(mountPoint);
-        long bytesToFree = bytesToFree(limits, store.getTotalSpace(), store.getUsableSpace());
-        remove(selectForRemoval(images, bytesToFree, now.minus(limits.imageMinimumGcAge())));
-      }
+    for (Path mountPoint : filesystems()) {
+      freeSpace(mountPoint, images, now.minus(limits.imageMinimumGcAge()));
     }
+  }
+
+  /** Frees deleted volumes only if an image would otherwise be removed. */
+  synchronized void freeSpace(Path mountPoint, List<Image> images, Instant unusedSince)
+      throws IOException {
+    FileStore store = Files.getFileStore(mountPoint);
+    long usable = store.getUsableSpace();
+    long wanted = usable + bytesToFree(limits, store.getTotalSpace(), usable);
+    List<Image> selected = selectForRemoval(images, wanted - usable, unusedSince);
+    while (!selected.isEmpty() && freeDeletedVolume.test(mountPoint)) {
+      selected = selectForRemoval(images, wanted - store.getUsableSpace(), unusedSince);
+    }
+    remove(selected);
+  }
+
+  /** Returns a path on each file system that has images. */
+  public List<Path> filesystems() {
+    return runtime.imageFilesystems().stream()
+        .map(disk -> Path.of(disk.getFsId().getMountpoint()))
+        .filter(Files::exists)
+        .toList();
   }
 
   private void remove(List<Image> images) {

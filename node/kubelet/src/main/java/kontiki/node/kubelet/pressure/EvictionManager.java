@@ -33,9 +33,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks for node pressure every {@link #PERIOD}, on one virtual thread. Under pressure it first
- * removes unused containers and images if that can help, then evicts pods one at a time. Pods that
- * exceed their ephemeral storage limits are evicted regardless of pressure. Any thread may read the
- * node conditions.
+ * removes deleted volumes, unused containers and images if that can help, then evicts pods one at a
+ * time. Pods that exceed their ephemeral storage limits are evicted regardless of pressure. Any
+ * thread may read the node conditions.
  */
 public final class EvictionManager implements PodAdmitHandler {
   static final Duration PERIOD = Duration.ofSeconds(10);
@@ -91,6 +91,9 @@ public final class EvictionManager implements PodAdmitHandler {
 
   /** The actions that reclaim resources under pressure. */
   public interface ResourceReclaimer {
+    /** Frees the oldest deleted volume on the signal's file system. False if none is left. */
+    boolean freeDeletedVolume(EvictionSignal signal);
+
     /** Evicts a part of the log archive, and returns false if there is nothing to evict. */
     boolean shrinkLogArchive();
 
@@ -186,6 +189,11 @@ public final class EvictionManager implements PodAdmitHandler {
       return true;
     }
     if (breach.signal().pressure() == PressureCondition.DISK) {
+      while (reclaimer.freeDeletedVolume(breach.signal())) {
+        if (breach.isResolved(stats.observations())) {
+          return true;
+        }
+      }
       if (reclaimer.freeFinishedPods()) {
         return true;
       }

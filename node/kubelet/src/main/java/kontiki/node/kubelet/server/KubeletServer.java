@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.server;
 
-import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.api.model.PodListBuilder;
 import java.io.IOException;
@@ -11,11 +10,8 @@ import java.util.Set;
 import kontiki.node.kubelet.pod.PodWorkers;
 import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.node.kubelet.stats.StatsHandler;
-import kontiki.node.kubelet.volume.NodeDiskDriver;
-import kontiki.node.kubelet.volume.NodeVolumeRecycler;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.auth.RequestUser;
-import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.TlsIdentity;
@@ -28,8 +24,6 @@ import kontiki.pki.transport.TlsServer;
  * request runs on its own thread.
  */
 public final class KubeletServer implements AutoCloseable {
-  private static final int MAX_VOLUME_BYTES = 1 << 20;
-
   /** The first path segments that {@code enableDebuggingHandlers} switches. */
   private static final Set<String> DEBUGGING_ENDPOINTS =
       Set.of("containerLogs", "logsearch", "exec", "attach", "portForward", "run", "runningpods");
@@ -47,8 +41,7 @@ public final class KubeletServer implements AutoCloseable {
       LogSearchHandler logSearch,
       StreamingHandler streams,
       StatsHandler stats,
-      NodeDiskDriver disks,
-      NodeVolumeRecycler recycler) {}
+      DiskHandler disks) {}
 
   /** Starts listening, or throws an IOException that says why an address cannot be bound. */
   public KubeletServer(
@@ -103,7 +96,8 @@ public final class KubeletServer implements AutoCloseable {
         case "pods", "runningpods" -> pods(exchange);
         case "metrics" -> metrics(exchange);
         case "stats" -> stats(exchange);
-        case "disks" -> disk(exchange, path);
+        case "disks" -> routes.disks().disk(exchange, path);
+        case "deletedvolumes" -> routes.disks().deletedVolumes(exchange, path);
         case "containerLogs", "exec", "attach", "portForward" -> stream(exchange, path);
         case "logsearch" -> routes.logSearch().handle(exchange);
         case "run" -> routes.streams().run(exchange, path);
@@ -149,53 +143,6 @@ public final class KubeletServer implements AutoCloseable {
     exchange.respond(200, Headers.of("content-type", "application/json"), Json.write(list));
   }
 
-  /**
-   * Handles {@code DELETE /disks/HANDLE} and {@code PUT /disks/HANDLE/from/HANDLE}, sent by the
-   * controller that provisions volumes on this node's disk.
-   */
-  private void disk(HttpExchange exchange, String[] path) throws IOException, InterruptedException {
-    boolean isCopy = exchange.method().equals("PUT");
-    if (isCopy && exchange.path().equals("/disks/recycle")) {
-      recycle(exchange);
-      return;
-    }
-    if (path.length != (isCopy ? 4 : 2) || !NodeDisk.isHandle(path[1])) {
-      throw notFound(exchange);
-    }
-    if (!isCopy) {
-      routes.disks().delete(path[1]);
-    } else if (path[2].equals("from") && NodeDisk.isHandle(path[3])) {
-      copy(path[3], path[1]);
-    } else {
-      throw notFound(exchange);
-    }
-    exchange.respond(200, "ok");
-  }
-
-  /** Handles the volume controller's {@code PUT /disks/recycle} with a PersistentVolume. */
-  private void recycle(HttpExchange exchange) throws IOException, InterruptedException {
-    PersistentVolume volume =
-        Json.read(exchange.body().readNBytes(MAX_VOLUME_BYTES), PersistentVolume.class);
-    try {
-      if (!routes.recycler().recycle(volume)) {
-        throw new KubeletHttpException(409, "the volume is not empty yet: retry later");
-      }
-    } catch (IOException failed) {
-      throw new KubeletHttpException(422, String.valueOf(failed.getMessage()));
-    }
-    exchange.respond(200, "ok");
-  }
-
-  private void copy(String source, String handle) throws InterruptedException {
-    try {
-      if (!routes.disks().copy(source, handle)) {
-        throw new KubeletHttpException(409, "the copy is not complete yet: retry later");
-      }
-    } catch (IOException failed) {
-      throw new KubeletHttpException(422, String.valueOf(failed.getMessage()));
-    }
-  }
-
   private void stats(HttpExchange exchange) {
     byte[] json =
         switch (exchange.path()) {
@@ -221,7 +168,7 @@ public final class KubeletServer implements AutoCloseable {
         page.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static KubeletHttpException notFound(HttpExchange exchange) {
+  static KubeletHttpException notFound(HttpExchange exchange) {
     return new KubeletHttpException(404, "404 page not found: " + exchange.path());
   }
 }

@@ -1,6 +1,7 @@
 package kontiki.node.kubelet.settings;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import kontiki.node.kubelet.credential.CredentialProviderPlugins;
 import kontiki.node.kubelet.pressure.EvictionSettings;
@@ -16,6 +17,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * @param credentialProviders the location of the image credential provider plugins
  * @param resolvConf the file whose DNS settings pods inherit, if set; the empty string for none
  * @param seccompDefault whether containers without a seccomp profile get RuntimeDefault
+ * @param deletedVolumeMaxAge how long the data of a deleted PVC is kept; zero keeps none
  */
 public record KubeletSettings(
     ConfigFields fields,
@@ -33,7 +35,8 @@ public record KubeletSettings(
     ImagePullSettings pulls,
     ServerSettings server,
     SysctlAllowlist sysctls,
-    boolean seccompDefault) {
+    boolean seccompDefault,
+    Duration deletedVolumeMaxAge) {
   public static final KubeletSettings DEFAULT = parse(ConfigFields.DEFAULTS);
 
   /** Parses a KubeletConfiguration. An IllegalArgumentException names an invalid field. */
@@ -60,7 +63,8 @@ public record KubeletSettings(
         ImagePullSettings.of(fields),
         ServerSettings.of(fields),
         new SysctlAllowlist(fields.texts("allowedUnsafeSysctls")),
-        fields.bool("seccompDefault"));
+        fields.bool("seccompDefault"),
+        fields.duration("deletedVolumeMaxAge"));
   }
 
   /** Returns a copy with another value for a field, or for a flag that has no field. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Set;
 import kontiki.node.csi.CsiException;
 import kontiki.node.csi.CsiNodeService;
@@ -49,7 +50,7 @@ public final class NodeDiskDriver implements CsiNodeService {
 
   /** Opens the volumes under a directory. Deletes leftovers, and logs any that it cannot. */
   public static NodeDiskDriver open(Path root, Mounter mounts) throws IOException {
-    String leftovers = "{" + DELETING_PREFIX + "," + CREATING_PREFIX + "}*";
+    String leftovers = "{" + DELETING_PREFIX + "pvc-," + CREATING_PREFIX + "}*";
     for (Path each : DirectoryListing.of(root, leftovers)) {
       try {
         TreeDeleter.delete(each);
@@ -146,7 +147,16 @@ public final class NodeDiskDriver implements CsiNodeService {
   public void expand(NodeExpandVolumeRequest request) throws CsiException {
     String handle = requireValidHandle(request.getVolumeId());
     long bytes = request.getCapacityRange().getRequiredBytes();
-    runOrThrow(() -> ProjectQuotas.setLimit(root.resolve(handle), handle, bytes));
+    runOrThrow(() -> setLimit(handle, bytes));
+  }
+
+  /** At most one of the two handles matches the directory's project. */
+  private void setLimit(String handle, long bytes) throws IOException {
+    Path directory = root.resolve(handle);
+    for (String each :
+        Set.copyOf(List.of(handle, ProjectQuotas.projectHandle(directory, handle)))) {
+      ProjectQuotas.setLimit(directory, each, bytes);
+    }
   }
 
   private static CsiException unsupported(String operation) {
@@ -213,13 +223,14 @@ public final class NodeDiskDriver implements CsiNodeService {
     // An earlier request may have failed halfway.
     TreeDeleter.delete(deleting);
     if (Files.exists(directory)) {
-      ProjectQuotas.setLimit(directory, handle, 0);
+      setLimit(handle, 0);
       Files.move(directory, deleting, StandardCopyOption.ATOMIC_MOVE);
       TreeDeleter.delete(deleting);
     }
+    Files.deleteIfExists(ProjectQuotas.projectFile(directory));
   }
 
-  private static String requireValidHandle(String handle) {
+  static String requireValidHandle(String handle) {
     if (!NodeDisk.isHandle(handle)) {
       throw new IllegalArgumentException("invalid volume handle \"" + handle + "\"");
     }

@@ -1,9 +1,12 @@
 package kontiki.node.kubelet.volume;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import kontiki.base.files.DurableFiles;
 
 /**
  * Limits the size of a volume's directory if its file system has project quotas, and does nothing
@@ -39,6 +42,21 @@ final class ProjectQuotas {
           "all quota project IDs %s for volume %s are in use: copy its data to a new PVC"
               .formatted(candidateProjects(handle), handle));
     }
+  }
+
+  /** Returns the handle from which a volume's project ID was derived: its own, unless restored. */
+  static String projectHandle(Path volume, String handle) throws IOException {
+    Path file = projectFile(volume);
+    return Files.exists(file) ? Files.readString(file) : handle;
+  }
+
+  /** A restored volume has a new handle, but its files stay in their project. */
+  static void recordProjectHandle(Path volume, String projectHandle) throws IOException {
+    DurableFiles.write(projectFile(volume), projectHandle.getBytes(StandardCharsets.UTF_8));
+  }
+
+  static Path projectFile(Path volume) {
+    return volume.resolveSibling(".project-" + volume.getFileName());
   }
 
   /** Sets the limit of a directory whose project this class assigned. 0 means unlimited. */

@@ -19,6 +19,7 @@ class EvictionManagerTest {
   private final List<String> evicted = new ArrayList<>();
   private Instant now = Instant.EPOCH;
   private boolean counting = true;
+  private int deletedVolumes;
   private int archiveParts;
   private int finishedPods;
   private long freeDisk = 1;
@@ -44,6 +45,16 @@ class EvictionManagerTest {
     @Override
     public boolean isCounting() {
       return counting;
+    }
+
+    @Override
+    public boolean freeDeletedVolume(EvictionSignal signal) {
+      if (deletedVolumes == 0) {
+        return false;
+      }
+      deletedVolumes--;
+      freeDisk += 6;
+      return true;
     }
 
     @Override
@@ -92,6 +103,17 @@ class EvictionManagerTest {
         new EvictionManager(settings, new FakeNode(), new FakeNode(), () -> now);
     evictor.synchronize();
     return evictor;
+  }
+
+  @Test
+  void deletedVolumesAreFreedFirstAndOnlyAsNeeded() {
+    counting = false;
+    deletedVolumes = 5;
+    archiveParts = 1;
+    finishedPods = 1;
+    evictorUnderPressure(EvictionSignal.NODE_DISK);
+    assertThat(List.of(deletedVolumes, archiveParts, finishedPods)).containsExactly(3, 1, 1);
+    assertThat(evicted).isEmpty();
   }
 
   @Test

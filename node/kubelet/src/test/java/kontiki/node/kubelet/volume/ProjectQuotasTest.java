@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.csi.VolumeFixture;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.volume.VolumeOwner;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProjectQuotasTest {
   private static final String VOLUME = "pvc-00000001";
   private static final String CLONE = "pvc-00000002";
+  private static final String RESTORED = "pvc-00000099";
 
   @TempDir private Path directory;
 
@@ -49,8 +54,22 @@ class ProjectQuotasTest {
           .as("copied data counts toward the quota")
           .isFalse();
       node.tearDown(pod);
+
+      Path disks = directory.resolve("node/disks");
+      var deleted = DeletedVolumeStore.open(disks, Duration.ofDays(1), InstantSource.system());
+      VolumeOwner owner = new VolumeOwner("shop", new JsonObject());
+      deleted.keep(VOLUME, owner, Long.MAX_VALUE);
       node.disks().delete(VOLUME);
-      assertThat(directory.resolve("node/disks").toFile().list()).containsExactly(CLONE);
+      assertThat(deleted.restore(VOLUME, RESTORED, owner)).isTrue();
+      node.createBoundClaim(NodeDisk.DRIVER, RESTORED, "{'capacity':{'storage':'5Mi'}}");
+      Pod next = node.pod("r", RESTORED, "{}");
+      Path restored = node.prepare(next);
+      assertThat(canWriteTwoMebibytes(restored, "two")).as("the limit has grown").isTrue();
+      assertThat(canWriteTwoMebibytes(restored, "three")).as("the old data counts").isFalse();
+      node.tearDown(next);
+      node.disks().delete(RESTORED);
+      assertThat(disks.toFile().list())
+          .containsExactlyInAnyOrder(CLONE, DeletedVolumeStore.DIRECTORY);
     } finally {
       new LinuxMounter().unmountBelow(directory);
     }

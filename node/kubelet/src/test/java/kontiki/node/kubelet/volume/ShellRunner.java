@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /** Runs host commands for tests. */
-final class ShellRunner {
+public final class ShellRunner {
   private ShellRunner() {}
 
   /** Runs a script that must succeed in a directory, and returns its output. */
-  static String run(Path directory, String lines) throws IOException, InterruptedException {
+  public static String run(Path directory, String lines) throws IOException, InterruptedException {
     Process shell = start(directory, "sh", "-ec", lines);
     String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
     assertThat(shell.waitFor()).as("%s: %s", lines, output).isZero();

@@ -19,6 +19,11 @@ public final class NodeDisk {
   /** The annotation on a PV whose directory may contain data, and so must never be recreated. */
   public static final String HAS_DATA = DRIVER + "/has-data";
 
+  /**
+   * The kind, in the API group {@link #DRIVER}, of a data source that restores a deleted volume.
+   */
+  public static final String DELETED_VOLUME = "DeletedVolume";
+
   private static final Pattern OCTAL = Pattern.compile("0?[0-7]{3,4}");
   private static final Pattern HANDLE = Pattern.compile("pvc-[0-9a-f][0-9a-f-]{7,62}");
 

@@ -1,0 +1,99 @@
+package kontiki.node.kubelet.server;
+
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import java.io.IOException;
+import kontiki.node.kubelet.volume.DeletedVolumeStore;
+import kontiki.node.kubelet.volume.NodeDiskDriver;
+import kontiki.node.kubelet.volume.NodeVolumeRecycler;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
+import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.volume.VolumeOwner;
+import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.HttpExchange;
+
+/** Serves the requests for the volumes on this node's disk. Thread-safe. */
+public record DiskHandler(
+    NodeDiskDriver disks, DeletedVolumeStore deleted, NodeVolumeRecycler recycler) {
+  private static final int MAX_BODY_BYTES = 1 << 20;
+
+  private interface Step {
+    /** Returns false if the step is not complete yet. */
+    boolean run() throws IOException, InterruptedException;
+  }
+
+  /**
+   * Handles the controllers' {@code DELETE /disks/HANDLE}, {@code PUT /disks/HANDLE/from/HANDLE},
+   * {@code PUT /disks/HANDLE/restore/HANDLE} and {@code PUT /disks/recycle}.
+   */
+  void disk(HttpExchange exchange, String[] path) throws IOException, InterruptedException {
+    boolean isPut = exchange.method().equals("PUT");
+    byte[] body = exchange.body().readNBytes(MAX_BODY_BYTES);
+    if (isPut && exchange.path().equals("/disks/recycle")) {
+      PersistentVolume volume = kontiki.orchestrator.client.Json.read(body, PersistentVolume.class);
+      run(() -> recycler.recycle(volume), "the volume is not empty yet");
+    } else if (path.length != (isPut ? 4 : 2)
+        || !NodeDisk.isHandle(path[1])
+        || !NodeDisk.isHandle(path[path.length - 1])) {
+      throw KubeletServer.notFound(exchange);
+    } else if (!isPut) {
+      delete(path[1], parse(body));
+    } else if (path[2].equals("from")) {
+      run(() -> disks.copy(path[3], path[1]), "the copy is not complete yet");
+    } else if (path[2].equals("restore")) {
+      VolumeOwner owner = VolumeOwner.of(parse(body));
+      run(() -> deleted.restore(path[3], path[1], owner), "a pod still uses the deleted volume");
+    } else {
+      throw KubeletServer.notFound(exchange);
+    }
+    exchange.respond(200, "ok");
+  }
+
+  /** Without an owner, no namespace could restore the data, so it is not kept. */
+  private void delete(String handle, JsonObject request) throws IOException {
+    VolumeOwner owner = VolumeOwner.of(request);
+    if (!owner.namespaceUid().isEmpty()) {
+      deleted.keep(handle, owner, request.integer("quotaBytes", Long.MAX_VALUE));
+    }
+    disks.delete(handle);
+  }
+
+  /**
+   * Handles the API server's {@code GET /deletedvolumes} and {@code POST
+   * /deletedvolumes/HANDLE/purge}. The parameter {@code namespaceUid} limits both to a namespace.
+   */
+  void deletedVolumes(HttpExchange exchange, String[] path) throws IOException {
+    String namespaceUid = exchange.query("namespaceUid").orElse("");
+    JsonObject response;
+    if (exchange.method().equals("GET") && path.length == 1) {
+      JsonArray items = new JsonArray();
+      items.addAll(deleted.list(namespaceUid));
+      response = JsonObject.of("items", items);
+    } else if (exchange.method().equals("POST") && path.length == 3 && path[2].equals("purge")) {
+      response = JsonObject.of("purged", deleted.purge(path[1], namespaceUid));
+    } else {
+      throw KubeletServer.notFound(exchange);
+    }
+    exchange.respond(200, Headers.of("content-type", "application/json"), Json.write(response));
+  }
+
+  private static JsonObject parse(byte[] body) {
+    try {
+      return body.length == 0 ? new JsonObject() : Json.parseObject(body);
+    } catch (TreeSyntaxException invalid) {
+      throw new KubeletHttpException(400, "the body is not a JSON object: " + invalid.getMessage());
+    }
+  }
+
+  private static void run(Step step, String incomplete) throws InterruptedException {
+    try {
+      if (!step.run()) {
+        throw new KubeletHttpException(409, incomplete + ": retry later");
+      }
+    } catch (IOException failed) {
+      throw new KubeletHttpException(422, String.valueOf(failed.getMessage()));
+    }
+  }
+}
