@@ -2,6 +2,7 @@ package kontiki.orchestrator.controllers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
@@ -116,6 +117,31 @@ class PvcSimulationTest {
     sim.settle(() -> volumes.find(source).isEmpty());
     assertThat(sim.api.proxied()).containsOnly(copied, "DELETE" + disks + source);
     assertThat(VolumeMatch.phase(volumes.get(clone))).isEqualTo("Bound");
+  }
+
+  @Test
+  void bindsRestoredPvcOnlyAfterTheNodeHasTheOwnerUnderFaults() {
+    Resource<Namespace> namespaces = sim.client.resource(Namespace.class);
+    if (namespaces.find("default").isEmpty()) {
+      namespaces.create(read("{'metadata':{'name':'default'}}", Namespace.class));
+    }
+    claim(
+        "data",
+        "n1",
+        "{'dataSourceRef':{'apiGroup':'%s','kind':'DeletedVolume','name':'pvc-00000001'}}"
+            .formatted(NodeDisk.DRIVER));
+    String handle = NodeDisk.handle(claims.get("data"));
+    String restored = "PUT /api/v1/nodes/n1/proxy/disks/" + handle + "/restore/pvc-00000001";
+    sim.invariant(
+        () -> !Claims.isBound(claims.get("data")) || sim.api.proxied().contains(restored));
+    sim.invariant(() -> volumes.find(handle).stream().allMatch(NodeDisk::hasData));
+    sim.faults(true);
+    sim.run(500);
+    assertThat(volumes.get(awaitBound("data")).getMetadata().getAnnotations())
+        .extractingByKey(NodeDisk.DRIVER + "/owner")
+        .asString()
+        .contains(namespaces.get("default").getMetadata().getUid());
+    assertThat(sim.api.proxied()).containsOnly(restored);
   }
 
   @Test

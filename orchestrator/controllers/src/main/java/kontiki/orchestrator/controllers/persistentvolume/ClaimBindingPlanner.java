@@ -26,6 +26,12 @@ record ClaimBindingPlanner(Collection<PersistentVolume> volumes, Collection<Stor
 
   ClaimBindingStep decide(PersistentVolumeClaim claim) {
     ClaimBindingStep step = choose(claim);
+    if (step instanceof ClaimBindingStep.Bind(PersistentVolume volume)
+        && !NodeDiskStep.restoreSource(volume).isEmpty()) {
+      return ClaimBindingStep.pending(
+          "Provisioning",
+          "waiting for the node to restore the volume " + NodeDiskStep.restoreSource(volume));
+    }
     return step instanceof ClaimBindingStep.Bind(PersistentVolume volume)
             && !NodeDiskStep.source(volume).isEmpty()
         ? ClaimBindingStep.pending(

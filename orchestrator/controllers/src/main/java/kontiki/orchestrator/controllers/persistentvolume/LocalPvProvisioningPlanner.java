@@ -58,7 +58,10 @@ record LocalPvProvisioningPlanner(
     }
     PersistentVolume volume = buildVolume(claim, storageClass, node.get());
     return DataSource.of(claim)
-        .map(source -> planClone(claim, source, volume, node.get()))
+        .map(source ->
+            isDeletedVolume(source, claim)
+                ? planRestore(source, volume)
+                : planClone(claim, source, volume, node.get()))
         .orElseGet(() -> new Provision(volume));
   }
 
@@ -72,7 +75,7 @@ record LocalPvProvisioningPlanner(
               + " create a PersistentVolume with these labels");
     }
     return DataSource.of(claim)
-        .filter(source -> !source.isPvcInSameNamespace(claim))
+        .filter(source -> !source.isPvcInSameNamespace(claim) && !isDeletedVolume(source, claim))
         .map(source ->
             "a node-local volume cannot be populated from the %s %s/%s: use a PVC in the same namespace, or the StorageClass of a CSI driver"
                 .formatted(source.kind(), source.namespace(), source.name()));
@@ -97,6 +100,30 @@ record LocalPvProvisioningPlanner(
 
   private static Map<String, String> parameters(StorageClass storageClass) {
     return Objects.requireNonNullElse(storageClass.getParameters(), Map.of());
+  }
+
+  private static boolean isDeletedVolume(DataSource source, PersistentVolumeClaim claim) {
+    return source.group().equals(NodeDisk.DRIVER)
+        && source.kind().equals(NodeDisk.DELETED_VOLUME)
+        && source.namespace().equals(claim.getMetadata().getNamespace());
+  }
+
+  /**
+   * With {@link NodeDisk#HAS_DATA}, no pod gets an empty directory even if the PV is bound early.
+   */
+  private static Outcome planRestore(DataSource source, PersistentVolume empty) {
+    if (!NodeDisk.isHandle(source.name())) {
+      return new Reject(
+          "\"%s\" is not the name of a deleted volume: see 'kontiki ctl claims --deleted'"
+              .formatted(source.name()));
+    }
+    return new Provision(
+        new PersistentVolumeBuilder(empty)
+            .editMetadata()
+            .addToAnnotations(NodeDiskStep.RESTORE_OF, source.name())
+            .addToAnnotations(NodeDisk.HAS_DATA, "true")
+            .endMetadata()
+            .build());
   }
 
   private Outcome planClone(

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Provisions PVs on the nodes' local disks and maintains the default StorageClass for them.
  *
  * <p>A node creates the directory when the first pod starts, or for a clone before its PVC is
- * bound. It deletes the directory only on request, after the PVC is gone. A finalizer keeps the PV
- * until then, no matter who deletes it. Data is never deleted merely because another object was not
- * found.
+ * bound. It deletes the directory, or keeps it for undo, only on request, after the PVC is gone. A
+ * finalizer keeps the PV until then, no matter who deletes it. Data is never deleted merely because
+ * another object was not found.
  */
 public final class NodeDiskProvisioner extends Controller {
   private static final String PROVISIONING_FAILED = "ProvisioningFailed";
@@ -60,6 +60,24 @@ public final class NodeDiskProvisioner extends Controller {
   private final Store<StorageClass> classStore = cluster.storageClasses.store();
   private final Store<Pod> podStore = cluster.pods.store();
   private final Events events = eventRecorder(NodeDisk.DRIVER);
+  private final VolumeOwnerRecorder owners =
+      new VolumeOwnerRecorder(client, claimStore, cluster.resourceQuotas.store());
+
+  /** Where the data of a new volume comes from. */
+  private enum Source {
+    CLONE(NodeDiskStep.COPY_OF, "from", "copy"),
+    DELETED_VOLUME(NodeDiskStep.RESTORE_OF, "restore", "restore");
+
+    final String annotation;
+    final String path;
+    final String verb;
+
+    Source(String annotation, String path, String verb) {
+      this.annotation = annotation;
+      this.path = path;
+      this.verb = verb;
+    }
+  }
 
   /**
    * @param className the name of the StorageClass to maintain
@@ -76,10 +94,15 @@ public final class NodeDiskProvisioner extends Controller {
     enqueueChanges(cluster.volumeClaims, NodeDiskProvisioner::needsProvisioning);
     cluster.volumes.handler(
         ResourceHandler.each(volume -> {
-          if (NodeDiskStep.of(volume, List::of) != NodeDiskStep.NOTHING || isNewlyUsed(volume)) {
+          if (NodeDisk.handle(volume).isPresent()) {
             volumeQueue.add(Store.key(volume));
           }
         }));
+    cluster.volumeClaims.handler(
+        ResourceHandler.each(claim ->
+            volumeStore.byIndex(Indexes.CLAIM, Store.key(claim)).stream()
+                .filter(volume -> NodeDisk.handle(volume).isPresent())
+                .forEach(volume -> volumeQueue.add(Store.key(volume)))));
     cluster.pods.handler(
         ResourceHandler.each(pod ->
             Indexes.claims(pod).stream()
@@ -135,7 +158,7 @@ public final class NodeDiskProvisioner extends Controller {
         .decide(claim, storageClass.get(), selectedNode)) {
       case LocalPvProvisioningPlanner.Provision(PersistentVolume volume) -> {
         ApiCalls.createIfAbsent(volumes, volume);
-        if (NodeDiskStep.source(volume).isEmpty()) {
+        if (NodeDiskStep.source(volume).isEmpty() && NodeDiskStep.restoreSource(volume).isEmpty()) {
           recordSuccess(claim, volume);
         }
       }
@@ -174,7 +197,13 @@ public final class NodeDiskProvisioner extends Controller {
         volumes.update(changed.addToFinalizers(NodeDiskStep.FINALIZER).endMetadata().build());
       }
       case COPY -> {
-        return copy(volume);
+        return populate(volume, Source.CLONE, Map.of());
+      }
+      case RESTORE -> {
+        if (VolumeOwnerRecorder.owner(volume).isEmpty()) {
+          return owners.record(volume) ? null : RESYNC_PERIOD;
+        }
+        return populate(volume, Source.DELETED_VOLUME, owners.requestBody(volume));
       }
       case DELETE -> {
         volumes.deleteIfPresent(name, DeleteOptions.DEFAULT);
@@ -191,6 +220,9 @@ public final class NodeDiskProvisioner extends Controller {
       case NOTHING -> {
         if (isNewlyUsed(volume)) {
           volumes.update(changed.addToAnnotations(NodeDisk.HAS_DATA, "true").endMetadata().build());
+        } else if (NodeDisk.handle(volume).isPresent()
+            && VolumeMatch.phase(volume).equals("Bound")) {
+          owners.record(volume);
         }
       }
     }
@@ -230,16 +262,18 @@ public final class NodeDiskProvisioner extends Controller {
     return time != null && !Instant.parse(time).isBefore(Instant.parse(other));
   }
 
-  /** Asks the node to copy a clone. It returns 409 until the copy is done and synced to disk. */
-  private @Nullable Duration copy(PersistentVolume volume) {
+  /**
+   * Asks the node to fill a new volume. It returns 409 until the data is there and synced to disk.
+   */
+  private @Nullable Duration populate(PersistentVolume volume, Source kind, Object body) {
     String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
-    String source = NodeDiskStep.source(volume);
+    String source = Claims.annotation(volume.getMetadata(), kind.annotation);
     HasMetadata eventTarget =
         Optional.ofNullable(volume.getSpec().getClaimRef())
             .<HasMetadata>flatMap(claim -> claimStore.get(claim.getNamespace(), claim.getName()))
             .orElse(volume);
     try {
-      nodes.subresource("PUT", node, path(volume) + "/from/" + source, Map.of());
+      nodes.subresource("PUT", node, path(volume) + "/" + kind.path + "/" + source, body);
     } catch (ApiException e) {
       if (e.code() == 409) {
         return COPY_POLL_INTERVAL;
@@ -247,14 +281,14 @@ public final class NodeDiskProvisioner extends Controller {
       events.warning(
           eventTarget,
           PROVISIONING_FAILED,
-          "node %s failed to copy the volume %s, will retry: %s"
-              .formatted(node, source, e.getMessage()));
+          "node %s failed to %s the volume %s, will retry: %s"
+              .formatted(node, kind.verb, source, e.getMessage()));
       return COPY_RETRY_DELAY;
     }
     var completed =
         new PersistentVolumeBuilder(volume)
             .editMetadata()
-            .removeFromAnnotations(NodeDiskStep.COPY_OF)
+            .removeFromAnnotations(kind.annotation)
             .addToAnnotations(NodeDisk.HAS_DATA, "true");
     recordSuccess(eventTarget, volumes.update(completed.endMetadata().build()));
     return null;
@@ -269,7 +303,7 @@ public final class NodeDiskProvisioner extends Controller {
     // There is nothing to delete if the node was removed, or if a manually created PV names no
     // node.
     if (!node.isEmpty() && nodes.find(node).isPresent()) {
-      nodes.subresource("DELETE", node, path(volume), Map.of());
+      nodes.subresource("DELETE", node, path(volume), owners.requestBody(volume));
     }
   }
 }

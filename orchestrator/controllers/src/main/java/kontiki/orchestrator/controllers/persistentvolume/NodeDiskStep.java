@@ -14,6 +14,8 @@ enum NodeDiskStep {
   ADD_FINALIZER,
   /** Ask the node to copy the clone's data from its source. */
   COPY,
+  /** Ask the node to move a deleted volume's data to this PV. */
+  RESTORE,
   DELETE,
   /** Delay deletion, because a clone is still being copied from this PV. */
   WAIT,
@@ -29,6 +31,12 @@ enum NodeDiskStep {
    * bound until then.
    */
   static final String COPY_OF = NodeDisk.DRIVER + "/to-be-copied-from";
+
+  /**
+   * The annotation that holds the handle of a deleted volume until its data has been moved to this
+   * PV, which is not bound until then. A tenant chose the handle, so the node must check its owner.
+   */
+  static final String RESTORE_OF = NodeDisk.DRIVER + "/to-be-restored-from";
 
   /**
    * Returns the next step for a PV.
@@ -56,7 +64,16 @@ enum NodeDiskStep {
     if (VolumeMatch.phase(volume).equals("Released")) {
       return isRetained(volume) ? NOTHING : DELETE;
     }
+    if (!restoreSource(volume).isEmpty()) {
+      return RESTORE;
+    }
     return source(volume).isEmpty() ? NOTHING : COPY;
+  }
+
+  /** Returns the handle of the deleted volume still to be restored, or an empty string. */
+  static String restoreSource(PersistentVolume volume) {
+    String source = Claims.annotation(volume.getMetadata(), RESTORE_OF);
+    return NodeDisk.isHandle(source) ? source : "";
   }
 
   /** Returns the handle of the volume still to be copied to this clone, or an empty string. */
