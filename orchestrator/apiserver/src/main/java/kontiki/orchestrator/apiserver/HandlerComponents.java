@@ -44,6 +44,7 @@ import kontiki.orchestrator.apiserver.outbound.KubeletConnector;
 import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.storage.DatastoreEndpointProbe;
 import kontiki.orchestrator.apiserver.storage.DatastoreMemberReader;
+import kontiki.orchestrator.apiserver.usage.DeletedVolumeRoutes;
 import kontiki.orchestrator.apiserver.usage.ResourceMetricsRoutes;
 import kontiki.orchestrator.apiserver.usage.UsageHistoryRoutes;
 import kontiki.pki.transport.GrpcChannels;
@@ -161,6 +162,7 @@ final class HandlerComponents {
                     new DatastoreMemberReader(datastoreEndpoints, this::openDatastore),
                     certificates),
                 new UsageHistoryRoutes(registry, kubelets),
+                new DeletedVolumeRoutes(registry, kubelets),
                 new LogSearchRoute(
                     registry,
                     core.authorizer,

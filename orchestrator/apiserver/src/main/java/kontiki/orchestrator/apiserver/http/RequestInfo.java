@@ -34,6 +34,9 @@ public record RequestInfo(
   private static final String LOG_SEARCH_PREFIX = "/logsearch/";
   private static final Pattern LOG_SEARCH =
       Pattern.compile("/logsearch/v1(?:/namespaces/([^/]+))?/(logs|events)");
+  private static final String DELETED_VOLUMES_PREFIX = "/deletedvolumes/";
+  private static final Pattern DELETED_VOLUMES =
+      Pattern.compile("/deletedvolumes/v1(?:/namespaces/([^/]+))?");
 
   private static RequestInfo path(String method, String path) {
     return new RequestInfo(path, false, method.toLowerCase(Locale.ROOT), "", "", "", "", "", "");
@@ -43,6 +46,9 @@ public record RequestInfo(
   public static RequestInfo parse(String method, String path, QueryParameters query) {
     if (path.startsWith(LOG_SEARCH_PREFIX)) {
       return logSearch(method, path, query);
+    }
+    if (path.startsWith(DELETED_VOLUMES_PREFIX)) {
+      return deletedVolumes(method, path);
     }
     List<String> parts = new ArrayList<>(Arrays.asList(path.split("/", -1)));
     parts.removeFirst();
@@ -98,6 +104,21 @@ public record RequestInfo(
     }
     String verb = method.toLowerCase(Locale.ROOT);
     return new RequestInfo(path, true, verb, "", "v1", namespace, "pods", "log", query.get("pod"));
+  }
+
+  /** Deleted volumes are listed and purged with the rights to list and delete PVCs. */
+  private static RequestInfo deletedVolumes(String method, String path) {
+    Matcher parts = DELETED_VOLUMES.matcher(path);
+    if (!parts.matches() || !(method.equals("GET") || method.equals("DELETE"))) {
+      return path(method, path);
+    }
+    String verb = method.equals("GET") ? "list" : "delete";
+    String namespace = Objects.requireNonNullElse(parts.group(1), "");
+    return new RequestInfo(path, true, verb, "", "v1", namespace, "persistentvolumeclaims", "", "");
+  }
+
+  public boolean isForDeletedVolumes() {
+    return resourceRequest && path.startsWith(DELETED_VOLUMES_PREFIX);
   }
 
   public boolean isLogSearch() {

@@ -30,8 +30,18 @@ final class KubeletStatsClient {
   }
 
   JsonObject get(String node, String pathAndQuery) throws IOException, InterruptedException {
+    return call("GET", node, pathAndQuery);
+  }
+
+  JsonObject post(String node, String pathAndQuery) throws IOException, InterruptedException {
+    return call("POST", node, pathAndQuery);
+  }
+
+  private JsonObject call(String method, String node, String pathAndQuery)
+      throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(kubelets.address(node, pathAndQuery))
+            .method(method, HttpRequest.BodyPublishers.noBody())
             .header("accept", "application/json")
             .build();
     permits.acquire();
