@@ -36,7 +36,9 @@ final class ComposeDownCommand extends AbstractComposeCommand {
 
   @Option(
       names = {"-v", "--volumes"},
-      description = "Also delete the volumes that 'up' created for these services, and their data.")
+      description =
+          "Also delete the volumes that 'up' created for these services. Nodes keep the data of the"
+              + " default StorageClass for a time: see 'kontiki ctl claims --deleted'.")
   private boolean volumes;
 
   @Option(
@@ -88,7 +90,7 @@ final class ComposeDownCommand extends AbstractComposeCommand {
                     + (volumes
                         ? ", because it is external, in use, or not a volume of the enabled"
                             + " services."
-                        : ". Add --volumes to delete volumes and their data."));
+                        : ". Add --volumes to delete volumes."));
       }
       return 0;
     }

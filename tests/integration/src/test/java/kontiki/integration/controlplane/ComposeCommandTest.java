@@ -103,7 +103,7 @@ class ComposeCommandTest {
     Files.delete(variables);
     String compose = "compose -f " + file + " -p " + project;
     assertThat(run(0, compose + " --profile EMPTY down"))
-        .contains("old is kept", "volumes and their data");
+        .contains("old is kept", "Add --volumes to delete volumes.");
     run(0, compose + " down --volumes");
     assertThat(shortNames("deployments")).containsExactly("debug", "old");
     assertThat(shortNames("pvc")).containsExactly("debug", "old", "shared");

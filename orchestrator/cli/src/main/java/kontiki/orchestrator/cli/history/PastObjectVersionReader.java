@@ -91,12 +91,37 @@ public final class PastObjectVersionReader {
    * @throws IllegalArgumentException if it did not exist then, or the revision has been compacted
    */
   public JsonObject objectToRestore(long revision) {
-    JsonObject object;
+    JsonObject object = require(revision);
+    object.remove("status");
+    JsonObject metadata = object.ensureObject("metadata");
+    SERVER_MANAGED_FIELDS.forEach(metadata::remove);
+    return object;
+  }
+
+  /**
+   * Like {@link #objectToRestore}, for an object that has been deleted. If a node has kept the data
+   * of a PVC, returns the PVC that restores it.
+   *
+   * @throws IllegalArgumentException also if the data of a PVC on a node's disk is gone
+   */
+  public JsonObject objectToRecreate(long revision) {
+    return isPvc()
+        ? new DeletedVolumeClient(session, namespace)
+            .findFor(require(revision))
+            .map(DeletedVolumeClient.DeletedVolume::pvcToCreate)
+            .orElseGet(() -> objectToRestore(revision))
+        : objectToRestore(revision);
+  }
+
+  boolean isPvc() {
+    return resource.apiVersion().equals("v1") && resource.kind().equals("PersistentVolumeClaim");
+  }
+
+  private JsonObject require(long revision) {
     try {
-      object =
-          at(revision)
-              .orElseThrow(() ->
-                  new IllegalArgumentException(title() + " did not exist at revision " + revision));
+      return at(revision)
+          .orElseThrow(() ->
+              new IllegalArgumentException(title() + " did not exist at revision " + revision));
     } catch (ApiException e) {
       if (e.isGone()) {
         throw new IllegalArgumentException(
@@ -104,10 +129,6 @@ public final class PastObjectVersionReader {
       }
       throw e;
     }
-    object.remove("status");
-    JsonObject metadata = object.ensureObject("metadata");
-    SERVER_MANAGED_FIELDS.forEach(metadata::remove);
-    return object;
   }
 
   /** Returns the last deletion of an absent object, or empty if it has been compacted. */

@@ -2,6 +2,7 @@ package kontiki.orchestrator.cli.history;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.orchestrator.api.tree.Json;
@@ -19,13 +20,15 @@ import picocli.CommandLine.Parameters;
     name = "undo",
     description = {
       "Restore an object to an earlier revision, recreating it if it was deleted.",
-      "The status is not restored. 'kontiki ctl history' lists the revisions."
+      "The status is not restored. 'kontiki ctl history' lists the revisions.",
+      "A deleted PVC of the default StorageClass gets its data back, and needs no revision."
     },
     footer = {
       "",
       "Examples:",
       "  kontiki ctl undo deployment/web --to=1234",
-      "  kontiki ctl undo deployment/web --to=1234 --dry-run -o json"
+      "  kontiki ctl undo deployment/web --to=1234 --dry-run -o json",
+      "  kontiki ctl undo pvc/data"
     })
 public final class UndoObjectChangeCommand extends AbstractCtlCommand {
   private static final Set<String> WITH_CONTENT =
@@ -36,10 +39,19 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
 
   @Option(
       names = "--to",
-      required = true,
       paramLabel = "REVISION",
-      description = "The revision to restore, from 'kontiki ctl history'.")
-  private long revision;
+      description =
+          "The revision to restore, from 'kontiki ctl history'. Required, except for a deleted"
+              + " PVC.")
+  private @Nullable Long revision;
+
+  @Option(
+      names = "--volume",
+      paramLabel = "NAME",
+      description =
+          "The deleted volume to restore, from 'kontiki ctl claims --deleted', if several PVCs had"
+              + " the name.")
+  private @Nullable String volume;
 
   @Option(names = "--dry-run", description = "Only show what would change.")
   private boolean dryRun;
@@ -56,11 +68,22 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
     if (output != null && !output.equals("json")) {
       throw new IllegalArgumentException("--output must be json: " + output);
     }
+    if (volume != null && (volume.isEmpty() || revision != null)) {
+      throw usageError("--volume needs a name, and cannot be combined with --to");
+    }
     try (CtlApiConnection session = cluster.open()) {
       ResourceArgument target = ResourceArgument.one(session.discovery(), arguments);
       PastObjectVersionReader versions = new PastObjectVersionReader(session, target);
-      JsonObject desired = versions.objectToRestore(revision);
       Optional<JsonObject> current = versions.current();
+      JsonObject desired;
+      if (revision == null) {
+        desired = deletedPvc(session, versions, target.requireName(), current.isPresent());
+      } else {
+        desired =
+            current.isPresent()
+                ? versions.objectToRestore(revision)
+                : versions.objectToRecreate(revision);
+      }
       String query = dryRun ? "?dryRun=All" : "";
       JsonObject restored;
       if (current.isPresent()) {
@@ -71,7 +94,8 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
       } else {
         String collection = target.resource().path(session.namespace()) + query;
         restored = session.send("POST", collection, "application/json", desired);
-        if (WITH_CONTENT.contains(target.resource().kind())) {
+        if (WITH_CONTENT.contains(target.resource().kind())
+            && DeletedVolumeClient.restoredVolume(restored).isEmpty()) {
           err()
               .println(
                   "Warning: this restores only the object, not the data that was deleted with it.");
@@ -82,16 +106,40 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
     }
   }
 
+  private JsonObject deletedPvc(
+      CtlApiConnection session, PastObjectVersionReader versions, String name, boolean exists) {
+    if (!versions.isPvc()) {
+      throw usageError("Missing required option: '--to=REVISION'");
+    }
+    if (exists) {
+      throw new IllegalArgumentException(
+          versions.title()
+              + " exists: add --to to undo a change to it, or delete it first to restore an"
+              + " earlier PVC of this name");
+    }
+    return new DeletedVolumeClient(session, session.namespace())
+        .find(name, Objects.requireNonNullElse(volume, ""))
+        .pvcToCreate();
+  }
+
   private void report(PastObjectVersionReader versions, JsonObject before, JsonObject restored) {
     List<ObjectDiff.Change> changes =
         before.isEmpty() ? List.of() : ObjectDiff.between(before, restored);
+    String source = before.isEmpty() ? DeletedVolumeClient.restoredVolume(restored) : "";
     if (output == null) {
       String outcome = before.isEmpty() ? " recreated" : " restored to revision " + revision;
-      out().println(versions.title() + outcome + (dryRun ? " (dry run)" : ""));
+      out()
+          .println(
+              versions.title()
+                  + outcome
+                  + (source.isEmpty() ? "" : " with the data of " + source)
+                  + (dryRun ? " (dry run)" : ""));
       changes.forEach(change -> out().println("  " + change));
     } else {
       JsonObject result =
-          JsonObject.of("object", versions.title(), "revision", revision)
+          JsonObject.of("object", versions.title())
+              .putUnlessNull("revision", revision)
+              .putUnlessEmpty("volume", source)
               .put("madeAgain", before.isEmpty())
               .put("dryRun", dryRun)
               .put("changes", ObjectDiff.toJson(changes));

@@ -58,7 +58,7 @@ public record ProjectRemover(
     return client.list(ObjectKind.PVC).stream().map(ProjectObject::name).toList();
   }
 
-  /** Deletes PVCs and their data, except those that a remaining service mounts. */
+  /** Deletes PVCs, except those that a remaining service mounts. */
   public void removeVolumes(Set<String> names) throws InterruptedException {
     Set<String> mounted =
         client.list(ProjectClient.WORKLOADS).stream()
