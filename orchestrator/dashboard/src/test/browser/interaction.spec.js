@@ -99,6 +99,32 @@ test("an edit is saved, unless the object has changed since", async ({ page, das
   await expect(editor).toHaveValue(/color: blue/);
 });
 
+test("a deleted PVC of the default StorageClass is restored with its data", async ({ page, dashboard }) => {
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "orders" } }];
+  const containers = [{ name: "main", image: "kontiki/kubia", volumeMounts: [{ name: "data", mountPath: "/data" }] }];
+  const inNewPod = (/** @type {string} */ script) => {
+    apply("Pod", "orders", { terminationGracePeriodSeconds: 1, volumes, containers });
+    kubectl("wait", "--for=condition=Ready", "--timeout=60s", "pod/orders");
+    return kubectl("exec", "orders", "--", "sh", "-c", script);
+  };
+  const resources = { requests: { storage: "1Mi" } };
+  apply("PersistentVolumeClaim", "orders", { accessModes: ["ReadWriteOnce"], resources });
+  inNewPod("echo paid >/data/file");
+  kubectl("delete", "pod,pvc", "orders");
+
+  await page.goto(dashboard.url("list/persistentvolumeclaims"));
+  const deleted = page.getByRole("group", { name: "Deleted PVCs whose data is kept" });
+  await expect(deleted).toContainText("in 23 hours", { timeout: 30_000 });
+  await button(deleted, "Restore").click();
+  const dialog = page.getByRole("dialog");
+  await expect(dialog).toContainText("The PVC gets back the data that its node has kept.");
+  await expect(dialog).not.toContainText("brings back no data");
+  await button(dialog, "Restore").click();
+  await expect(dialog).toBeHidden();
+  expect(inNewPod("cat /data/file")).toContain("paid");
+  kubectl("delete", "pod,pvc", "orders");
+});
+
 test("deleting and restoring a PVC warn that its data is lost", async ({ page, dashboard }) => {
   const accessModes = ["ReadWriteOnce"];
   const storage = { storage: "1Mi" };
@@ -114,7 +140,7 @@ test("deleting and restoring a PVC warn that its data is lost", async ({ page, d
   await button(page, "Delete").click();
   await expect(dialog).toContainText("Preview. Choose Delete to make this change.");
   await expect(dialog.getByRole("alert")).toHaveText(
-    `This deletes the data in these volumes: ${NAMESPACE}/invoices. Restore and Undo bring back no data.`,
+    `This deletes the data in these volumes: ${NAMESPACE}/invoices. Only a PVC of the default StorageClass can be restored with its data, for a limited time, and not if its namespace is deleted.`,
   );
   await button(dialog, "Delete").click();
   await button(page, "Restore").click();

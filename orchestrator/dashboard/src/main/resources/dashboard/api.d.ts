@@ -17,6 +17,8 @@ export interface Queries {
   why: { params: Target; response: Why };
   history: { params: Target & { reveal?: boolean }; response: History };
   timeline: { params: { namespace: string }; response: History };
+  /** Newest first. `warning` says why volumes may be missing. */
+  "deleted-volumes": { params: { namespace: string }; response: { volumes: DeletedVolume[]; warning: string } };
   usage: { params: Target; response: Usage };
   "control-plane": { params: Record<string, never>; response: ControlPlane };
 }
@@ -271,6 +273,8 @@ export interface ActionRequest extends Target {
   yaml?: string;
   /** For undo. */
   revision?: string;
+  /** For undo, instead of a revision: the deleted volume of a PVC. */
+  volume?: string;
   /** Shows a Secret's values in the diff. */
   reveal?: boolean;
 }
@@ -283,6 +287,18 @@ export interface ActionResult {
   fingerprint: string;
   /** Only for a dry run: the PVCs or the PV whose data the action deletes, and whether there can be others. */
   dataLoss?: { volumes: string[]; incomplete: boolean };
+  /** Whether the action creates a PVC with the data of a deleted one. */
+  restoresData: boolean;
+}
+
+/** The data that a node keeps for a deleted PVC. */
+export interface DeletedVolume {
+  ref: Ref;
+  volume: string;
+  size: string;
+  deleted: string;
+  expires: string;
+  canRestore: boolean;
 }
 
 /**

@@ -114,7 +114,8 @@ function ActionDialog({ proposal, onDone }) {
     }
     ${request.action === "delete" && cascade && html`<${Notice} icon="warning">${t(cascade)}<//>`}
     ${preview?.dataLoss && html`<${DataLossWarning} dataLoss=${preview.dataLoss} />`}
-    ${preview?.fingerprint === "absent" && WITH_VOLUMES.includes(resource) && html`<${RestoreWarning} resource=${resource} />`}
+    ${preview?.restoresData && html`<${Notice}>${t("The PVC gets back the data that its node has kept.")}<//>`}
+    ${preview?.fingerprint === "absent" && !preview.restoresData && WITH_VOLUMES.includes(resource) && html`<${RestoreWarning} resource=${resource} />`}
     ${failure && html`<${Notice} icon="error">${failure.message}<//>`}
     ${preview ? html`<${Preview} preview=${preview} />` : !failure && html`<${Loading} />`}
     <div class="row end">
@@ -139,7 +140,11 @@ function DataLossWarning({ dataLoss: { volumes, incomplete } }) {
         incomplete && t("Other volumes can lose their data too."),
       ]
     : [t("This can delete the data in volumes.")];
-  sentences.push(t("Restore and Undo bring back no data."));
+  sentences.push(
+    t(
+      "Only a PVC of the default StorageClass can be restored with its data, for a limited time, and not if its namespace is deleted.",
+    ),
+  );
   return html`<${Notice} icon="warning">${sentences.filter(Boolean).join(" ")}<//>`;
 }
 
@@ -147,6 +152,7 @@ function DataLossWarning({ dataLoss: { volumes, incomplete } }) {
 function RestoreWarning({ resource }) {
   const sentences = [t("Restore recreates only this object. It brings back no data that was deleted with it.")];
   if (resource === "persistentvolumeclaims") sentences.push(t("If its PV was deleted, the PVC will be Lost."));
+  if (resource === "statefulsets.apps") sentences.push(t("Restore its deleted PVCs first."));
   return html`<${Notice} icon="warning">${sentences.join(" ")}<//>`;
 }
 

@@ -1,4 +1,5 @@
 import { HealthIcon, ObjectLink, PageHeader, QueryCheckbox, QueryField } from "../components/basics.js";
+import { DeletedVolumes } from "../components/deleted-volumes.js";
 import { Icon } from "../components/icon.js";
 import { loaded, Loading, Notice, Placeholder } from "../components/states.js";
 import { useOutage, useQuery } from "../core/api.js";
@@ -63,7 +64,8 @@ export function ListView({ cluster, namespace, resource }) {
                 title=${data.total || parameter("labels") ? t("Nothing matches") : t("No {kinds}", { kinds: title })}
               />`,
       )}
-    </div>`;
+    </div>
+    ${resource === "persistentvolumeclaims" && html`<${DeletedVolumes} namespace=${namespace} />`}`;
 }
 
 /** @param {{list: ListWindow, resource: string, label: string, withNamespace?: boolean}} props */

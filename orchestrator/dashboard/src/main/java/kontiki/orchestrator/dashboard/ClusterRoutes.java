@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.orchestrator.dashboard.change.ActionRunner;
+import kontiki.orchestrator.dashboard.change.DeletedVolumesRoute;
 import kontiki.orchestrator.dashboard.change.ObjectHistory;
 import kontiki.orchestrator.dashboard.change.Timeline;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
@@ -58,6 +59,7 @@ final class ClusterRoutes implements AutoCloseable {
     // Changes
     routes.put("history", new Route.Query(history::read));
     routes.put("timeline", new Route.Query(new Timeline(cluster)::read));
+    routes.put("deleted-volumes", new Route.Query(new DeletedVolumesRoute(cluster)::read));
     routes.put("action", new Route.Action(new ActionRunner(cluster)::run));
 
     // Streams

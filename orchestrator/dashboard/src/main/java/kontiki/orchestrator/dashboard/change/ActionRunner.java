@@ -3,6 +3,7 @@ package kontiki.orchestrator.dashboard.change;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.SecretOutputRedactor;
+import kontiki.orchestrator.cli.history.DeletedVolumeClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.dashboard.change.DataLossChecker.DataLoss;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;
@@ -23,9 +24,15 @@ public final class ActionRunner {
 
   /**
    * The fingerprint is that of the object before the action. Only a dry run checks for data loss.
+   *
+   * @param restoresData whether the action creates a PVC with the data of a deleted one
    */
   public record ActionResult(
-      List<FieldChange> fields, String command, String fingerprint, @Nullable DataLoss dataLoss) {}
+      List<FieldChange> fields,
+      String command,
+      String fingerprint,
+      @Nullable DataLoss dataLoss,
+      boolean restoresData) {}
 
   public ActionRunner(ClusterAccess cluster) {
     this.cluster = cluster;
@@ -70,7 +77,10 @@ public final class ActionRunner {
             fingerprint,
             dryRun
                 ? DataLossChecker.check(cluster, target, outcome.before(), outcome.after())
-                : null);
+                : null,
+            current == null
+                && outcome.after() != null
+                && !DeletedVolumeClient.restoredVolume(outcome.after()).isEmpty());
       } catch (ApiException e) {
         if (e.code() != 409 || attempt == MAX_ATTEMPTS) {
           throw current == null ? e : SecretOutputRedactor.redactError(e, current);

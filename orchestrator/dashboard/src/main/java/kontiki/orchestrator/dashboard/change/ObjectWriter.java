@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.cli.history.DeletedVolumeClient;
 import kontiki.orchestrator.cli.history.RolloutCommand;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.PatchType;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class ObjectWriter {
   private static final String FIELD_MANAGER = "kontiki-dashboard";
   private static final Map<String, String> ACTION_OF_FIELD =
-      Map.of("replicas", "scale", "yaml", "edit", "revision", "undo");
+      Map.of("replicas", "scale", "yaml", "edit", "revision", "undo", "volume", "undo");
 
   private final ClusterAccess cluster;
   private final CtlApiConnection api;
@@ -49,7 +50,9 @@ final class ObjectWriter {
       }
     });
     if (action.equals("undo")) {
-      return undo(request.string("revision", ""), current);
+      return request.get("volume") != null
+          ? restoreVolume(request, current)
+          : undo(request.string("revision", ""), current);
     }
     if (current == null) {
       throw new ApiException(404, "NotFound", title(target) + " not found");
@@ -131,17 +134,29 @@ final class ObjectWriter {
     if (!revision.matches("[1-9][0-9]{0,17}")) {
       throw new IllegalArgumentException("the revision must be a positive number");
     }
-    JsonObject past =
-        ObjectHistory.versions(cluster, target).objectToRestore(Long.parseLong(revision));
+    var versions = ObjectHistory.versions(cluster, target);
     JsonObject after =
         current == null
-            ? api.send(
-                "POST",
-                target.resource().path(target.namespace()) + query(),
-                CtlApiConnection.JSON,
-                past)
-            : replace(past, current, "");
+            ? create(versions.objectToRecreate(Long.parseLong(revision)))
+            : replace(versions.objectToRestore(Long.parseLong(revision)), current, "");
     return new Outcome(current, after, ctl("undo", title(target), "--to=" + revision));
+  }
+
+  private Outcome restoreVolume(JsonObject request, @Nullable JsonObject current) {
+    String volume = request.string("volume", "");
+    if (volume.isEmpty() || request.get("revision") != null) {
+      throw new IllegalArgumentException("undo takes either a revision or the name of a volume");
+    }
+    require(target.is("persistentvolumeclaims"), "is not a PVC");
+    require(current == null, "exists: delete it first to restore an earlier PVC of this name");
+    JsonObject pvc =
+        new DeletedVolumeClient(api, target.namespace()).find(target.name(), volume).pvcToCreate();
+    return new Outcome(null, create(pvc), ctl("undo", title(target), "--volume=" + volume));
+  }
+
+  private JsonObject create(JsonObject object) {
+    String collection = target.resource().path(target.namespace());
+    return api.send("POST", collection + query(), CtlApiConnection.JSON, object);
   }
 
   private JsonObject patch(String path, JsonObject patch, JsonObject current) {
