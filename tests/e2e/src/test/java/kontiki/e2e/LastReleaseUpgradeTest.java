@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Upgrades a host of {@code init} from the last release and back, while a pod uses its volumes. */
 @Tag("cluster")
 class LastReleaseUpgradeTest {
-  private static final String LAST_RELEASE = "3c69692d";
+  static final String LAST_RELEASE = "3c69692d";
   private static final String OBJECTS =
       """
       apiVersion: v1
