@@ -166,7 +166,8 @@ class VolumeUndoTest {
       Poll.within(120, () -> cluster.kubectl("get pv -o yaml", each).succeeds("namespaceUid"));
     }
     delete("remote", remote);
-    assertThat(worker.shell("ls -A /var/lib/kubelet/disks/").output()).isEmpty();
+    assertThat(worker.run("ls", "-A", Host.DATA_DIR + "/nodes/beta/kubelet/disks").output())
+        .isEmpty();
     ctl("undo pvc/remote").fails("do not keep deleted volumes: beta");
 
     testbed.step("a volume of the last release can be restored");
