@@ -24,16 +24,22 @@ tests:
   - {series: 'kontiki_backup_last_failure_timestamp_seconds{cluster="recovered"}', values: 5x9}
   - {series: 'kontiki_backup_last_success_timestamp_seconds{cluster="recovered"}', values: 6x600}
   - {series: 'kontiki_backup_last_success_timestamp_seconds{cluster="recent"}', values: 7200x600}
+  - {series: 'kontiki_backup_last_success_timestamp_seconds{cluster="weekly"}', values: 6x600}
+  - {series: 'kontiki_backup_overdue_at_timestamp_seconds{cluster="weekly"}', values: 612000x600}
+  - {series: 'kontiki_backup_overdue_at_timestamp_seconds{cluster="overdue"}', values: 7200x600}
+  - {series: 'kontiki_backup_snapshot_failing_hosts{cluster="full"}', values: 1x9}
   promql_expr_test:
   - expr: count by (alertname, cluster) (ALERTS)
     eval_time: 10m
     exp_samples:
     - {value: 1, labels: '{alertname="KontikiBackupFailed",cluster="never"}'}
     - {value: 1, labels: '{alertname="KontikiBackupFailed",cluster="failed"}'}
+    - {value: 1, labels: '{alertname="KontikiSnapshotFailed",cluster="full"}'}
   - expr: count by (alertname, cluster) (ALERTS)
     eval_time: 49h
     exp_samples:
     - {value: 1, labels: '{alertname="KontikiBackupTooOld",cluster="recovered"}'}
+    - {value: 1, labels: '{alertname="KontikiBackupOverdue",cluster="overdue"}'}
 - name: datastore alarms
   interval: 5m
   input_series:

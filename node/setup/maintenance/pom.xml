@@ -11,6 +11,8 @@
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-cli</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-cluster</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-machine</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-supervisor</artifactId></dependency>

@@ -15,7 +15,7 @@ public abstract class HostCommand implements Callable<Integer> {
     return spec.commandLine().getOut();
   }
 
-  protected final PrintWriter err() {
+  public final PrintWriter err() {
     return spec.commandLine().getErr();
   }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import kontiki.base.files.LockFiles;
+import kontiki.node.host.backup.BackupScheduler;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeletConfigDirectory;
@@ -112,6 +113,7 @@ public final class SuperviseCommand implements Callable<Integer> {
         CaSyncLoop caWatch = new CaSyncLoop(spec, pki, renewal, clock);
         Thread.ofVirtual().name("ca-sync").start(caWatch::run);
       }
+      BackupScheduler.start(spec, clock);
       HeapMonitor.start();
       supervisor.run();
     }

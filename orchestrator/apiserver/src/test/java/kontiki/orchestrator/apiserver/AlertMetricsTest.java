@@ -20,13 +20,17 @@ class AlertMetricsTest {
             TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
         TestClient admin = new TestClient(server)) {
       String results =
-          "{'metadata':{'name':'kontiki-backups'},'data':{'last-success':'%s','last-failure':'%s'}}";
+          "{'metadata':{'name':'kontiki-backups'},'data':{'last-success':'%s','last-failure':'%s',"
+              + "'overdue-at':'20','snapshot-error.a':'full'}}";
       admin.post("/api/v1/namespaces/default/configmaps", results.formatted("1", "2")).ok();
       admin.post("/api/v1/namespaces/kube-system/configmaps", results.formatted("17", "NaN")).ok();
 
       assertThat(admin.text("/metrics").lines())
           .filteredOn(line -> line.startsWith("kontiki_backup"))
-          .containsExactly("kontiki_backup_last_success_timestamp_seconds 17");
+          .containsExactly(
+              "kontiki_backup_last_success_timestamp_seconds 17",
+              "kontiki_backup_overdue_at_timestamp_seconds 20",
+              "kontiki_backup_snapshot_failing_hosts 1");
     }
   }
 

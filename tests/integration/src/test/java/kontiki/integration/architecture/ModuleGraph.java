@@ -115,8 +115,8 @@ final class ModuleGraph {
               "backup secrets trust upgrade",
               PKI
                   + CLIENT
-                  + "kvstore/api kvstore/cli node/setup/spec node/setup/host node/setup/supervisor"
-                  + " node/setup/bootstrap"),
+                  + "kvstore/api kvstore/cli node/cri node/kubelet node/setup/spec node/setup/host"
+                  + " node/setup/supervisor node/setup/bootstrap"),
           hostModule(
               "node/setup/doctor",
               "doctor network",

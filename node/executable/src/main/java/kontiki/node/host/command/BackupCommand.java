@@ -1,299 +1,244 @@
 package kontiki.node.host.command;
 
-import java.io.Console;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.Writer;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import kontiki.base.cli.GroupCommand;
+import kontiki.base.cli.TextColumns;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
-import kontiki.node.host.backup.BackupResult;
+import kontiki.node.host.backup.BackupIds;
+import kontiki.node.host.backup.BackupRepository;
+import kontiki.node.host.backup.BackupSettings;
 import kontiki.node.host.backup.ClusterBackup;
-import kontiki.node.host.bringup.HostLock;
+import kontiki.node.host.backup.Destination;
+import kontiki.node.host.backup.LocalSnapshots;
+import kontiki.node.host.backup.Manifest;
+import kontiki.node.host.backup.NodeTaskChannel;
+import kontiki.node.host.backup.WorkDirectory;
 import kontiki.node.host.bringup.StepPrinter;
-import kontiki.node.host.cluster.ClusterDataDirLayout;
-import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.NetworkSpec;
+import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.node.host.machine.DirectoryTrees;
-import kontiki.node.host.machine.NodeAddressDetector;
-import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.images.ProgressBar;
+import kontiki.node.host.restore.BackupSource;
+import kontiki.node.host.restore.HostRestorer;
+import kontiki.node.host.restore.StoredObjects;
 import kontiki.node.host.supervise.ClusterLocator;
-import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.KubeConfig;
-import kontiki.pki.ca.TextFiles;
+import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kontiki backup}: saves a whole cluster to one file and restores it. */
+/** {@code kontiki backup}: saves and restores a cluster. */
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,
     description = {
-      "Back up a cluster to one file, and restore it on an empty host. The backup contains the",
-      "API objects, the CAs with their keys, and the cluster's settings."
+      "Back up and restore a cluster. A whole backup goes to a destination, and has the volumes.",
+      "A backup file and a local snapshot have only the API objects, the CAs and the settings."
     },
-    subcommands = {BackupCommand.Create.class, BackupCommand.Restore.class},
+    subcommands = {
+      BackupConfigureCommand.class,
+      BackupCreateCommand.class,
+      BackupCommand.Ls.class,
+      BackupCommand.Verify.class,
+      BackupRestoreCommand.class,
+      BackupCommand.Task.class
+    },
     footer = {
       "",
       "Examples:",
-      "  sudo " + ProgramName.IN_HELP + " backup create /backup/monday",
-      "  sudo " + ProgramName.IN_HELP + " backup restore /backup/monday"
+      "  sudo " + ProgramName.IN_HELP + " backup configure /mnt/backups   one every night",
+      "  sudo " + ProgramName.IN_HELP + " backup create                   one now",
+      "  sudo " + ProgramName.IN_HELP + " backup restore /mnt/backups     on an empty host"
     })
 public final class BackupCommand extends GroupCommand {
-  private static final int MIN_PASSPHRASE_LENGTH = 8;
+  static final String ID_HELP = "The backup to use, as 'backup ls' shows it (default: the newest).";
 
-  /**
-   * Prompts for the passphrase or reads the first line of a file, so that it never appears in the
-   * process list.
-   */
-  private static char[] readPassphrase(@Nullable Path file, boolean isNew) throws IOException {
-    if (file != null) {
-      return validatePassphrase(TextFiles.readPassphrase(file), isNew);
-    }
-    Console console = System.console();
-    if (console == null || !console.isTerminal()) {
-      throw new IOException(
-          "cannot prompt for the passphrase without a terminal: use --passphrase-file");
-    }
-    char[] typed = console.readPassword("Passphrase: ");
-    if (isNew && !Arrays.equals(typed, console.readPassword("Confirm passphrase: "))) {
-      throw new IOException("the passphrases do not match; nothing was written");
-    }
-    return validatePassphrase(typed == null ? "" : new String(typed), isNew);
+  static ApiClient connect(ClusterSpec cluster) {
+    PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
+    return ApiClient.connect(
+        new KubeconfigGenerator(pki, cluster.network()).reloadingAdmin(), "kontiki");
   }
 
-  private static char[] validatePassphrase(String phrase, boolean isNew) throws IOException {
-    if (phrase.isEmpty() || (isNew && phrase.length() < MIN_PASSPHRASE_LENGTH)) {
+  static Destination destination(BackupSettings settings) throws IOException {
+    if (settings.destination() == null) {
       throw new IOException(
-          "the passphrase is too short to protect the cluster's keys: use "
-              + MIN_PASSPHRASE_LENGTH
-              + " characters or more");
+          "the cluster has no destination for whole backups: add one with '%s backup configure DESTINATION'"
+              .formatted(ProgramName.NAME));
     }
-    Optional<String> problem =
-        isNew ? TextFiles.passphraseProblem(phrase.toCharArray()) : Optional.empty();
-    if (problem.isPresent()) {
-      throw new IOException(problem.get());
-    }
-    return phrase.toCharArray();
+    return settings.destination();
   }
 
   @Command(
-      name = "create",
+      name = "ls",
+      aliases = "list",
       mixinStandardHelpOptions = true,
-      description = "Back up the cluster on this host while it is running. Requires root.",
-      footer = {
-        "",
-        "Example:",
-        "  sudo "
-            + ProgramName.IN_HELP
-            + " backup create /backup/monday --passphrase-file /root/backup.phrase"
-      })
-  static final class Create extends HostCommand {
-    @Parameters(paramLabel = "FILE", description = "The backup file to create. It must not exist.")
-    private Path file = Path.of("");
+      description = "List the whole backups, and this host's local snapshots. Requires root.",
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " backup ls"})
+  static final class Ls extends HostCommand {
+    @Parameters(
+        arity = "0..1",
+        paramLabel = "DESTINATION",
+        description = "List only this one: " + BackupAccessFlags.DESTINATION_HELP + ".")
+    private @Nullable String destination;
 
-    @Option(
-        names = "--passphrase-file",
-        paramLabel = "FILE",
-        description =
-            "Read the passphrase from the first line of this file (default: prompt for it).")
-    private @Nullable Path phrase;
-
+    @Mixin private BackupAccessFlags access = new BackupAccessFlags();
     @Mixin private ClusterFlags dataDir = new ClusterFlags();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-      ClusterSpec cluster = dataDir.controlPlane();
-      BackupResult result = BackupResult.FAILURE;
-      try {
-        create(cluster);
-        result = BackupResult.SUCCESS;
-      } finally {
-        record(cluster, result);
+    public Integer call() throws IOException {
+      if (destination == null) {
+        ClusterSpec cluster = dataDir.controlPlane();
+        printSnapshots(cluster);
+        if (!ClusterStarter.isRunning(cluster)) {
+          out().println("The cluster is stopped: name the destination to list its backups.");
+          return 0;
+        }
+        try (ApiClient api = connect(cluster)) {
+          if (BackupSettings.read(api).destination() == null) {
+            out().printf("No whole backups: see '%s backup configure --help'.%n", ProgramName.NAME);
+            return 0;
+          }
+        }
+      }
+      try (WorkDirectory work = WorkDirectory.temporary()) {
+        printBackups(access.repository(destination, dataDir, work.path(), err()::println));
       }
       return 0;
     }
 
-    /** A backup is valid without this, so an error is only a warning. */
-    private void record(ClusterSpec cluster, BackupResult result) {
-      try (ApiClient api =
-          ApiClient.connect(KubeConfig.load(cluster.layout().adminKubeconfig()), "kontiki")) {
-        result.record(api, Instant.now());
-      } catch (IOException | ApiException | IllegalArgumentException e) {
-        err()
-            .println(
-                "warning: the result is not recorded for the backup alerts: " + e.getMessage());
-      }
+    private void printSnapshots(ClusterSpec cluster) throws IOException {
+      print(
+          "Local snapshots",
+          List.of("FILE", "AGE", "SIZE"),
+          new LocalSnapshots(cluster)
+              .list().stream()
+                  .map(one ->
+                      List.of(
+                          one.file().toString(),
+                          age(one.id()),
+                          ProgressBar.formatSize(one.bytes())))
+                  .toList());
+      out().println();
     }
 
-    private void create(ClusterSpec cluster) throws IOException, InterruptedException {
-      Path target = file.toAbsolutePath().normalize();
-      if (Files.exists(target)) {
-        throw new IOException(target + " already exists: choose another name");
+    private void printBackups(BackupRepository repository) throws IOException {
+      print(
+          "Backups in " + repository.destination(),
+          List.of("ID", "AGE", "SIZE", "VOLUMES", "STATE"),
+          repository.list().stream()
+              .map(one ->
+                  List.of(
+                      one.id(),
+                      age(one.id()),
+                      ProgressBar.formatSize(one.bytes()),
+                      Long.toString(one.volumes()),
+                      one.failures() == 0 ? "complete" : "incomplete"))
+              .toList());
+    }
+
+    private static String age(String id) {
+      return HumanDuration.of(Duration.between(BackupIds.time(id), Instant.now()));
+    }
+
+    private void print(String title, List<String> header, List<List<String>> rows) {
+      out().println(title + (rows.isEmpty() ? ": none yet." : ":"));
+      if (!rows.isEmpty()) {
+        TextColumns.align(Stream.concat(Stream.of(header), rows.stream()).toList())
+            .forEach(out()::println);
       }
-      if (!Files.isDirectory(Objects.requireNonNullElse(target.getParent(), target))) {
-        throw new IOException(
-            "directory " + target.getParent() + " does not exist: create it first");
-      }
-      ClusterBackup.write(cluster, cluster.etcdEndpoints(), target, readPassphrase(phrase, true));
-      PrintWriter out = out();
-      out.println(
-          "The cluster is saved in " + target + ". It cannot be restored without the passphrase.");
     }
   }
 
   @Command(
-      name = "restore",
+      name = "verify",
       mixinStandardHelpOptions = true,
       description = {
-        "Restore a cluster from a backup and start it. This host must not have a cluster of the"
-            + " same name.",
-        "Existing nodes reconnect if the API server keeps its address. Requires root."
+        "Read all data back, open the datastore, and decrypt every object. Changes nothing.",
+        "Needs room for two copies of the datastore in /tmp."
       },
-      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " backup restore /backup/monday"})
-  static final class Restore extends HostCommand {
-    @Parameters(paramLabel = "FILE", description = "A file written by 'backup create'.")
-    private Path file = Path.of("");
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " backup verify"})
+  static final class Verify extends HostCommand {
+    @Parameters(arity = "0..1", paramLabel = "SOURCE", description = BackupAccessFlags.SOURCE_HELP)
+    private @Nullable String source;
 
-    @Option(
-        names = "--passphrase-file",
-        paramLabel = "FILE",
-        description =
-            "Read the passphrase from the first line of this file (default: prompt for it).")
-    private @Nullable Path phrase;
+    @Option(names = "--id", paramLabel = "ID", description = ID_HELP)
+    private @Nullable String id;
 
-    @Option(
-        names = "--apiserver-advertise-address",
-        paramLabel = "ADDRESS",
-        description =
-            "The address at which other nodes reach this host (default: the address in the"
-                + " backup).")
-    private @Nullable String address;
-
-    @Option(
-        names = "--data-dir",
-        paramLabel = "DIR",
-        description = "The data directory to restore into (default: /var/lib/kontiki).")
-    private @Nullable Path dataDirectory;
-
-    @Option(
-        names = "--name",
-        paramLabel = "NAME",
-        converter = ClusterFlags.NameConverter.class,
-        description = "The name of the cluster in the backup, if it has one.")
-    private @Nullable String name;
-
-    @Option(names = "--yes", description = "Install missing packages without asking.")
-    private boolean yes;
+    @Mixin private BackupAccessFlags access = new BackupAccessFlags();
+    @Mixin private ClusterFlags dataDir = new ClusterFlags();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws IOException {
+      if (id != null && source != null && BackupAccessFlags.isFile(source)) {
+        throw usageError("a file is one backup: omit --id");
+      }
       StepPrinter printer = new StepPrinter(out());
-      ClusterStarter starter = new ClusterStarter(this, printer, yes);
-      Path directory = ClusterLocator.dataDirectory(name, dataDirectory);
-      if (reportProblems(PreflightChecks.basicProblems(directory))) {
-        return Main.FAILED;
-      }
-      try (HostLock _ = HostLock.await(printer::step)) {
-        Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(name, directory);
-        if (existing.isPresent()) {
-          throw new IOException(
-              "there is a cluster in %s, so nothing was changed: %s"
-                  .formatted(directory, existing.get().teardownAdvice()));
+      try (WorkDirectory work = WorkDirectory.temporary()) {
+        BackupSource backup =
+            access.open(source, id, dataDir, work.path().resolve("cache"), printer::step);
+        if (backup instanceof BackupSource.Whole whole) {
+          Manifest manifest = whole.manifest();
+          whole.repository().verify(manifest);
+          manifest.volumes().forEach(copy -> out().println("Has " + copy.describe(manifest)));
+          manifest.omitted().forEach(omitted -> out().println("Left out: " + omitted));
+          manifest.failures().forEach(failure -> warn("it is incomplete: " + failure));
         }
-        Path pki = new ClusterDataDirLayout(directory).pki();
-        if (Files.exists(pki)) {
-          throw new IOException(
-              pki + " already exists: move it away, because the backup has its own CAs");
+        Path directory = Files.createDirectory(work.path().resolve("cluster"));
+        ClusterBackup.Content content = backup.extract(directory);
+        List<String> restore =
+            List.of(content.store().toString(), "--data-dir=" + work.path().resolve("member"));
+        if (HostRestorer.restoreStore(restore, err()) != 0) {
+          throw new IOException("the datastore of backup " + backup.id() + " does not open");
         }
-        return restore(directory, starter, printer);
+        AtomicLong objects = new AtomicLong();
+        StoredObjects.read(content, (_, _) -> true, _ -> objects.incrementAndGet());
+        out().printf("Backup %s is intact. It has %d objects.%n", backup.id(), objects.get());
       }
+      return 0;
+    }
+  }
+
+  @Command(
+      name = "task",
+      hidden = true,
+      description = "Run this node's part of a backup or a restore (started by the kubelet).")
+  static final class Task extends HostCommand {
+    @Override
+    public Integer call() throws IOException {
+      ClusterSpec node =
+          ClusterLocator.running()
+              .filter(one -> one.network().isHostNode())
+              .orElseThrow(() -> new IOException("this host was not set up by 'init' or 'join'"));
+      Thread.ofVirtual().start(Task::exitWhenInputEnds);
+      try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(node), "kontiki")) {
+        new NodeTaskChannel(node, api).serve(out());
+      }
+      return 0;
     }
 
-    private int restore(Path directory, ClusterStarter starter, StepPrinter printer)
-        throws IOException, InterruptedException {
-      char[] passphrase = readPassphrase(phrase, false);
-      Files.createDirectories(directory);
-      Path stagingDirectory = Files.createTempDirectory(directory, "restore");
-      ClusterDataDirLayout newLayout = new ClusterDataDirLayout(directory);
-      boolean isComplete = false;
+    /** The input ends when the control plane or the kubelet is gone. The supervisor cleans up. */
+    private static void exitWhenInputEnds() {
       try {
-        ClusterBackup.Content content = ClusterBackup.read(file, passphrase, stagingDirectory);
-        printer.step("verified the backup");
-        ClusterSpec cluster = relocate(content.spec(), directory);
-        if (reportProblems(
-                cluster.network().isHostNode() ? cluster.network().problems() : List.of())
-            || !starter.runPreflight(cluster, false)) {
-          return Main.FAILED;
-        }
-        ClusterDataDirLayout layout = cluster.layout();
-        ClusterBackup.unpack(content, cluster, this::restoreStore);
-        DirectoryTrees.delete(stagingDirectory);
-        cluster.write(layout.spec());
-        isComplete = true;
-        printer.step("restored the datastore, CAs and settings to " + directory);
-        starter.run(cluster);
-        return 0;
+        System.in.transferTo(OutputStream.nullOutputStream());
+      } catch (IOException closed) {
+        throw new UncheckedIOException(closed);
       } finally {
-        if (!isComplete) {
-          for (Path part :
-              List.of(stagingDirectory, newLayout.pki(), newLayout.root().resolve("store"))) {
-            DirectoryTrees.delete(part);
-          }
-          Files.deleteIfExists(newLayout.userResolvConf());
-        }
+        Runtime.getRuntime().halt(Main.FAILED);
       }
-    }
-
-    /** Returns the restored cluster's spec for this host, which bootstraps a new etcd cluster. */
-    private ClusterSpec relocate(ClusterSpec original, Path directory) throws IOException {
-      ClusterSlot slot = original.slot();
-      if (!slot.name().equals(name == null ? "" : name)) {
-        throw new IOException(
-            "this is a backup of %s, which cannot be renamed: use '%s'"
-                .formatted(slot.description(), slot.command("backup restore " + file)));
-      }
-      NetworkSpec network = original.network();
-      if (network.isHostNode()) {
-        // The backup's secondary address may belong to another host, so it is detected again.
-        List<String> addresses =
-            NodeAddressDetector.nodeAddresses(
-                network.families(), List.of(address == null ? network.address() : address));
-        network =
-            new NetworkSpec(
-                network.node(),
-                addresses.getFirst(),
-                IpAddresses.withPort(addresses.getFirst(), network.serverPort()),
-                network.extraSans(),
-                network.podCidr(),
-                network.serviceCidr(),
-                network.domain(),
-                network.endpoint(),
-                NetworkSpec.secondaryAddress(addresses));
-      }
-      return original.movedTo(ClusterSpec.localMachineId(), directory, network);
-    }
-
-    private int restoreStore(List<String> arguments) {
-      List<String> commandLine = new ArrayList<>(List.of("kv", "snapshot", "restore"));
-      commandLine.addAll(arguments);
-      return Main.run(
-          new PrintWriter(Writer.nullWriter()), err(), commandLine.toArray(String[]::new));
     }
   }
 }

@@ -50,6 +50,10 @@ final class ClusterFlags extends DataDirFlag {
     return ClusterLocator.dataDirectory(name, givenDirectory());
   }
 
+  @Nullable String name() {
+    return name;
+  }
+
   boolean hasName() {
     return name != null;
   }

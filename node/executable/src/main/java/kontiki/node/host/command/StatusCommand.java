@@ -3,6 +3,7 @@ package kontiki.node.host.command;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
+import kontiki.node.host.backup.BackupStatus;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
@@ -31,7 +33,11 @@ import kontiki.node.host.supervise.ComponentReport;
 import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.supervise.SupervisorStateFile;
 import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.problems.checks.BackupProblem;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +52,7 @@ import picocli.CommandLine.Option;
     description = {
       "Show each component's state, uptime, restart count and log file.",
       "Prints the last error of any unhealthy component, and then exits with code 1.",
-      "Warns before a disk is full, and lists the named clusters on this host.",
+      "Warns about a nearly full disk or a failed backup, and lists the named clusters.",
       "On a control plane, also lists the etcd members and how many failures they tolerate.",
       "An unreachable member on another host does not change the exit code.",
       "With --network, shows the connectivity between nodes and the cause of any failure."
@@ -125,6 +131,7 @@ public final class StatusCommand extends HostCommand {
         rows.stream().anyMatch(row -> row.name().startsWith("store-") && row.isHealthy());
     if (output != null) {
       JsonObject status = JsonObject.of("components", rows.stream().map(Row::toJson).toList());
+      status.putUnlessEmpty("backupProblems", JsonArray.copyOf(backupProblems(cluster, rows)));
       printText(json(hasMember ? status.put("datastore", etcdStatusJson(cluster)) : status));
     } else {
       print(rows);
@@ -132,6 +139,7 @@ public final class StatusCommand extends HostCommand {
         printEtcdStatus(cluster);
       }
       printDisks(cluster);
+      backupProblems(cluster, rows).forEach(cause -> out().println("Warning: " + cause));
       others.ifPresent(out()::println);
     }
     return rows.stream().allMatch(Row::isHealthy) ? 0 : Main.FAILED;
@@ -170,6 +178,22 @@ public final class StatusCommand extends HostCommand {
       }
     } catch (IOException | PkiException failure) {
       out.println("Datastore: " + failure.getMessage());
+    }
+  }
+
+  /** Only root on a control plane can ask. */
+  private static List<String> backupProblems(ClusterSpec cluster, List<Row> rows) {
+    if (rows.stream()
+            .noneMatch(row -> row.name().equals(ProcessTopology.API_SERVER) && row.isHealthy())
+        || !Files.isReadable(cluster.layout().adminKubeconfig())) {
+      return List.of();
+    }
+    try (ApiClient api = BackupCommand.connect(cluster)) {
+      return BackupProblem.of(new BackupStatus(api).read(), Instant.now()).stream()
+          .map(BackupProblem::cause)
+          .toList();
+    } catch (IOException | ApiException | PkiException failure) {
+      return List.of("the state of backups is unknown: " + failure.getMessage());
     }
   }
 

@@ -11,13 +11,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import kontiki.kvstore.api.bolt.BoltReader;
 import kontiki.kvstore.api.bolt.BoltWriter;
 import kontiki.kvstore.api.bolt.SnapshotDigest;
 import kontiki.kvstore.api.pb.KeyValue;
 
 /** Reads the current keys of an etcd snapshot. Keeps no values in memory. Not thread-safe. */
-final class EtcdSnapshot {
+public final class EtcdSnapshot {
   /** The length of a revision in the key bucket. That of a deletion has one more byte. */
   private static final int REVISION_BYTES = 17;
 
@@ -30,7 +31,7 @@ final class EtcdSnapshot {
     Optional<KeyValue> transform(KeyValue current);
   }
 
-  EtcdSnapshot(FileChannel file, Path origin) throws IOException {
+  public EtcdSnapshot(FileChannel file, Path origin) throws IOException {
     if (SnapshotDigest.check(file) != SnapshotDigest.SOUND) {
       throw new IOException(
           origin + " is damaged or is not an etcd snapshot: take one with 'etcdctl snapshot save'");
@@ -77,6 +78,18 @@ final class EtcdSnapshot {
         .map(key -> key.substring(prefix.length()))
         .sorted()
         .toList();
+  }
+
+  /** Visits the current version of each key. */
+  public void forEach(Consumer<KeyValue> action) throws IOException {
+    reader.forEach(
+        "key",
+        (name, value) -> {
+          KeyValue version = KeyValue.parseFrom(value);
+          if (Arrays.equals(name, latestRevisions.get(version.getKey()))) {
+            action.accept(version);
+          }
+        });
   }
 
   /** Writes a database without history, with the same revisions and leases as this one. */

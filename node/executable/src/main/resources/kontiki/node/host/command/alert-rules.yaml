@@ -29,9 +29,25 @@ groups:
       severity: warning
     annotations:
       summary: The last backup failed.
-      description: "'kontiki backup create' failed at {{ $value | humanizeTimestamp }}. Run it again to see why."
+      description: "A backup failed at {{ $value | humanizeTimestamp }}. 'kontiki status' shows why."
+  - alert: KontikiBackupOverdue
+    expr: time() > max by (cluster) (kontiki_backup_overdue_at_timestamp_seconds)
+    labels:
+      severity: warning
+    annotations:
+      summary: A scheduled backup has not finished in time.
+      description: Run 'kontiki backup create' on a control plane to see why.
+  - alert: KontikiSnapshotFailed
+    expr: max by (cluster) (kontiki_backup_snapshot_failing_hosts) > 0
+    labels:
+      severity: warning
+    annotations:
+      summary: The last local snapshot of a control plane failed.
+      description: "'kontiki status' on a control plane shows where and why."
   - alert: KontikiBackupTooOld
-    expr: time() - max by (cluster) (kontiki_backup_last_success_timestamp_seconds) > 2 * 86400
+    expr: |
+      time() - max by (cluster) (kontiki_backup_last_success_timestamp_seconds) > 2 * 86400
+      unless max by (cluster) (kontiki_backup_overdue_at_timestamp_seconds)
     labels:
       severity: warning
     annotations:

@@ -32,6 +32,7 @@ public final class KubeletServer implements AutoCloseable {
   private final PodWorkers pods;
   private final Routes routes;
   private final KubeletStreamingLimiter streamLimit = new KubeletStreamingLimiter();
+  private final BackupTaskHandler backups = new BackupTaskHandler();
   private final TlsServer server;
 
   /** The authorizer and the handlers that the server delegates to. */
@@ -99,6 +100,7 @@ public final class KubeletServer implements AutoCloseable {
         case "disks" -> routes.disks().disk(exchange, path);
         case "deletedvolumes" -> routes.disks().deletedVolumes(exchange, path);
         case "containerLogs", "exec", "attach", "portForward" -> stream(exchange, path);
+        case "backup" -> backups.handle(exchange);
         case "logsearch" -> routes.logSearch().handle(exchange);
         case "run" -> routes.streams().run(exchange, path);
         default -> throw notFound(exchange);

@@ -13,7 +13,7 @@ import kontiki.base.files.DurableFiles;
  * otherwise. Only the file system stores the projects. Their IDs are derived from the volume
  * handles, so that nodes that share a disk need not coordinate. Thread-safe.
  */
-final class ProjectQuotas {
+public final class ProjectQuotas {
   /** Far above the IDs that administrators and container runtimes use. */
   private static final int FIRST_PROJECT_ID = 1 << 30;
 
@@ -27,7 +27,7 @@ final class ProjectQuotas {
   }
 
   /** Assigns a project to an empty directory, unless it already belongs to another project. */
-  static void assignProject(Path directory, String handle) throws IOException {
+  public static void assignProject(Path directory, String handle) throws IOException {
     try (QuotaSyscalls calls = new QuotaSyscalls(directory)) {
       if (!calls.hasQuotas() || calls.project() != 0) {
         return;

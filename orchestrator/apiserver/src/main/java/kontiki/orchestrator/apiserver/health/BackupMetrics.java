@@ -1,6 +1,7 @@
 package kontiki.orchestrator.apiserver.health;
 
 import kontiki.base.metrics.MetricsWriter;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 
@@ -21,16 +22,25 @@ public final class BackupMetrics {
   public void write(MetricsWriter out) {
     CachedObject results = configMaps.getByName(CONFIG_MAP);
     if (results != null) {
-      write(out, results, "success", "Time of the last successful backup, in Unix time.");
-      write(out, results, "failure", "Time of the last failed backup, in Unix time.");
+      JsonObject data = results.tree().objectOrEmpty("data");
+      write(out, data, "last-success", "Time of the last successful backup, in Unix time.");
+      write(out, data, "last-failure", "Time of the last failed backup, in Unix time.");
+      write(out, data, "overdue-at", "When the next scheduled backup is overdue, in Unix time.");
+      long failing = data.keys().stream().filter(key -> key.startsWith("snapshot-error.")).count();
+      if (failing > 0) {
+        out.gauge(
+            "kontiki_backup_snapshot_failing_hosts",
+            "Number of control planes whose last local snapshot failed.",
+            (double) failing);
+      }
     }
   }
 
-  private static void write(MetricsWriter out, CachedObject results, String result, String help) {
-    String seconds = results.tree().stringAt("data", "last-" + result);
-    if (seconds != null && seconds.matches("\\d{1,12}")) {
+  private static void write(MetricsWriter out, JsonObject data, String key, String help) {
+    String seconds = data.string(key, "");
+    if (seconds.matches("\\d{1,12}")) {
       out.gauge(
-          "kontiki_backup_last_" + result + "_timestamp_seconds",
+          "kontiki_backup_" + key.replace('-', '_') + "_timestamp_seconds",
           help,
           Double.parseDouble(seconds));
     }

@@ -70,6 +70,12 @@ public final class SnapshotReader {
               "leases",
               "",
               "leader leases"),
+          new Source(
+              "ConfigMap",
+              CORE + "/namespaces/kube-system",
+              "configmaps",
+              "metadata.name=kontiki-backups",
+              "backups"),
           COMPONENTS);
 
   private static final Source NODE_EVENTS =

@@ -1,6 +1,8 @@
 package kontiki.node.host.backup;
 
 import io.grpc.StatusRuntimeException;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
@@ -30,18 +33,20 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.node.host.plane.EtcdMembership;
+import kontiki.node.host.registry.PrivateFiles;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Reads and writes a cluster backup: one encrypted file with the cluster spec, the CAs with their
- * keys and all that they have issued and revoked on this host, the service account key, and an etcd
- * snapshot at one revision. Volumes and images are not included.
+ * Reads and writes a backup of the control plane: the cluster spec, the CAs with their keys and all
+ * that they have issued and revoked on this host, the service account key, and an etcd snapshot at
+ * one revision. Volumes and images are not included.
  */
 public final class ClusterBackup {
   private static final String SPEC = "cluster.json";
   private static final String STORE = "store.db";
   private static final String RESOLVER = "resolv.conf";
   private static final String CA_PREFIX = "authorities/";
+  private static final byte[] ZIP_MAGIC = {'P', 'K', 3, 4};
 
   /** The size limit for keys, revocation lists and the spec. The snapshot may be larger. */
   private static final int MAX_ENTRY_BYTES = 16 << 20;
@@ -63,51 +68,73 @@ public final class ClusterBackup {
   private ClusterBackup() {}
 
   /**
-   * Writes a backup.
+   * Writes a backup file.
    *
    * @param etcdEndpoints the etcd endpoints
    * @param file must not exist; it appears only when it is complete
-   * @param passphrase the passphrase to encrypt with
+   * @param passphrase the passphrase to encrypt with; empty for a local snapshot, which is plain
    */
   public static void write(
       ClusterSpec spec, List<String> etcdEndpoints, Path file, char[] passphrase)
       throws IOException, InterruptedException {
+    Path partialFile = file.resolveSibling("." + file.getFileName() + ".part");
+    try (WorkDirectory work = WorkDirectory.lock(spec.layout(), "file")) {
+      try {
+        export(spec, etcdEndpoints, work.path());
+        pack(work.path(), partialFile, passphrase, file);
+        if (Files.exists(file)) {
+          throw new IOException(file + " already exists: choose another name");
+        }
+        Files.move(partialFile, file, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.sync(file.resolveSibling("."));
+      } finally {
+        Files.deleteIfExists(partialFile);
+      }
+    }
+  }
+
+  /** Writes the entries of a backup as files in a directory, which only root may read. */
+  static void export(ClusterSpec spec, List<String> etcdEndpoints, Path directory)
+      throws IOException, InterruptedException {
     ClusterDataDirLayout layout = spec.layout();
     PkiDirectory pki = PkiDirectory.open(layout.pki());
-    Files.createDirectories(layout.temporary());
-    Path directory = Files.createTempDirectory(layout.temporary(), "backup");
-    Path snapshot = directory.resolve(STORE);
-    Path partialFile = file.resolveSibling("." + file.getFileName() + ".part");
-    try {
-      Map<String, byte[]> caFiles = ControlPlaneCertBundle.read(pki);
-      downloadSnapshot(etcdEndpoints, pki, snapshot);
-      if (!hasSameContent(caFiles, ControlPlaneCertBundle.read(pki))) {
-        throw new IOException(
-            "the cluster's keys changed during the backup, so the snapshot may not match them: run"
-                + " this again");
-      }
-      caFiles.putAll(ControlPlaneCertBundle.readLeaves(pki));
-      try {
-        pack(layout, caFiles, snapshot, partialFile, passphrase);
-        DurableFiles.sync(partialFile);
-      } catch (IOException failed) {
-        throw new IOException(
-            "the backup cannot be written to "
-                + file
-                + ": "
-                + reason(failed)
-                + "; the partial file was removed",
-            failed);
-      }
-      if (Files.exists(file)) {
-        throw new IOException(file + " already exists: choose another name");
-      }
-      Files.move(partialFile, file, StandardCopyOption.ATOMIC_MOVE);
-      DurableFiles.sync(file.resolveSibling("."));
-    } finally {
-      Files.deleteIfExists(partialFile);
-      DirectoryTrees.delete(directory);
+    Map<String, byte[]> caFiles = ControlPlaneCertBundle.read(pki);
+    downloadSnapshot(etcdEndpoints, pki, directory.resolve(STORE));
+    if (!hasSameContent(caFiles, ControlPlaneCertBundle.read(pki))) {
+      throw new IOException(
+          "the cluster's keys changed during the backup, so the snapshot may not match them: run"
+              + " this again");
     }
+    caFiles.putAll(ControlPlaneCertBundle.readLeaves(pki));
+    Files.createDirectory(directory.resolve(CA_PREFIX));
+    for (Map.Entry<String, byte[]> one : caFiles.entrySet()) {
+      Files.write(directory.resolve(CA_PREFIX + one.getKey()), one.getValue());
+    }
+    Files.write(directory.resolve(SPEC), Files.readAllBytes(layout.spec()));
+    if (Files.exists(layout.userResolvConf())) {
+      Files.write(directory.resolve(RESOLVER), Files.readAllBytes(layout.userResolvConf()));
+    }
+  }
+
+  /** Reads a directory that {@link #export} wrote. */
+  static Content readExported(Path directory) throws IOException {
+    Map<String, byte[]> caFiles = new TreeMap<>();
+    for (Path file : DirectoryTrees.list(directory.resolve(CA_PREFIX))) {
+      caFiles.put(String.valueOf(file.getFileName()), Files.readAllBytes(file));
+    }
+    return content(
+        directory, caFiles, PrivateFiles.read(directory.resolve(RESOLVER)), "the backup");
+  }
+
+  private static Content content(
+      Path directory, Map<String, byte[]> caFiles, byte[] resolvConf, String origin)
+      throws IOException {
+    Path store = directory.resolve(STORE);
+    ClusterSpec spec =
+        ClusterSpec.read(directory.resolve(SPEC))
+            .filter(_ -> Files.exists(store))
+            .orElseThrow(() -> new IOException(origin + " does not contain a cluster"));
+    return new Content(spec, caFiles, resolvConf, store);
   }
 
   /** Downloads a snapshot. It is staged on the datastore's disk, which it must not fill. */
@@ -152,39 +179,42 @@ public final class ClusterBackup {
         : String.valueOf(failed.getMessage());
   }
 
-  private static void pack(
-      ClusterDataDirLayout layout,
-      Map<String, byte[]> caFiles,
-      Path snapshot,
-      Path partialFile,
-      char[] passphrase)
+  private static void pack(Path directory, Path partialFile, char[] passphrase, Path file)
       throws IOException {
-    Files.deleteIfExists(partialFile);
-    Path empty = Files.createFile(partialFile, OwnerOnly.FILE);
-    try (OutputStream out = Files.newOutputStream(empty, StandardOpenOption.WRITE);
-        ZipOutputStream zip = new ZipOutputStream(new EncryptingOutputStream(out, passphrase))) {
-      add(zip, SPEC, Files.readAllBytes(layout.spec()));
-      for (Map.Entry<String, byte[]> one : caFiles.entrySet()) {
-        add(zip, CA_PREFIX + one.getKey(), one.getValue());
+    try (Stream<Path> entries = Files.walk(directory)) {
+      Files.deleteIfExists(partialFile);
+      Path empty = Files.createFile(partialFile, OwnerOnly.FILE);
+      try (OutputStream out =
+              new BufferedOutputStream(Files.newOutputStream(empty, StandardOpenOption.WRITE));
+          ZipOutputStream zip =
+              new ZipOutputStream(
+                  passphrase.length == 0 ? out : new EncryptingOutputStream(out, passphrase))) {
+        for (Path entry : entries.filter(Files::isRegularFile).sorted().toList()) {
+          zip.putNextEntry(new ZipEntry(directory.relativize(entry).toString()));
+          Files.copy(entry, zip);
+          zip.closeEntry();
+        }
       }
-      if (Files.exists(layout.userResolvConf())) {
-        add(zip, RESOLVER, Files.readAllBytes(layout.userResolvConf()));
-      }
-      zip.putNextEntry(new ZipEntry(STORE));
-      Files.copy(snapshot, zip);
-      zip.closeEntry();
+      DurableFiles.sync(partialFile);
+    } catch (IOException failed) {
+      throw new IOException(
+          "the backup cannot be written to %s: %s; the partial file was removed"
+              .formatted(file, reason(failed)),
+          failed);
     }
   }
 
-  private static void add(ZipOutputStream zip, String name, byte[] content) throws IOException {
-    zip.putNextEntry(new ZipEntry(name));
-    zip.write(content);
-    zip.closeEntry();
+  /** Returns whether a file is a local snapshot, which has no passphrase. */
+  public static boolean isPlain(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return Arrays.equals(in.readNBytes(ZIP_MAGIC.length), ZIP_MAGIC);
+    }
   }
 
   /**
    * Reads and verifies a whole backup.
    *
+   * @param passphrase empty for a local snapshot
    * @param directory receives the files that are too large for memory
    * @throws IOException if the file is damaged or the passphrase is wrong; the message says which,
    *     where that can be determined
@@ -194,8 +224,9 @@ public final class ClusterBackup {
     byte[] resolvConf = new byte[0];
     Path spec = directory.resolve(SPEC);
     Path store = directory.resolve(STORE);
-    try (InputStream in = Files.newInputStream(file);
-        DecryptingInputStream decrypted = new DecryptingInputStream(in, passphrase)) {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(file));
+        InputStream decrypted =
+            passphrase.length == 0 ? in : new DecryptingInputStream(in, passphrase)) {
       ZipInputStream zip = new ZipInputStream(decrypted);
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         String name = entry.getName();
@@ -214,11 +245,7 @@ public final class ClusterBackup {
     } catch (IOException unreadable) {
       throw new IOException(file + ": " + unreadable.getMessage(), unreadable);
     }
-    ClusterSpec read =
-        ClusterSpec.read(spec)
-            .filter(one -> Files.exists(store))
-            .orElseThrow(() -> new IOException(file + " does not contain a cluster"));
-    return new Content(read, caFiles, resolvConf, store);
+    return content(directory, caFiles, resolvConf, file.toString());
   }
 
   private static void extractSnapshot(InputStream in, Path store, Path directory)

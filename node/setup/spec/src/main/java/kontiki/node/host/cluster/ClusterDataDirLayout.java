@@ -52,6 +52,16 @@ public record ClusterDataDirLayout(Path root) {
     return root.resolve("events");
   }
 
+  /** Returns the directory of the local snapshots, and of the working files of backups. */
+  public Path backups() {
+    return root.resolve("backups");
+  }
+
+  /** Returns the file that exists while a restore has not finished. */
+  public Path restoreMarker() {
+    return root.resolve("restore-in-progress");
+  }
+
   public Path node(String name) {
     return root.resolve("nodes").resolve(name);
   }

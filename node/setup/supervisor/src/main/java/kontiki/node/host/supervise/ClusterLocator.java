@@ -127,7 +127,8 @@ public final class ClusterLocator {
       throw new IOException(directory + " is not a directory: choose another one with --data-dir");
     }
     Optional<ClusterSpec> spec = ClusterSpec.read(new ClusterDataDirLayout(directory).spec());
-    if (spec.isEmpty() && hasForeignFiles(directory)) {
+    boolean isRestored = Files.exists(new ClusterDataDirLayout(directory).restoreMarker());
+    if (spec.isEmpty() && !isRestored && hasForeignFiles(directory)) {
       throw new IOException(
           directory
               + " is not empty and is not a Kontiki data directory: nothing was changed; choose"

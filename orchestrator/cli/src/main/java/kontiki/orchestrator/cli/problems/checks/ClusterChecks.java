@@ -37,6 +37,7 @@ final class ClusterChecks {
         case "APIService" -> checkApiService(object);
         case "Lease" -> checkLease(object);
         case "ComponentStatus" -> checkDatastore(object);
+        case "ConfigMap" -> checkBackups(object);
         default -> {}
       }
     }
@@ -99,6 +100,13 @@ final class ClusterChecks {
     ObjectView available = service.condition("Available", "False");
     if (available.exists() && index.isOlder(service.created(), STARTUP)) {
       found.add(index.problem("KubeAggregatedAPIDown", service, available));
+    }
+  }
+
+  private void checkBackups(ObjectView status) {
+    if (status.namespace().equals("kube-system") && status.name().equals("kontiki-backups")) {
+      BackupProblem.of(status.json().objectOrEmpty("data"), index.now())
+          .forEach(one -> found.add(index.problem(one.name(), status, one.cause())));
     }
   }
 

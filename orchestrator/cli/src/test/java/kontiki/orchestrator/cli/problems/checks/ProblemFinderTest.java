@@ -226,6 +226,9 @@ class ProblemFinderTest {
           KontikiCertificateExpiresSoon | 1894 | 1994 | kind: Node, metadata: {creationTimestamp: @5, annotations: {kontiki.io/certificates: apiserver/admin=1894000000}}
           KubeAggregatedAPIDown | False | True | kind: APIService, status: {conditions: [{type: Available, status: 'False'}]}
           KubeSchedulerDown | @100 | @70 | kind: Lease, metadata: {namespace: kube-system, name: kube-scheduler}, spec: {leaseDurationSeconds: 60, renewTime: @100}
+          KontikiBackupFailed | 17 | 19 | kind: ConfigMap, metadata: {namespace: kube-system, name: kontiki-backups}, data: {last-success: '17', last-failure: '18'}
+          KontikiBackupOverdue | 1794 | 1994 | kind: ConfigMap, metadata: {namespace: kube-system, name: kontiki-backups}, data: {overdue-at: '1794000000'}
+          KontikiSnapshotFailed | kube-system | tenant | kind: ConfigMap, metadata: {namespace: kube-system, name: kontiki-backups}, data: {snapshot-error.a: full}
           DatastoreUnhealthy | etcd-0 | scheduler | kind: ComponentStatus, metadata: {name: etcd-0}, conditions: [{type: Healthy, status: 'False'}]
           KubeQuotaExceeded | 1025Mi | 1024Mi | kind: ResourceQuota, status: {hard: {memory: 1Gi}, used: {memory: 1025Mi}}
           KubePersistentVolumeClaimPending | spec: {} | spec: {storageClassName: late} | kind: PersistentVolumeClaim, spec: {}, status: {phase: Pending}

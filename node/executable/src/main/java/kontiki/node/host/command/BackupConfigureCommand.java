@@ -1,0 +1,222 @@
+package kontiki.node.host.command;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import kontiki.node.host.HostCommand;
+import kontiki.node.host.backup.BackupRepository;
+import kontiki.node.host.backup.BackupSettings;
+import kontiki.node.host.backup.BackupSettings.Schedule;
+import kontiki.node.host.backup.BackupStatus;
+import kontiki.node.host.backup.Destination;
+import kontiki.node.host.backup.WorkDirectory;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.images.ProgressBar;
+import kontiki.orchestrator.api.value.Quantity;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.DurationFlag;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kontiki backup configure}: changes and shows the cluster's settings for backups. */
+@Command(
+    name = "configure",
+    mixinStandardHelpOptions = true,
+    sortOptions = false,
+    description = {
+      "Set where and when the cluster is backed up, and print the settings. Those that you do not"
+          + " give stay as they are. Requires root, on a control plane, and restic on every host."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " backup configure /mnt/backups",
+      "  sudo "
+          + ProgramName.IN_HELP
+          + " backup configure s3:https://s3.example.com/backups/prod --env-file s3.env",
+      "  sudo " + ProgramName.IN_HELP + " backup configure --schedule '@every 6h' --keep 28"
+    })
+final class BackupConfigureCommand extends HostCommand {
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "DESTINATION",
+      description = "Where whole backups go: " + BackupAccessFlags.DESTINATION_HELP + ".")
+  private @Nullable String location;
+
+  @Mixin private BackupAccessFlags access = new BackupAccessFlags();
+
+  @Option(
+      names = "--schedule",
+      paramLabel = "CRON",
+      description = "When to take a whole backup, in UTC, or 'off' (default: '0 3 * * *').")
+  private @Nullable String schedule;
+
+  @Option(names = "--keep", paramLabel = "N", description = "How many to keep (default: 7).")
+  private @Nullable Integer keep;
+
+  @Option(
+      names = "--max-pause",
+      paramLabel = "DURATION",
+      converter = DurationFlag.class,
+      description =
+          "How long to pause a pod without hooks, if it writes to a volume during the copy; 0s for"
+              + " never (default: 10s).")
+  private @Nullable Duration maxPause;
+
+  @Option(
+      names = "--images",
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description = "Include the images of 'image load' (default: false).")
+  private @Nullable Boolean images;
+
+  @Option(
+      names = "--remove-destination",
+      description = "Stop taking whole backups, and forget the passphrase. No backup is deleted.")
+  private boolean remove;
+
+  @Option(
+      names = "--snapshot-schedule",
+      paramLabel = "CRON",
+      description = "When to take a local snapshot, in UTC, or 'off' (default: '@every 12h').")
+  private @Nullable String snapshotSchedule;
+
+  @Option(
+      names = "--snapshot-keep",
+      paramLabel = "N",
+      description = "How many local snapshots each control plane keeps (default: 5).")
+  private @Nullable Integer snapshotKeep;
+
+  @Option(
+      names = "--snapshot-budget",
+      paramLabel = "SIZE",
+      description = "Their most disk space; the newest is always kept (default: 2Gi).")
+  private @Nullable String snapshotBudget;
+
+  @Mixin private ClusterFlags dataDir = new ClusterFlags();
+
+  @Override
+  public Integer call() throws IOException {
+    if (location == null ? access.isAnyGiven() : remove) {
+      throw usageError(
+          location == null
+              ? "name the DESTINATION that the passphrase or credentials are for"
+              : "--remove-destination takes no DESTINATION");
+    }
+    ClusterSpec cluster = dataDir.controlPlane();
+    try (ApiClient api = BackupCommand.connect(cluster)) {
+      BackupSettings old = BackupSettings.read(api);
+      BackupSettings settings = changed(old);
+      if (location != null) {
+        check(cluster, api, settings);
+      }
+      if (!settings.equals(old)) {
+        settings.write(api);
+      }
+      if (location != null || remove || schedule != null) {
+        new BackupStatus(api).schedule(settings, Instant.now());
+      }
+      print(settings);
+    }
+    return 0;
+  }
+
+  private BackupSettings changed(BackupSettings old) throws IOException {
+    if (maxPause != null && (maxPause.isNegative() || maxPause.compareTo(MAX_PAUSE) > 0)) {
+      throw usageError("--max-pause must be from 0s to 10m");
+    }
+    try {
+      Schedule backups = changed(old.backups(), schedule, keep);
+      Schedule snapshots = changed(old.snapshots(), snapshotSchedule, snapshotKeep);
+      long budget =
+          snapshotBudget == null
+              ? old.snapshotBudgetBytes()
+              : Quantity.parse(snapshotBudget).units();
+      if (budget <= 0) {
+        throw usageError("--snapshot-budget must be a size such as 2Gi");
+      }
+      return new BackupSettings(
+          location != null ? access.destination(location) : remove ? null : old.destination(),
+          location != null ? access.newPassphrase() : remove ? "" : old.passphrase(),
+          backups,
+          maxPause == null ? old.maxPauseSeconds() : Math.ceilDiv(maxPause.toMillis(), 1000),
+          Objects.requireNonNullElse(images, old.images()),
+          snapshots,
+          budget);
+    } catch (IllegalArgumentException invalid) {
+      throw usageError(String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  private static Schedule changed(Schedule old, @Nullable String cron, @Nullable Integer count) {
+    return new Schedule(
+        Objects.requireNonNullElse(cron, old.cron()),
+        Objects.requireNonNullElse(count, old.keep()));
+  }
+
+  /** Opens or creates the repository, so that only settings that work are saved. */
+  private void check(ClusterSpec cluster, ApiClient api, BackupSettings settings)
+      throws IOException {
+    Destination destination = BackupCommand.destination(settings);
+    if (!Destination.isRemote(destination.location())) {
+      Path directory = Path.of(destination.location());
+      if (!Files.isDirectory(directory)) {
+        throw new IOException("directory " + directory + " does not exist: create it first");
+      }
+      if (directory.toRealPath().startsWith(cluster.dataDirectory().toRealPath())) {
+        throw new IOException(directory + " would be deleted with the cluster: choose another one");
+      }
+    }
+    try (WorkDirectory work = WorkDirectory.temporary()) {
+      var _ =
+          new BackupRepository(
+                  destination, settings.passphrase(), work.path(), true, err()::println)
+              .listOwn(api);
+    }
+  }
+
+  private void print(BackupSettings settings) {
+    out()
+        .printf(
+            "Local snapshots: %s, keeping %d within %s%n",
+            settings.snapshots().cron(),
+            settings.snapshots().keep(),
+            ProgressBar.formatSize(settings.snapshotBudgetBytes()));
+    if (settings.destination() == null) {
+      out().println("Whole backups:   none, because there is no destination");
+      return;
+    }
+    out()
+        .printf(
+            """
+            Whole backups:   %s, keeping %d, %s loaded images
+            Destination:     %s
+            Pods:            %s
+            """,
+            settings.backups().cron(),
+            settings.backups().keep(),
+            settings.images() ? "with" : "without",
+            settings.destination(),
+            settings.maxPauseSeconds() == 0
+                ? "never paused, so a volume that is being written needs hooks"
+                : "paused for up to %d s if they write to a volume and have no hook"
+                    .formatted(settings.maxPauseSeconds()));
+    if (location != null) {
+      out()
+          .printf(
+              "%nKeep the passphrase and credentials outside the cluster. '%s backup create' takes"
+                  + " a backup now.%n",
+              ProgramName.NAME);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package kontiki.node.kubelet.server;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import kontiki.pki.transport.Headers;
+import kontiki.pki.transport.HttpExchange;
+import kontiki.pki.transport.ResponseBody;
+
+/**
+ * Handles {@code POST /backup}: runs {@code kontiki backup task}, and streams its output. The
+ * request carries nothing, because the command reads its task from a Secret. Thread-safe.
+ */
+final class BackupTaskHandler {
+  private static final Duration WAIT_FOR_PREVIOUS = Duration.ofSeconds(30);
+
+  private final Semaphore running = new Semaphore(1);
+
+  void handle(HttpExchange exchange) throws IOException, InterruptedException {
+    String launcher = System.getenv("KONTIKI_LAUNCHER");
+    if (launcher == null || !exchange.path().equals("/backup")) {
+      throw new KubeletHttpException(404, "404 page not found: " + exchange.path());
+    }
+    if (!exchange.method().equals("POST")) {
+      throw new KubeletHttpException(405, "405: Method Not Allowed");
+    }
+    if (!running.tryAcquire(WAIT_FOR_PREVIOUS.toSeconds(), TimeUnit.SECONDS)) {
+      throw new KubeletHttpException(409, "a backup or a restore is running on this node");
+    }
+    try {
+      run(launcher, exchange);
+    } finally {
+      running.release();
+    }
+  }
+
+  private static void run(String launcher, HttpExchange exchange)
+      throws IOException, InterruptedException {
+    ProcessBuilder builder = new ProcessBuilder(launcher, "backup", "task");
+    builder.environment().remove("KONTIKI_COMPONENT");
+    builder.environment().remove("KONTIKI_JVM_OPTIONS");
+    Process task = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    // The command exits when its input is closed. Its heartbeats reveal a client that is gone.
+    try (OutputStream _ = task.getOutputStream();
+        InputStream output = task.getInputStream();
+        ResponseBody response =
+            exchange.stream(200, Headers.of("content-type", "application/jsonl"))) {
+      byte[] buffer = new byte[8192];
+      for (int length = output.read(buffer); length >= 0; length = output.read(buffer)) {
+        response.write(buffer, 0, length);
+        response.flush();
+      }
+    } finally {
+      task.waitFor();
+    }
+  }
+}
