@@ -3,6 +3,8 @@ package kontiki.e2e;
 import static kontiki.e2e.fixture.Poll.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,21 +143,18 @@ class WholeBackupTest {
     }
   }
 
-  /** Returns the ID of the newest backup. */
+  /** Returns the ID of the backup. */
   private String backUpOnSchedule(Host alpha, Host beta) {
     testbed.step("a destination is added, and the schedule takes a backup");
     alpha.kontiki("backup create").fails("no destination");
+    alpha.kontiki("backup configure --schedule off").succeeds();
     alpha.write("/var/lib/wrong.env", KEYS.replace("not-for-logs", "wrong"));
     alpha
         .kontiki("backup configure " + destination + ACCESS.replace("s3.env", "wrong.env"))
         .fails("signature");
-    alpha
-        .kontiki("backup configure --images " + destination + ACCESS, "--schedule", "@every 1s")
-        .succeeds("with loaded images");
-    within(
-        120,
-        () -> alpha.run("cat", Host.DATA_DIR + "/log/supervisor.log").succeeds("took a snapshot"));
-    alpha.kontiki("backup configure --schedule off").succeeds();
+    alpha.kontiki("backup configure --images " + destination + ACCESS).succeeds("with loaded images");
+    LocalTime soon = LocalTime.now(ZoneOffset.UTC).plusSeconds(90);
+    alpha.kontiki("backup configure --schedule", soon.getMinute() + " " + soon.getHour() + " * * *").succeeds();
     within(
         600,
         () -> cluster.kubectl("-n kube-system get cm kontiki-backups -o yaml").succeeds("last-"));
