@@ -1,7 +1,9 @@
 /** Every text of the page in English, with its translation into Simplified Chinese. */
 export const chinese = {
+  "A backup is overdue": "备份已逾期",
   "A certificate expires soon": "证书即将过期",
   "A container cannot start": "容器无法启动",
+  "A local snapshot failed": "本地快照失败",
   "A link works only once. Press Enter in the terminal where kontiki dashboard runs to get another.":
     "每个链接只能使用一次。请在运行 kontiki dashboard 的终端中按回车键获取新链接。",
   "API server": "API 服务器",
@@ -106,7 +108,7 @@ export const chinese = {
   "Nodes that do not fit": "不合适的节点",
   "Nodes that fit": "合适的节点",
   None: "无",
-  "None yet. Create one with": "暂无。创建备份的命令：",
+  "None yet. Set them up with": "暂无。设置备份的命令：",
   "Nodes that did not respond are missing from the sum: {nodes}": "以下节点没有响应，未计入总量：{nodes}",
   "Not bound to a volume": "未绑定到卷",
   "Not checked, because you lack permission: {subjects}": "因缺少权限而未检查：{subjects}",
@@ -159,6 +161,7 @@ export const chinese = {
   Set: "证书组",
   "Shift+Tab leaves the terminal.": "按 Shift+Tab 离开终端。",
   "Short of resources": "资源不足",
+  "The last backup failed": "最近一次备份失败",
   "Logs are not rotated": "日志未轮转",
   "Show the newest lines": "显示最新日志",
   "Show the object": "显示对象",

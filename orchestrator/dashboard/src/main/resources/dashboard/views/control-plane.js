@@ -102,7 +102,7 @@ function backup({ lastSuccess, lastFailure }) {
       t("Last backup"),
       lastSuccess
         ? html`<${Time} value=${lastSuccess} />`
-        : html`${t("None yet. Create one with")} <code>sudo kontiki backup create</code>`,
+        : html`${t("None yet. Set them up with")} <code>sudo kontiki backup configure</code>`,
     ],
   ];
   if (failedLast)

@@ -41,7 +41,7 @@ class KubeletFlagsTest {
         .map(field -> field.replaceFirst("^logging\\..*", "logging"))
         .containsAll(upstream.get("fields"))
         .filteredOn(field -> !upstream.get("fields").contains(field))
-        .containsExactly("containerLogArchiveMaxSize", "containerLogArchiveMaxAge");
+        .containsExactly("containerLogArchiveMaxSize", "containerLogArchiveMaxAge", "deletedVolumeMaxAge");
   }
 
   @Test
