@@ -29,6 +29,7 @@ import kontiki.node.host.supervise.LocalCertificateRenewer;
 import kontiki.node.host.supervise.ProcessTopology;
 import kontiki.node.host.supervise.Supervisor;
 import kontiki.node.host.trust.CaSyncLoop;
+import kontiki.node.host.upgrade.UpgradeRequestWatcher;
 import kontiki.pki.ca.PkiDirectory;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -112,6 +113,7 @@ public final class SuperviseCommand implements Callable<Integer> {
         Thread.ofVirtual().name("servers").start(watch::run);
         CaSyncLoop caWatch = new CaSyncLoop(spec, pki, renewal, clock);
         Thread.ofVirtual().name("ca-sync").start(caWatch::run);
+        Thread.ofVirtual().name("upgrade").start(new UpgradeRequestWatcher(spec)::run);
       }
       BackupScheduler.start(spec, clock);
       HeapMonitor.start();

@@ -35,19 +35,25 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description = {
       "After a new release is installed, the components keep running the old one. These commands",
-      "show and restart the outdated components on this host. Pods keep running."
+      "show and restart the outdated components, on this host or on all. Pods keep running."
     },
-    subcommands = {UpgradeCommand.Plan.class, UpgradeCommand.Apply.class},
+    subcommands = {
+      UpgradeCommand.Plan.class,
+      UpgradeCommand.Apply.class,
+      UpgradeClusterCommand.class,
+      UpgradeClusterCommand.Respond.class
+    },
     footer = {
       "",
-      "Examples (upgrade one host at a time, control planes first):",
-      "  sudo " + ProgramName.IN_HELP + " upgrade plan",
-      "  sudo " + ProgramName.IN_HELP + " upgrade apply"
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " upgrade plan       what would restart on this host",
+      "  sudo " + ProgramName.IN_HELP + " upgrade apply      this host",
+      "  sudo " + ProgramName.IN_HELP + " upgrade cluster    every host of a multi-node cluster"
     })
 public final class UpgradeCommand extends GroupCommand {
 
   /** Returns the cluster in the directory, which must be running. */
-  private static ClusterSpec runningCluster(Path directory) throws IOException {
+  static ClusterSpec runningCluster(Path directory) throws IOException {
     ClusterSpec cluster =
         ClusterLocator.find(directory)
             .orElseThrow(() -> new IOException("there is no cluster in " + directory));
@@ -62,9 +68,16 @@ public final class UpgradeCommand extends GroupCommand {
     return cluster;
   }
 
-  private static UpgradePlan plan(ClusterSpec cluster) {
+  static UpgradePlan plan(ClusterSpec cluster) {
     PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
     return UpgradePlan.of(cluster, new ProcessTopology(cluster, pki).processes());
+  }
+
+  static void confirmApiDowntime() throws IOException {
+    if (!ConfirmationPrompt.confirm(
+        "The API will be unavailable for a few seconds; pods keep running. Continue?")) {
+      throw new IOException("nothing was changed: confirm the prompt, or use --yes");
+    }
   }
 
   private static void printUpToDate(UpgradePlan plan, PrintWriter out) {
@@ -163,11 +176,8 @@ public final class UpgradeCommand extends GroupCommand {
             cluster.hasControlPlane()
                 && otherServers.isEmpty()
                 && selected.contains(CommandPhase.CONTROL_PLANE);
-        if (interruptsApi
-            && !yes
-            && !ConfirmationPrompt.confirm(
-                "The API will be unavailable for a few seconds; pods keep running. Continue?")) {
-          throw new IOException("nothing was changed: confirm the prompt, or use --yes");
+        if (interruptsApi && !yes) {
+          confirmApiDowntime();
         }
         PkiDirectory pki = new ClusterUpSequence(cluster, printer).prepareCredentials();
         UpgradePlan selectedPlan =

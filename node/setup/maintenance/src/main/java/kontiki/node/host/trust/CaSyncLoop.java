@@ -187,6 +187,11 @@ public final class CaSyncLoop {
     }
   }
 
+  /** Returns whether a supervisor has reported on this Node. An upstream kubelet has none. */
+  public static boolean hasSupervisor(Node node) {
+    return !annotationOf(node, ANNOTATION).isEmpty();
+  }
+
   /** Returns whether worker nodes have this certificate set. */
   static boolean isUsedByWorkers(CertificateSet set) {
     return WORKER_SETS.contains(set);

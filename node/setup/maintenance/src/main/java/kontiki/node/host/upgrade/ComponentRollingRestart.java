@@ -46,9 +46,16 @@ public final class ComponentRollingRestart {
   private final ClusterDataDirLayout layout;
   private final PkiDirectory pki;
   private final Consumer<String> progress;
+  private final Duration stopTimeout;
 
   /** Creates an upgrade for this host that reports progress after each step. */
   public ComponentRollingRestart(ClusterSpec spec, PkiDirectory pki, Consumer<String> progress) {
+    this(spec, pki, progress, STOP_TIMEOUT);
+  }
+
+  ComponentRollingRestart(
+      ClusterSpec spec, PkiDirectory pki, Consumer<String> progress, Duration stopTimeout) {
+    this.stopTimeout = stopTimeout;
     this.spec = spec;
     this.layout = spec.layout();
     this.pki = pki;
@@ -124,7 +131,7 @@ public final class ComponentRollingRestart {
       throws IOException, InterruptedException {
     int before = restarts(targets);
     try (RestartSynDropRules hold = new RestartSynDropRules(spec.network().serverPort())) {
-      hold.holdAll(REQUEST_GRACE.plus(STOP_TIMEOUT.multipliedBy(targets.size())));
+      hold.holdAll(REQUEST_GRACE.plus(stopTimeout.multipliedBy(targets.size())));
       progress.accept("holding new API connections during the restart");
       Thread.sleep(REQUEST_GRACE);
       targets.reversed().forEach(target -> stop(List.of(target.process())));
@@ -169,10 +176,10 @@ public final class ComponentRollingRestart {
     progress.accept("the supervisor runs " + Release.current());
   }
 
-  private static void stop(List<ProcessIdentity> processes) {
+  private void stop(List<ProcessIdentity> processes) {
     processes.forEach(ProcessIdentity::terminate);
     if (!ConditionPoller.until(
-        STOP_TIMEOUT, () -> processes.stream().noneMatch(ProcessIdentity::isAlive))) {
+        stopTimeout, () -> processes.stream().noneMatch(ProcessIdentity::isAlive))) {
       processes.forEach(ProcessIdentity::kill);
     }
   }
@@ -192,7 +199,7 @@ public final class ComponentRollingRestart {
         break;
       }
       if (System.nanoTime() > deadline || restarts(targets) - restartsBefore >= MAX_RESTARTS) {
-        throw new IOException(failureMessage(unhealthy.get()));
+        throw new IOException(failureMessage(layout, unhealthy.get()));
       }
       TimeUnit.MILLISECONDS.sleep(INTERVAL_MILLIS);
     }
@@ -227,7 +234,7 @@ public final class ComponentRollingRestart {
         .findFirst();
   }
 
-  private String failureMessage(ComponentReport report) {
+  static String failureMessage(ClusterDataDirLayout layout, ComponentReport report) {
     String line = ComponentLogFile.lastRelevantLine(layout.log(report.processName()));
     return report.name()
         + " did not become healthy with "

@@ -13,13 +13,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.host.cluster.ProcessMode;
 import kontiki.node.host.cluster.Release;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ConditionPoller;
 import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.supervise.HealthProbe;
+import kontiki.node.host.supervise.JvmRole;
 import kontiki.node.host.supervise.LocalCertificateRenewer;
 import kontiki.node.host.supervise.ProcessSpec;
 import kontiki.node.host.supervise.SupervisedComponent;
@@ -140,6 +144,39 @@ class ComponentRollingRestartTest {
     assertThat(plan.runningProcesses().getLast().process().isAlive())
         .as("the next process keeps running")
         .isTrue();
+  }
+
+  @Test
+  void givesANewSupervisorLongerThanTheStopTimeout() throws Exception {
+    // This JVM never finishes starting. The test's own supervisor takes its place later.
+    String pause =
+        "supervisor=-XX:+UnlockDiagnosticVMOptions -XX:+PauseAtStartup -XX:PauseAtStartupFile="
+            + directory.resolve("paused");
+    spec = spec.withArguments(ComponentArguments.NONE.with(JvmRole.ARGUMENTS_KEY, List.of(pause)));
+    Files.createDirectories(spec.layout().logs());
+    ProcessIdentity old =
+        ProcessIdentity.of(new ProcessBuilder("sleep", "1000").start().pid()).orElseThrow();
+    var plan =
+        new UpgradePlan(
+            Release.current(),
+            List.of(new UpgradePlan.RunningProcess("supervisor", List.of(), old, "old")));
+    Duration stopTimeout = Duration.ofMillis(100);
+    var restart =
+        new ComponentRollingRestart(spec, PkiDirectory.open(directory), progress::add, stopTimeout);
+    FutureTask<Boolean> upgrade =
+        new FutureTask<>(() -> {
+          restart.run(plan);
+          return true;
+        });
+    Thread.ofPlatform().start(upgrade);
+    assertThat(ConditionPoller.until(TIMEOUT, () -> !old.isAlive())).isTrue();
+
+    boolean hasGivenUp = ConditionPoller.until(stopTimeout.multipliedBy(10), upgrade::isDone);
+    var _ = supervised(process("kn1/node", "old", "exec sleep 1000"));
+
+    assertThat(hasGivenUp).isFalse();
+    assertThat(upgrade.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(progress).singleElement().asString().startsWith("the supervisor runs ");
   }
 
   @Test

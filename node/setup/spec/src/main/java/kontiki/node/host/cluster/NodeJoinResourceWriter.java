@@ -151,6 +151,11 @@ public final class NodeJoinResourceWriter {
     JsonObject data = JsonObject.of();
     content.forEach(data::put);
     applyConfigMap(KubeadmConfigMap.NAMESPACE, name, data);
+    allowNodesToReadConfigMap(name);
+  }
+
+  /** Allows all nodes to read one ConfigMap in kube-system, which need not exist yet. */
+  public void allowNodesToReadConfigMap(String name) {
     allowConfigMapRead(
         KubeadmConfigMap.NAMESPACE, "kontiki:" + name, name, List.of(group(NODES_GROUP)));
   }
