@@ -10,6 +10,7 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.flags.KubernetesFlagPreprocessor;
 import kontiki.node.host.supervise.ComponentLauncher;
 import kontiki.node.host.trust.CaPropagationWaiter;
+import kontiki.node.host.trust.LocalClusterAccess;
 import kontiki.orchestrator.cli.CtlCommand;
 import kontiki.pki.ca.PkiCommand;
 import picocli.CommandLine;
@@ -44,7 +45,7 @@ public final class CommandTable {
             case "ctl" ->
                 new CommandLine(new CtlCommand(List.of(arguments)))
                     .addSubcommand(new ExplainSchedulingCommand());
-            case "pki" -> new PkiCommand(new CaPropagationWaiter());
+            case "pki" -> new PkiCommand(new CaPropagationWaiter(), new LocalClusterAccess());
             default -> command;
           });
       if (isLongRunning()) {

@@ -1,5 +1,6 @@
 package kontiki.pki.ca;
 
+import kontiki.pki.ca.internal.cli.KubeconfigOptions;
 import kontiki.pki.ca.internal.cli.PkiExportCommand;
 import kontiki.pki.ca.internal.cli.PkiImportCommand;
 import kontiki.pki.ca.internal.cli.PkiInitCommand;
@@ -45,8 +46,9 @@ import picocli.CommandLine.Spec;
       "  kontiki pki issue apiserver alice --group developers --life 30d --dir pki",
       "  kontiki pki revoke apiserver/alice --dir pki"
     })
-public final class PkiCommand implements Runnable {
+public final class PkiCommand implements Runnable, KubeconfigOptions.Parent {
   private final CaConsumers consumers;
+  private final ClusterAccess clusterAccess;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -61,7 +63,13 @@ public final class PkiCommand implements Runnable {
    * @param consumers the users to wait for during a CA rotation
    */
   public PkiCommand(CaConsumers consumers) {
+    this(consumers, ClusterAccess.NONE);
+  }
+
+  /** Creates the command for directories that may belong to a Kubernetes cluster. */
+  public PkiCommand(CaConsumers consumers, ClusterAccess clusterAccess) {
     this.consumers = consumers;
+    this.clusterAccess = clusterAccess;
   }
 
   /**
@@ -69,7 +77,12 @@ public final class PkiCommand implements Runnable {
    */
   @Deprecated
   public PkiCommand(Followers followers) {
-    this.consumers = followers;
+    this(followers, ClusterAccess.NONE);
+  }
+
+  @Override
+  public ClusterAccess clusterAccess() {
+    return clusterAccess;
   }
 
   CaConsumers consumers() {

@@ -114,7 +114,7 @@ public final class CaPropagationWaiter implements CaConsumers {
   }
 
   /** Returns the cluster that owns this PKI directory. */
-  private static Optional<ClusterSpec> cluster(PkiDirectory directory) throws IOException {
+  static Optional<ClusterSpec> cluster(PkiDirectory directory) throws IOException {
     Path root = directory.root().toRealPath();
     Path parent = root.getParent();
     return parent == null

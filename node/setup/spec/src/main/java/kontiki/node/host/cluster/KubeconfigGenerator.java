@@ -94,10 +94,15 @@ public final class KubeconfigGenerator {
     return KubeConfig.of(
         network.slot().context(),
         network.slot().context(),
-        network.isHostNode() ? "https://" + network.publicEndpoint() : localServer,
+        userServer(),
         Files.readString(pki.caCertificate(CertificateSet.API_SERVER)),
         credentials.chain().stream().map(Pem::encode).collect(Collectors.joining()),
         Pem.encode(credentials.key()));
+  }
+
+  /** Returns the URL for the kubeconfigs of users. */
+  public String userServer() {
+    return network.isHostNode() ? "https://" + network.publicEndpoint() : localServer;
   }
 
   /** Refers to the certificate files, so that a long-lived client picks up renewals. */

@@ -8,14 +8,11 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.CertificateSet;
-import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.internal.files.KeyPairLoader;
-import kontiki.pki.ca.internal.files.KubeconfigCertificates;
 import kontiki.pki.ca.internal.files.Pkcs12Codec;
 import kontiki.pki.ca.internal.files.Pkcs12PassphraseOption;
 import kontiki.pki.ca.internal.files.PkiFiles;
@@ -43,7 +40,7 @@ import picocli.CommandLine.Spec;
     footerHeading = "%nExamples:%n",
     footer = {
       "  kontiki pki export alice.crt --pkcs12 alice.p12",
-      "  kontiki pki export alice.crt --kubeconfig alice.kubeconfig --server https://10.0.0.5:6443",
+      "  kontiki pki export alice.crt --kubeconfig alice.kubeconfig --namespace shop",
       "  kontiki pki export store-client/kv --pkcs12 kv.p12 --passphrase-file secret"
     })
 public final class PkiExportCommand implements Callable<Integer> {
@@ -59,11 +56,7 @@ public final class PkiExportCommand implements Callable<Integer> {
   @ArgGroup(multiplicity = "1")
   private OutputFormat format = new OutputFormat();
 
-  @Option(
-      names = "--server",
-      paramLabel = "URL",
-      description = "URL of the API server, for a kubeconfig.")
-  private @Nullable String server;
+  @Mixin private KubeconfigOptions kubeconfigOptions = new KubeconfigOptions();
 
   /** The mutually exclusive output options. */
   static final class OutputFormat {
@@ -76,6 +69,9 @@ public final class PkiExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (format.kubeconfig == null && !kubeconfigOptions.namespace().isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "--namespace requires --kubeconfig");
+    }
     PkiDirectory directory = PkiDirectory.open(dirOption.path());
     CertificateKeyPair certAndKey = KeyPairLoader.load(source, directory);
     TrustedCaSets sets = TrustedCaSets.of(directory);
@@ -94,7 +90,7 @@ public final class PkiExportCommand implements Callable<Integer> {
     PkiFiles.writePrivate(
         file,
         format.pkcs12 == null
-            ? kubeconfig(certAndKey, set, cas).getBytes(StandardCharsets.UTF_8)
+            ? kubeconfig(directory, certAndKey, set, cas).getBytes(StandardCharsets.UTF_8)
             : Pkcs12Codec.write(certAndKey, cas, passphrase.readNew(source)));
     PrintWriter out = spec.commandLine().getOut();
     out.println(file + ": " + SubjectIdentity.of(leaf) + ", with the CA of " + set.directory());
@@ -102,11 +98,12 @@ public final class PkiExportCommand implements Callable<Integer> {
   }
 
   private String kubeconfig(
-      CertificateKeyPair certAndKey, CertificateSet set, List<X509Certificate> cas) {
-    if (server == null || !server.startsWith("https://")) {
-      throw new ParameterException(
-          spec.commandLine(), "--kubeconfig requires --server https://HOST:PORT");
-    }
+      PkiDirectory directory,
+      CertificateKeyPair certAndKey,
+      CertificateSet set,
+      List<X509Certificate> cas)
+      throws IOException {
+    String server = kubeconfigOptions.server(directory);
     if (set != CertificateSet.API_SERVER) {
       throw new PkiException(
           source
@@ -114,15 +111,6 @@ public final class PkiExportCommand implements Callable<Integer> {
               + set.directory()
               + ": a kubeconfig needs a certificate of the set apiserver");
     }
-    return KubeconfigCertificates.write(
-        SubjectIdentity.of(certAndKey.chain().getFirst()).name(),
-        server,
-        pem(cas),
-        pem(certAndKey.chain()),
-        Pem.encode(certAndKey.key()));
-  }
-
-  private static String pem(List<X509Certificate> certificates) {
-    return certificates.stream().map(Pem::encode).collect(Collectors.joining());
+    return kubeconfigOptions.kubeconfig(server, certAndKey, cas);
   }
 }

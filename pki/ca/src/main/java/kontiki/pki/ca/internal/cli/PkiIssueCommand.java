@@ -2,6 +2,7 @@ package kontiki.pki.ca.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.PublicKey;
@@ -10,8 +11,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.ClusterAccess;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.TextFiles;
@@ -38,11 +42,14 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
       "Issue a certificate for a user or an external program.",
-      "The certificate and key are written to --out, and the key is stored nowhere else. A copy of"
-          + " the certificate is kept so that 'kontiki pki revoke SET/NAME' can find it."
+      "The certificate and key are written to --out or --kubeconfig, and the key is stored nowhere"
+          + " else. A copy of the certificate is kept so that 'kontiki pki revoke SET/NAME' can"
+          + " find it."
     },
     footerHeading = "%nExamples:%n",
     footer = {
+      "  # a kubeconfig for a user who may edit the namespace shop",
+      "  kontiki pki issue apiserver bob --kubeconfig bob.yaml -n shop --clusterrole edit",
       "  # a user with the RBAC permissions of a group, valid for 30 days",
       "  kontiki pki issue apiserver alice --group developers --life 30d",
       "  # a program that reads the datastore",
@@ -112,10 +119,118 @@ public final class PkiIssueCommand implements Callable<Integer> {
       description = "Directory for NAME.crt and NAME.key (default: the current directory).")
   private Path out = Path.of("");
 
+  @Option(
+      names = "--kubeconfig",
+      paramLabel = "FILE",
+      description =
+          "Write a kubeconfig with the certificate and key, which only its owner can read.")
+  private @Nullable Path kubeconfig;
+
+  @Mixin private KubeconfigOptions kubeconfigOptions = new KubeconfigOptions();
+
+  @Option(
+      names = "--clusterrole",
+      paramLabel = "NAME",
+      description = "Grant this ClusterRole, such as view, edit or admin, in --namespace only.")
+  private @Nullable String clusterRole;
+
+  @Option(names = "--role", paramLabel = "NAME", description = "Grant this Role of --namespace.")
+  private @Nullable String role;
+
   @Override
   public Integer call() throws IOException {
     LeafCertificateSpec leaf = leafSpec();
+    checkKubeconfigFlags();
     PkiDirectory directory = PkiDirectory.open(dirOption.path());
+    if (kubeconfig == null) {
+      writeFiles(directory, leaf);
+    } else {
+      writeKubeconfig(directory, leaf, kubeconfig);
+    }
+    if (leaf.groups().contains("system:masters")) {
+      spec.commandLine()
+          .getOut()
+          .println(
+              "warning: the group system:masters bypasses RBAC, so its permissions cannot be"
+                  + " restricted");
+    }
+    return 0;
+  }
+
+  private void checkKubeconfigFlags() {
+    List<String> conflicting =
+        kubeconfig == null
+            ? List.of("--server", "--namespace", "--clusterrole", "--role")
+            : List.of("--out", "--request", "--san", "--use");
+    for (String flag : conflicting) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(flag)) {
+        throw usageError(
+            flag + (kubeconfig == null ? " requires" : " cannot be used with") + " --kubeconfig");
+      }
+    }
+    if (kubeconfig != null && set != CertificateSet.API_SERVER) {
+      throw usageError("a kubeconfig needs a certificate of the set apiserver");
+    }
+    if (role != null && clusterRole != null) {
+      throw usageError("use either --role or --clusterrole");
+    }
+  }
+
+  private Optional<ClusterAccess.Grant> grant() {
+    String namespace = kubeconfigOptions.namespace();
+    String granted = role == null ? clusterRole : role;
+    if (granted == null) {
+      return Optional.empty();
+    }
+    if (namespace.isEmpty()) {
+      throw usageError("a role is granted in one namespace: add --namespace");
+    }
+    if (granted.isBlank()) {
+      throw usageError("the name of the role is empty");
+    }
+    return Optional.of(
+        new ClusterAccess.Grant(namespace, role == null ? "ClusterRole" : "Role", granted));
+  }
+
+  private void writeKubeconfig(PkiDirectory directory, LeafCertificateSpec leaf, Path file)
+      throws IOException {
+    Optional<ClusterAccess.Grant> grant = grant();
+    String server = kubeconfigOptions.server(directory);
+    PkiFiles.requireAbsent(file);
+    PkiFiles.createDirectories(file.toAbsolutePath().resolveSibling("."));
+    Instant now = InstantSource.system().instant();
+    CaStore cas = new CaStore(directory);
+    // Nothing is granted if the CA cannot sign, and nothing is issued if the role cannot be
+    // granted.
+    var _ = cas.load(set, now);
+    PrintWriter stdout = spec.commandLine().getOut();
+    if (grant.isPresent()) {
+      String binding = kubeconfigOptions.cluster().bind(directory, name, grant.get());
+      stdout.printf(
+          "RoleBinding %s grants the %s %s in the namespace %s%n",
+          binding, grant.get().kind(), grant.get().role(), grant.get().namespace());
+    }
+    KeyPair keys = newKeys(leaf);
+    X509Certificate issued = issue(directory, leaf, keys.getPublic(), now);
+    CertificateKeyPair user = new CertificateKeyPair(List.of(issued), keys.getPrivate());
+    PkiFiles.writePrivate(
+        file,
+        kubeconfigOptions
+            .kubeconfig(server, user, cas.bundle(set))
+            .getBytes(StandardCharsets.UTF_8));
+    stdout.printf(
+        "%s: %s at %s, valid until %s%n",
+        file,
+        SubjectIdentity.of(issued),
+        server,
+        PkiCliFormats.formatTime(issued.getNotAfter().toInstant()));
+  }
+
+  private ParameterException usageError(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+
+  private void writeFiles(PkiDirectory directory, LeafCertificateSpec leaf) throws IOException {
     Path certificateFile = unusedOutputFile(leaf.name() + ".crt");
     Path keyFile = unusedOutputFile(leaf.name() + ".key");
     Path csrFile = request;
@@ -139,12 +254,6 @@ public final class PkiIssueCommand implements Callable<Integer> {
         leaf.use().text(),
         set.directory(),
         PkiCliFormats.formatTime(issued.getNotAfter().toInstant()));
-    if (leaf.groups().contains("system:masters")) {
-      stdout.println(
-          "warning: the group system:masters bypasses RBAC, so its permissions cannot be"
-              + " restricted");
-    }
-    return 0;
   }
 
   private X509Certificate issue(

@@ -8,8 +8,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import kontiki.base.files.FileErrors;
 import kontiki.base.files.KubeconfigDocument;
+import kontiki.pki.ca.CertificateKeyPair;
+import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.TextFiles;
 import kontiki.pki.ca.YamlFiles;
@@ -91,9 +95,21 @@ public record KubeconfigCertificates(List<Section> sections) {
     return "";
   }
 
-  /** Generates a kubeconfig with one cluster, user and context, and embedded certificates. */
+  /**
+   * Generates a kubeconfig with one cluster, user and context, and embedded certificates.
+   *
+   * @param namespace the context's default namespace; empty for none
+   */
   public static String write(
-      String name, String server, String ca, String certificate, String key) {
-    return KubeconfigDocument.yaml(KubeconfigDocument.of(name, name, server, ca, certificate, key));
+      String name, String server, String namespace, String ca, CertificateKeyPair user) {
+    String chain = user.chain().stream().map(Pem::encode).collect(Collectors.joining());
+    Map<String, Object> document =
+        KubeconfigDocument.of(name, name, server, ca, chain, Pem.encode(user.key()));
+    if (!namespace.isEmpty()) {
+      Map<String, Object> context =
+          new TreeMap<>(Map.of("cluster", name, "namespace", namespace, "user", name));
+      document.put("contexts", List.of(KubeconfigDocument.entry(name, "context", context)));
+    }
+    return KubeconfigDocument.yaml(document);
   }
 }

@@ -20,6 +20,8 @@ import kontiki.pki.ca.internal.inspect.TrustedCaSets;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Issuing, inspecting and exporting certificates for users and external programs. */
 class PkiIssueCommandTest {
@@ -60,6 +62,56 @@ class PkiIssueCommandTest {
     assertThat(cli.run("list").out()).containsPattern("alice +.* 29d +kontiki-apiserver-ca");
     assertThat(cli.run("issue", "apiserver", "alice", "--out", tempDir).out())
         .isEqualTo("error: " + alice + ": already exists: move it away, or choose another name\n");
+  }
+
+  @Test
+  void issuesKubeconfigWithDefaultNamespace() throws Exception {
+    Path file = tempDir.resolve("bob.yaml");
+    Object[] issue = {
+      "issue",
+      "apiserver",
+      "bob",
+      "--kubeconfig",
+      file,
+      "-n",
+      "shop",
+      "--server",
+      "https://10.0.0.5:6443"
+    };
+
+    assertThat(cli.run(issue).code()).isZero();
+
+    assertThat(file).content().contains("namespace: shop", "server: https://10.0.0.5:6443");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
+    assertThat(cli.run(issue).out()).contains("already exists");
+    assertThat(cli.run("revoke", "apiserver/bob").out()).containsOnlyOnce("revoked bob");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          apiserver --role r -n a                                         | requires --kubeconfig
+          apiserver --kubeconfig F                                        | requires --server
+          apiserver --kubeconfig F --out d                                | cannot be used with
+          node --kubeconfig F                                             | the set apiserver
+          apiserver --kubeconfig F --clusterrole edit                     | add --namespace
+          apiserver --kubeconfig F -n A/b                                 | is not valid
+          apiserver --kubeconfig F -n a --role r --clusterrole c          | use either
+          apiserver --kubeconfig F -n a --role r --server https://a.test  | does not belong to a control plane
+          """)
+  void issuesNothingForInvalidKubeconfigFlags(String flags, String message) {
+    Path file = tempDir.resolve("bob.yaml");
+
+    Outcome refused =
+        cli.run((Object[]) ("issue " + flags.replace(" F", " " + file) + " bob").split(" "));
+
+    assertThat(refused.code()).isNotZero();
+    assertThat(refused.out().lines().findFirst().orElseThrow()).contains(message);
+    assertThat(file).doesNotExist();
+    assertThat(cli.run("list").out()).doesNotContain("bob");
   }
 
   @Test

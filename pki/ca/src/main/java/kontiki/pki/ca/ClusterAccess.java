@@ -1,0 +1,36 @@
+package kontiki.pki.ca;
+
+import java.io.IOException;
+import java.util.Optional;
+
+/** The Kubernetes cluster to which a PKI directory belongs, for commands that write kubeconfigs. */
+public interface ClusterAccess {
+  /** For directories that belong to no cluster. */
+  ClusterAccess NONE = new ClusterAccess() {};
+
+  /**
+   * A role in one namespace.
+   *
+   * @param kind {@code Role} or {@code ClusterRole}
+   */
+  record Grant(String namespace, String kind, String role) {}
+
+  /** Returns the URL at which users reach the API server; empty if there is no cluster. */
+  default Optional<String> server(PkiDirectory directory) throws IOException {
+    return Optional.empty();
+  }
+
+  /**
+   * Creates a RoleBinding for the user, unless it exists, and returns its name.
+   *
+   * @throws IOException if the namespace or the role is missing, or the cluster cannot be reached;
+   *     the message says what to do
+   */
+  default String bind(PkiDirectory directory, String user, Grant grant) throws IOException {
+    throw new IOException(
+        "cannot grant a role, because "
+            + directory.root()
+            + " does not belong to a control plane: check --dir, or use 'kubectl create"
+            + " rolebinding'");
+  }
+}
