@@ -3,12 +3,16 @@ package kontiki.node.host.command;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.doctor.Doctor;
+import kontiki.node.host.doctor.SupportBundle;
+import kontiki.node.host.machine.PreflightChecks;
 import kontiki.node.host.registry.RegistryAddresses;
 import kontiki.orchestrator.client.KubeConfig;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +37,8 @@ import picocli.CommandLine.ParameterException;
       "  sudo " + ProgramName.IN_HELP + " doctor",
       "  sudo " + ProgramName.IN_HELP + " doctor --url https://db.example.com:5432",
       "  sudo " + ProgramName.IN_HELP + " doctor --image registry.example.com/team/app:1.2",
-      "  sudo " + ProgramName.IN_HELP + " doctor -o json"
+      "  sudo " + ProgramName.IN_HELP + " doctor -o json",
+      "  sudo " + ProgramName.IN_HELP + " doctor --bundle support.zip"
     })
 public final class DoctorCommand extends HostCommand {
 
@@ -67,6 +72,16 @@ public final class DoctorCommand extends HostCommand {
       description = "Print JSON.")
   private @Nullable String output;
 
+  @Option(
+      names = "--bundle",
+      arity = "0..1",
+      fallbackValue = "kontiki-bundle.zip",
+      paramLabel = "FILE",
+      description =
+          "Also write an archive for a bug report, with the results, settings, logs and lists of"
+              + " objects, but without secrets (default: ${FALLBACK-VALUE}).")
+  private @Nullable Path bundle;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (output != null && !output.equals("json")) {
@@ -82,7 +97,37 @@ public final class DoctorCommand extends HostCommand {
             kubeconfig == null ? Optional.empty() : Optional.of(KubeConfig.load(kubeconfig)),
             target,
             Optional.ofNullable(image));
-    return new Doctor(options).run(out(), output != null) ? 0 : Main.FAILED;
+    if (bundle != null) {
+      checkBundleFile(bundle);
+    }
+    Doctor doctor = new Doctor(options);
+    boolean isHealthy = doctor.run(out(), output != null);
+    if (bundle != null) {
+      new SupportBundle(options.dataDirectory())
+          .write(bundle, doctor.results(), options.kubeconfig());
+      err()
+          .println(
+              "Wrote "
+                  + bundle
+                  + ". It has names and addresses of your cluster: read it before you share it.");
+    }
+    return isHealthy ? 0 : Main.FAILED;
+  }
+
+  private void checkBundleFile(Path file) throws IOException {
+    if (file.toString().isBlank()) {
+      throw invalid("--bundle", "", "a file name");
+    }
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      throw new IOException(file + " already exists: move it away, or choose another name");
+    }
+    if (!Files.isDirectory(file.toAbsolutePath().resolveSibling("."))) {
+      throw new IOException("cannot write " + file + ": create its directory first");
+    }
+    if (!PreflightChecks.isRoot()) {
+      throw new IOException(
+          "--bundle reads the cluster's logs, which requires root: run with sudo");
+    }
   }
 
   private URI target(String text) {

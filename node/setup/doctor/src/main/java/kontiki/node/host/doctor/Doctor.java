@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.stream.Collectors;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.doctor.CheckResult.Status;
@@ -128,6 +129,13 @@ public final class Doctor {
   private DoctorCheck add(DoctorCheck check) {
     checks.add(check);
     return check;
+  }
+
+  /** Returns the results of {@link #run} as text. */
+  public String results() {
+    return checks.stream()
+        .map(check -> check.result().text(check.name()) + "\n")
+        .collect(Collectors.joining());
   }
 
   private boolean report(PrintWriter out, boolean json) throws InterruptedException {

@@ -58,6 +58,12 @@ final class DoctorApiClient implements AutoCloseable {
     return send(ApiRequest.get(path));
   }
 
+  /** Returns a list as the server's table. */
+  JsonObject table(String path) {
+    return send(
+        ApiRequest.get(path).withHeader("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io"));
+  }
+
   List<JsonObject> list(String path) {
     return get(path).objects("items");
   }
