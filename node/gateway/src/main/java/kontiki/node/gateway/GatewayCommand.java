@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
 import kontiki.node.gateway.gatewayapi.GatewayServices;
@@ -167,7 +168,12 @@ public final class GatewayCommand implements Callable<Integer> {
             clock);
     IngressStatusUpdater statuses = new IngressStatusUpdater(api, controller, published, clock);
     PrometheusRegistry metrics = new PrometheusRegistry();
-    Health health = health(controller, statuses);
+    AtomicBoolean isListening = new AtomicBoolean();
+    Health health =
+        health(controller, statuses)
+            .ready(
+                "listeners",
+                () -> isListening.get() ? Optional.empty() : Optional.of("not listening yet"));
     // The health server runs until the process exits.
     healthFlags.serve(health, common.handlers(health, metrics));
     api.awaitServer();
@@ -191,6 +197,7 @@ public final class GatewayCommand implements Callable<Integer> {
             sources,
             GatewayLimits.DEFAULT.withTimeouts(responseTimeout, idleTimeout),
             metrics);
+    isListening.set(true);
     controller.serveDedicatedAddresses(server, sources);
     Runtime.getRuntime()
         .addShutdownHook(Thread.ofPlatform().name("gateway-end").unstarted(server::close));
