@@ -90,7 +90,7 @@ another_cluster() {
   check 'down with another data directory leaves the cluster alone' fails_cleanly "the cluster on this host is in $data" "$kontiki" down --grace-period 0 --data-dir "$work/other"
   check 'a chaos run next to the cluster is rejected' fails_cleanly "the cluster on this host is in $data" \
     "$kontiki" chaos run --target cluster --dir "$work/refused"
-  check 'a different node count is rejected' fails_cleanly 'has --members' "$kontiki" up --isolated --yes --nodes 7 --data-dir "$data"
+  check 'a different member count is rejected' fails_cleanly 'has --members' "$kontiki" up --isolated --yes --members 1 --data-dir "$data"
 }
 
 pid_of() { "$kontiki" status --data-dir "$data" | awk -v name="$1" '$1 == name { print $3 }'; }

@@ -81,7 +81,7 @@ public final class ClusterStarter {
     PrintWriter out = command.out();
     ClusterSpec existing = ClusterLocator.find(wanted.dataDirectory()).orElse(wanted);
     ClusterSpec changed =
-        existing
+        (wanted.ingress().gateway() ? existing.withGateway() : existing)
             .withOutbound(wanted.outbound())
             .withArguments(wanted.arguments())
             .withNetwork(existing.network().withMoreSans(wanted.network().extraSans()));
@@ -109,6 +109,18 @@ public final class ClusterStarter {
 
   public static boolean isRunning(ClusterSpec existing) {
     return !new ClusterProcessFinder(existing.id()).all().isEmpty();
+  }
+
+  /** Applies {@code --gateway} to an existing cluster. */
+  public static ClusterSpec withGateway(ClusterSpec existing) throws IOException {
+    if (!existing.hasControlPlane() || !existing.runsNodes()) {
+      throw new IOException(
+          "--gateway needs a host that runs both a control plane and Kontiki's kubelet: use it on"
+              + " such a host, or run '"
+              + ProgramName.NAME
+              + " gateway' as a service here");
+    }
+    return existing.withGateway();
   }
 
   /** Returns the error for a change that only a stopped cluster allows. */

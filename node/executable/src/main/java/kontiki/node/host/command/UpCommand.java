@@ -7,6 +7,7 @@ import java.util.Optional;
 import kontiki.base.tls.RsaKeys;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
+import kontiki.node.host.bringup.ClusterResizer;
 import kontiki.node.host.bringup.ClusterUpSequence;
 import kontiki.node.host.bringup.ControlPlaneWaitException;
 import kontiki.node.host.bringup.HostLock;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  sudo " + ProgramName.IN_HELP + " up                        one node, one etcd member",
       "  sudo " + ProgramName.IN_HELP + " up --nodes 3 --members 3  three of each",
+      "  sudo " + ProgramName.IN_HELP + " up --nodes 2              add or remove nodes",
       "  sudo " + ProgramName.IN_HELP + " up --processes separate   one process per component",
       "  sudo " + ProgramName.IN_HELP + " up --gateway              serve Ingresses at 10.200.0.11",
       "  sudo " + ProgramName.IN_HELP + " up --isolated             no outbound network access",
@@ -67,7 +69,12 @@ import picocli.CommandLine.Option;
     })
 public final class UpCommand extends HostCommand {
 
-  @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes (default: 1).")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description =
+          "The number of nodes (default: 1). An existing cluster adds nodes, or drains and removes"
+              + " the last ones.")
   private @Nullable Integer nodes;
 
   @Option(
@@ -102,7 +109,7 @@ public final class UpCommand extends HostCommand {
 
   @Option(
       names = "--gateway",
-      description = "Serve Ingresses at the first node's address, 10.200.0.11.")
+      description = "Serve Ingresses at the first node's address, 10.200.0.11. Pods keep running.")
   private boolean gateway;
 
   @Mixin private PodNetworkFlag podNetwork = new PodNetworkFlag();
@@ -184,26 +191,49 @@ public final class UpCommand extends HostCommand {
                     existing.isPresent()
                         ? withStartOptions(existing.get())
                         : newCluster(directory))));
-    if (existing.isPresent() && starter.updateIfRunning(cluster, registries.save(cluster))) {
+    boolean hasNewRegistries = existing.isPresent() && registries.save(cluster);
+    if (existing.isPresent() && ClusterLocator.supervisor(cluster).isPresent()) {
+      boolean isResized = resize(existing.get(), printer);
+      if (!isResized || hasNewRegistries || !cluster.equals(existing.get())) {
+        starter.updateIfRunning(cluster, hasNewRegistries);
+      }
       if (SystemdServiceControl.isInsideUnit()) {
         SupervisorProcess.replace(cluster);
       }
       changePodNetwork(cluster);
       return 0;
     }
+    return startStopped(cluster, existing.isPresent(), starter, printer);
+  }
+
+  /** Applies {@code --nodes}, or completes an interrupted removal. */
+  private boolean resize(ClusterSpec cluster, StepPrinter printer)
+      throws IOException, InterruptedException {
+    int count = nodes == null ? cluster.nodes() : nodes;
+    boolean isResized =
+        !SystemdServiceControl.isInsideUnit() && new ClusterResizer(printer).run(cluster, count);
+    if (isResized) {
+      out().println("The cluster has " + count + (count == 1 ? " node." : " nodes."));
+    }
+    return isResized;
+  }
+
+  private int startStopped(
+      ClusterSpec cluster, boolean exists, ClusterStarter starter, StepPrinter printer)
+      throws IOException, InterruptedException {
     if (!cluster.network().isHostNode()) {
       new UserKubeconfig(UserKubeconfig.locate()).check(cluster.slot().context());
     }
-    if (!starter.runPreflight(cluster, existing.isPresent())) {
+    if (!starter.runPreflight(cluster, exists)) {
       return Main.FAILED;
     }
-    if (existing.isEmpty()) {
+    if (!exists) {
       registries.save(cluster);
     }
     printer.step(
-        (existing.isPresent() ? "found" : "starting")
+        (exists ? "found" : "starting")
             + " a cluster in "
-            + directory
+            + cluster.dataDirectory()
             + ": "
             + cluster.members()
             + (cluster.members() == 1 ? " etcd member, " : " etcd members, ")
@@ -232,7 +262,9 @@ public final class UpCommand extends HostCommand {
       out().println("This host has rejoined its cluster as node " + cluster.network().node() + ".");
       return 0;
     }
-    printNextSteps(cluster, printer);
+    if (!resize(cluster, printer)) {
+      printNextSteps(cluster, printer);
+    }
     return 0;
   }
 
@@ -287,13 +319,10 @@ public final class UpCommand extends HostCommand {
     return cluster.withOutbound(!isolated);
   }
 
-  /** Applies {@code --processes} and {@code --gateway}. Only a stopped cluster can change them. */
-  private ClusterSpec withStartOptions(ClusterSpec existing) {
-    if (ClusterStarter.isRunning(existing)) {
-      return existing;
-    }
-    ClusterSpec updated = withProcesses(existing);
-    return gateway ? updated.withGateway() : updated;
+  /** Applies {@code --gateway}, and {@code --processes} if the cluster is stopped. */
+  private ClusterSpec withStartOptions(ClusterSpec existing) throws IOException {
+    ClusterSpec updated = ClusterStarter.isRunning(existing) ? existing : withProcesses(existing);
+    return gateway ? ClusterStarter.withGateway(updated) : updated;
   }
 
   private ClusterSpec withProcesses(ClusterSpec existing) {
@@ -310,16 +339,19 @@ public final class UpCommand extends HostCommand {
       throw new IOException(
           "--pod-network applies to the whole cluster: set it on a control plane");
     }
-    if (members != null && members != existing.members()
-        || nodes != null && nodes != existing.nodes()) {
+    if (nodes != null && nodes != existing.nodes() && existing.network().isHostNode()) {
+      throw new IOException(
+          "--nodes does not apply to a host set up by 'init' or 'join': add a node with 'join'. To"
+              + " remove this one, "
+              + existing.teardownAdvice());
+    }
+    if (members != null && members != existing.members()) {
       throw new IOException(
           "the cluster in "
               + existing.dataDirectory()
               + " has --members "
               + existing.members()
-              + " --nodes "
-              + existing.nodes()
-              + ", which cannot be changed: omit these flags, or start another cluster with --name."
+              + ", which cannot be changed: omit the flag, or start another cluster with --name."
               + " To start over, "
               + existing.teardownAdvice());
     }
@@ -331,9 +363,6 @@ public final class UpCommand extends HostCommand {
         && current != ProcessMode.of(processes)
         && ClusterStarter.isRunning(existing)) {
       throw ClusterStarter.mustStop(existing, "with --processes " + current.flagValue().orElse(""));
-    }
-    if (gateway && !existing.ingress().gateway() && ClusterStarter.isRunning(existing)) {
-      throw ClusterStarter.mustStop(existing, "without a gateway");
     }
   }
 

@@ -158,7 +158,10 @@ public final class InitCommand extends HostCommand {
       })
   private @Nullable String loadBalancerPool;
 
-  @Option(names = "--gateway", description = "Serve Ingresses on ports 80 and 443 of this host.")
+  @Option(
+      names = "--gateway",
+      description =
+          "Serve Ingresses on ports 80 and 443 of this host, even if it is already running.")
   private boolean gateway;
 
   @Option(
@@ -280,8 +283,7 @@ public final class InitCommand extends HostCommand {
     }
     ClusterSpec base =
         existing.isPresent() ? existing.get().withNetwork(network) : newCluster(directory, network);
-    ClusterSpec cluster = cloud.applyTo(components.applyTo(proxyMode.applyTo(base)));
-    checkIngressConfig(cluster);
+    ClusterSpec cluster = cloud.applyTo(components.applyTo(proxyMode.applyTo(withIngress(base))));
     boolean hasNewRegistries = registries.save(cluster);
     InitFinalizer finalizer =
         new InitFinalizer(
@@ -362,15 +364,15 @@ public final class InitCommand extends HostCommand {
         NetworkSpec.secondaryAddress(addresses));
   }
 
-  private void checkIngressConfig(ClusterSpec existing) throws IOException {
-    ExternalTrafficSettings ingress = existing.ingress();
-    if (gateway && !ingress.gateway()
-        || loadBalancerPool != null && !loadBalancerPool.equals(ingress.loadBalancerPool())) {
+  private ClusterSpec withIngress(ClusterSpec cluster) throws IOException {
+    if (loadBalancerPool != null
+        && !loadBalancerPool.equals(cluster.ingress().loadBalancerPool())) {
       throw new IOException(
-          "this control plane was created with different values for --gateway and"
-              + " --load-balancer-pool: omit them, or start over; "
-              + existing.teardownAdvice());
+          "this control plane was created with another --load-balancer-pool: omit it, or start"
+              + " over; "
+              + cluster.teardownAdvice());
     }
+    return gateway ? ClusterStarter.withGateway(cluster) : cluster;
   }
 
   private String endpoint(String previous) {

@@ -63,8 +63,8 @@ class DestructiveCommandsTest {
       down --name a --keep-data --keep-data            | only once
       down --name a --grace-period=                    | --grace-period
       down --data-dir /var/lib/node                    | reset' deletes its data
-      up --name a --nodes 2                            | down --name a' deletes the cluster and all its data
-      up --data-dir /var/lib/custom --nodes 2          | down --name c --data-dir /var/lib/custom' deletes
+      up --name a --members 3                          | down --name a' deletes the cluster and all its data
+      up --data-dir /var/lib/custom --members 3        | down --name c --data-dir /var/lib/custom' deletes
       up --data-dir=                                   | --data-dir is empty
       reset --yes --data-dir=                          | --data-dir is empty
       reset --yes --data-dir /var/lib/other            | not a Kontiki data directory

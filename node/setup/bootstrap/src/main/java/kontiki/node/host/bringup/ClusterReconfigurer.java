@@ -13,6 +13,9 @@ import kontiki.node.host.cluster.HostClusters;
 import kontiki.node.host.cluster.Release;
 import kontiki.node.host.firewall.FirewallAdvice;
 import kontiki.node.host.firewall.HostFirewallAllowRules;
+import kontiki.node.host.machine.ClusterProcessFinder;
+import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.host.machine.ProcessIdentity;
 import kontiki.node.host.outbound.HostNetworkLock;
 import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.outbound.NodeResolvConf;
@@ -21,11 +24,12 @@ import kontiki.node.host.supervise.ComponentPhase;
 import kontiki.node.host.supervise.ComponentReport;
 import kontiki.node.host.supervise.ProcessSpec;
 import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.host.supervise.SupervisorProcess;
 import kontiki.node.host.supervise.SupervisorStateFile;
 import kontiki.pki.ca.PkiDirectory;
 
 /**
- * Changes the outbound mode, the SANs and the component flags of a running cluster. The supervisor
+ * Changes the outbound mode, SANs, gateway and component flags of a running cluster. The supervisor
  * restarts the components whose flags differ; pods keep running. If a component does not start with
  * its new flags, the previous ones are restored.
  */
@@ -52,14 +56,24 @@ public final class ClusterReconfigurer {
         .equals(Optional.of(Release.current().toString()));
   }
 
+  static void requireSupported(ClusterSpec cluster) throws IOException {
+    if (!isSupported(cluster)) {
+      throw new IOException(
+          "the cluster runs another release, which cannot apply new settings: run '"
+              + cluster.slot().command("upgrade apply")
+              + "' first");
+    }
+  }
+
   /** Applies the change and returns when every component runs with the desired settings. */
   public void run(ClusterSpec before, ClusterSpec desired)
       throws IOException, InterruptedException {
-    if (!isSupported(before)) {
-      throw new IOException(
-          "the cluster runs another release, which cannot apply new settings: run '"
-              + before.slot().command("upgrade apply")
-              + "' first");
+    requireSupported(before);
+    List<Integer> newPorts =
+        desired.ports().stream().filter(port -> !before.ports().contains(port)).toList();
+    List<String> conflicts = PreflightChecks.portConflicts(desired, newPorts);
+    if (!conflicts.isEmpty()) {
+      throw new IOException(String.join("; ", conflicts) + "; nothing was changed");
     }
     if (!desired.network().extraSans().equals(before.network().extraSans())) {
       // The API server reloads its certificate.
@@ -90,6 +104,11 @@ public final class ClusterReconfigurer {
     ClusterDataDirLayout layout = to.layout();
     List<ComponentReport> before = SupervisorStateFile.read(layout.state());
     boolean changesOutbound = from.outbound() != to.outbound();
+    // A supervisor's set of components is fixed. Stopping it first lets 'up' resume from any point.
+    boolean changesComponents = from.ingress().gateway() != to.ingress().gateway();
+    if (changesComponents) {
+      SupervisorProcess.stop(from);
+    }
     HostNetworkLock.run(
         layout,
         () -> {
@@ -107,7 +126,16 @@ public final class ClusterReconfigurer {
     }
     PkiDirectory pki = PkiDirectory.open(layout.pki());
     List<ProcessSpec> old = new ProcessTopology(from, pki).processes();
-    for (ProcessSpec plan : new ProcessTopology(to, pki).processes()) {
+    List<ProcessSpec> wanted = new ProcessTopology(to, pki).processes();
+    if (changesComponents) {
+      for (ProcessSpec plan : old) {
+        if (wanted.stream().noneMatch(other -> other.name().equals(plan.name()))) {
+          new ClusterProcessFinder(to.id()).component(plan.name()).ifPresent(ProcessIdentity::kill);
+        }
+      }
+      SupervisorProcess.replace(to);
+    }
+    for (ProcessSpec plan : wanted) {
       if (!old.contains(plan)) {
         printer.step("restarting " + plan.name());
         awaitHealthy(layout, plan, restarts(before, plan));
@@ -137,14 +165,20 @@ public final class ClusterReconfigurer {
                   report.phase() != ComponentPhase.RUNNING
                       || report.process().filter(plan::matchesSettingsOf).isEmpty())
               .findFirst();
-      if (pending.isEmpty()) {
+      // The report of a replaced supervisor lacks a new component.
+      if (pending.isEmpty() && reportsOf(reports, plan).count() == plan.components().size()) {
         return;
       }
       if (System.nanoTime() > deadline
           || restarts(reports, plan) - restartsBefore >= MAX_RESTARTS) {
         throw new IOException(
             "%s does not start: %s (log: %s)"
-                .formatted(plan.name(), pending.get().problemOrPhase(), plan.log()));
+                .formatted(
+                    plan.name(),
+                    pending
+                        .map(ComponentReport::problemOrPhase)
+                        .orElse("the supervisor has not started it"),
+                    plan.log()));
       }
       Thread.sleep(POLL_INTERVAL);
     }

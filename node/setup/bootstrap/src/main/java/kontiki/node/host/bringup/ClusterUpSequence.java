@@ -79,7 +79,7 @@ public final class ClusterUpSequence {
     spec.write(layout.spec());
     spec.write(HostClusters.LOCAL.activeSpec(spec.slot()));
     Instant readySince = Instant.EPOCH;
-    if (!isNew && !NodeBridgeNetwork.isComplete(spec)) {
+    if (!isNew && !NodeBridgeNetwork.isComplete(withoutNewNodes())) {
       cleanUpLeftovers();
       // The Nodes still have the status from before the restart.
       readySince = Instant.now();
@@ -106,6 +106,15 @@ public final class ClusterUpSequence {
         mergeKubeconfig(certificates);
       }
     }
+  }
+
+  /** Leaves out the nodes that are being added, whose network may be missing or incomplete. */
+  private ClusterSpec withoutNewNodes() {
+    int count = spec.nodes();
+    while (count > 1 && !ContainerdSetup.isConfigured(layout, spec.slot().nodeName(count))) {
+      count--;
+    }
+    return spec.withNodes(count);
   }
 
   /**
@@ -205,8 +214,13 @@ public final class ClusterUpSequence {
       return null;
     }
     NetworkSpec networkSpec = spec.network();
-    if (networkSpec.isHostNode() || !NodeBridgeNetwork.isComplete(spec)) {
+    ClusterSpec earlier = withoutNewNodes();
+    if (networkSpec.isHostNode() || !NodeBridgeNetwork.isComplete(earlier)) {
       NodeBridgeNetwork.build(spec);
+    } else {
+      for (LocalNode added : spec.localNodes().subList(earlier.nodes(), spec.nodes())) {
+        NodeBridgeNetwork.addNode(spec, added);
+      }
     }
     for (String chain : HostFirewallAllowRules.allow(spec)) {
       printer.step(chain + " drops by default: added rules for the cluster's own traffic");

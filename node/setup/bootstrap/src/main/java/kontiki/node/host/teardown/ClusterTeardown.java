@@ -83,9 +83,13 @@ public final class ClusterTeardown {
     killRemaining();
     HostMounts.detachBelow(layout.root(), ClusterTeardown::isPodMount);
     new StandardPaths(spec).removeSocketLink();
-    RuntimeLeftoverCleanup.remove(spec, sandboxes);
+    ClusterSpec withRemovedNodes = NodeTeardown.withRemovedNodes(spec);
+    for (LocalNode place : withRemovedNodes.localNodes()) {
+      sandboxes.addAll(RuntimeLeftoverCleanup.sandboxes(layout, place.name()));
+    }
+    RuntimeLeftoverCleanup.remove(withRemovedNodes, sandboxes);
     ClusterCgroups.remove(spec.slot());
-    NodeBridgeNetwork.remove(spec);
+    NodeBridgeNetwork.remove(withRemovedNodes);
     restoreHost(spec.slot(), progress);
     progress.accept("network, mounts and cgroups released");
   }
@@ -160,7 +164,7 @@ public final class ClusterTeardown {
     progress.accept(description + " stopped");
   }
 
-  /** Stops the pods of all nodes in parallel, and returns the IDs of all their sandboxes. */
+  /** Stops the pods of all nodes in parallel, and returns the IDs of their sandboxes. */
   private TreeSet<String> stopPods(long graceLimitSeconds)
       throws IOException, InterruptedException {
     TreeSet<String> sandboxes = new TreeSet<>();
@@ -191,9 +195,6 @@ public final class ClusterTeardown {
     }
     if (!sandboxes.isEmpty()) {
       progress.accept("pods stopped");
-    }
-    for (LocalNode place : spec.localNodes()) {
-      sandboxes.addAll(RuntimeLeftoverCleanup.sandboxes(layout, place.name()));
     }
     return sandboxes;
   }

@@ -34,14 +34,23 @@ final class RuntimeLeftoverCleanup {
         .toList();
   }
 
+  /** Removes the files of one node, while the others keep running. */
+  static void removeForNode(ClusterDataDirLayout layout, String node) throws IOException {
+    removeShimSockets(layout.runtimeDirectory(node));
+    removeCniResults(sandboxes(layout, node));
+  }
+
+  private static void removeShimSockets(Path runtimeDirectory) throws IOException {
+    if (Files.isDirectory(runtimeDirectory)) {
+      removeDeadSockets(
+          SHIM_SOCKETS,
+          Files.readAttributes(runtimeDirectory, BasicFileAttributes.class).creationTime());
+    }
+  }
+
   static void remove(ClusterSpec spec, Collection<String> sandboxes) throws IOException {
     for (LocalNode place : spec.localNodes()) {
-      Path runtimeDirectory = spec.layout().runtimeDirectory(place.name());
-      if (Files.isDirectory(runtimeDirectory)) {
-        removeDeadSockets(
-            SHIM_SOCKETS,
-            Files.readAttributes(runtimeDirectory, BasicFileAttributes.class).creationTime());
-      }
+      removeShimSockets(spec.layout().runtimeDirectory(place.name()));
     }
     removeCniResults(sandboxes);
     if (!HostClusters.LOCAL.activeExcept(spec.slot()).isEmpty()) {

@@ -67,11 +67,15 @@ public final class ClusterCgroups {
 
   /** Returns the cluster's root cgroup in each hierarchy where it exists. */
   static List<Path> roots(ClusterSlot slot) throws IOException {
+    return roots(slot.cgroup());
+  }
+
+  private static List<Path> roots(String cgroup) throws IOException {
     List<Path> roots = new ArrayList<>();
     List<Path> hierarchies = version() == Version.V2 ? List.of(MOUNT) : DirectoryTrees.list(MOUNT);
     for (Path hierarchy : hierarchies) {
       for (Driver driver : Driver.values()) {
-        Path root = hierarchy.resolve(root(slot, driver).substring(1));
+        Path root = hierarchy.resolve(root(cgroup, driver).substring(1));
         if (Files.isDirectory(root) && !Files.isSymbolicLink(hierarchy)) {
           roots.add(root);
         }
@@ -80,14 +84,23 @@ public final class ClusterCgroups {
     return roots;
   }
 
-  private static String root(ClusterSlot slot, Driver driver) {
-    return new CgroupLayout("/" + slot.cgroup(), driver).rootPath();
+  private static String root(String cgroup, Driver driver) {
+    return new CgroupLayout("/" + cgroup, driver).rootPath();
   }
 
   /** Returns the processes in the cluster's cgroups. */
   public static List<ProcessIdentity> processes(ClusterSlot slot) throws IOException {
+    return processes(slot.cgroup());
+  }
+
+  /** Returns the processes in the cgroups of one node. */
+  public static List<ProcessIdentity> processes(ClusterSlot slot, String node) throws IOException {
+    return processes(slot.cgroup() + "/" + node);
+  }
+
+  private static List<ProcessIdentity> processes(String cgroup) throws IOException {
     List<ProcessIdentity> processes = new ArrayList<>();
-    for (Path group : groups(slot)) {
+    for (Path group : groups(cgroup)) {
       try {
         for (String line : Files.readAllLines(group.resolve("cgroup.procs"))) {
           ProcessIdentity.of(Long.parseLong(line.strip())).ifPresent(processes::add);
@@ -101,8 +114,17 @@ public final class ClusterCgroups {
 
   /** Removes the cgroups, deepest first. Fails at a cgroup that still has a process. */
   public static void remove(ClusterSlot slot) throws IOException {
-    new CgroupManager(MOUNT).remove(root(slot, Driver.SYSTEMD));
-    for (Path group : groups(slot)) {
+    remove(slot.cgroup());
+  }
+
+  /** Like {@link #remove(ClusterSlot)}, but for one node. */
+  public static void remove(ClusterSlot slot, String node) throws IOException {
+    remove(slot.cgroup() + "/" + node);
+  }
+
+  private static void remove(String cgroup) throws IOException {
+    new CgroupManager(MOUNT).remove(root(cgroup, Driver.SYSTEMD));
+    for (Path group : groups(cgroup)) {
       try {
         Files.deleteIfExists(group);
       } catch (IOException busy) {
@@ -111,9 +133,9 @@ public final class ClusterCgroups {
     }
   }
 
-  private static List<Path> groups(ClusterSlot slot) throws IOException {
+  private static List<Path> groups(String cgroup) throws IOException {
     List<Path> groups = new ArrayList<>();
-    for (Path root : roots(slot)) {
+    for (Path root : roots(cgroup)) {
       try (Stream<Path> below = Files.walk(root)) {
         below.filter(Files::isDirectory).forEach(groups::add);
       }

@@ -87,6 +87,11 @@ public final class ContainerdSetup {
     refresh(layout, network, node);
   }
 
+  /** Returns whether {@link #configure} has run for the node, so that it may have pods. */
+  public static boolean isConfigured(ClusterDataDirLayout layout, String node) {
+    return Files.exists(layout.node(node).resolve("containerd.toml"));
+  }
+
   /** Rewrites the configuration files of this host's containerds that are out of date. */
   public static void refresh(ClusterSpec spec) throws IOException {
     for (LocalNode node : spec.localNodes()) {

@@ -96,10 +96,7 @@ public final class NodeBridgeNetwork {
             "link set lo up", "link add " + BRIDGE + " type bridge", "link set " + BRIDGE + " up"));
     List<String> links = new ArrayList<>();
     for (LocalNode place : spec.localNodes()) {
-      String node = place.name();
-      links.add(
-          "link add %s netns %s type veth peer name eth0 netns %s"
-              .formatted(bridgePort(node), bridgeNamespace, node));
+      links.add(nodeLink(bridgeNamespace, place.name()));
     }
     links.add(
         "link add %s type veth peer name khost-f netns %s".formatted(hostLink, bridgeNamespace));
@@ -111,12 +108,42 @@ public final class NodeBridgeNetwork {
     runIpBatch(List.of(), links);
     List<String> ports = new ArrayList<>(List.of("link set khost-f master " + BRIDGE + " up"));
     for (LocalNode place : spec.localNodes()) {
-      ports.add("link set " + bridgePort(place.name()) + " master " + BRIDGE + " up");
+      ports.add(attachPort(place.name()));
     }
     runIpBatch(List.of("-n", bridgeNamespace), ports);
     for (LocalNode place : spec.localNodes()) {
       buildNode(spec, place);
     }
+  }
+
+  /** Connects another node to the cluster's bridge. Replaces what an interrupted call has left. */
+  public static void addNode(ClusterSpec spec, LocalNode place) throws IOException {
+    String node = place.name();
+    String bridgeNamespace = spec.slot().bridgeNamespace();
+    removeNode(spec, node);
+    runIpBatch(List.of(), List.of("netns add " + node, nodeLink(bridgeNamespace, node)));
+    runIpBatch(List.of("-n", bridgeNamespace), List.of(attachPort(node)));
+    buildNode(spec, place);
+  }
+
+  /** Removes what exists of one node's network. */
+  public static void removeNode(ClusterSpec spec, String node) throws IOException {
+    // The kernel would delete the link only some time after the namespace.
+    String bridgeNamespace = spec.slot().bridgeNamespace();
+    List<String> show = List.of("ip", "-n", bridgeNamespace, "link", "show", bridgePort(node));
+    if (CommandRunner.tryRun("", show).isSuccess()) {
+      CommandRunner.run("ip", "-n", bridgeNamespace, "link", "del", bridgePort(node));
+    }
+    removeNamespace(node);
+  }
+
+  private static String nodeLink(String bridgeNamespace, String node) {
+    return "link add %s netns %s type veth peer name eth0 netns %s"
+        .formatted(bridgePort(node), bridgeNamespace, node);
+  }
+
+  private static String attachPort(String node) {
+    return "link set " + bridgePort(node) + " master " + BRIDGE + " up";
   }
 
   /** Omits the cluster's name, because interface names are limited to 15 characters. */

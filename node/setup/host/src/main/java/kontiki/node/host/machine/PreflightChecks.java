@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import kontiki.base.process.CommandRunner;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.SampleNftRules;
 import kontiki.node.proxy.network.PodNetwork;
@@ -107,8 +108,27 @@ public final class PreflightChecks {
   public static List<String> resourceProblems(ClusterSpec spec) throws IOException {
     PreflightChecks preflight = new PreflightChecks(spec);
     preflight.checkDisk();
-    preflight.checkMemory();
+    preflight.checkMemory(
+        MEMORY_BYTES_BASE + MEMORY_BYTES_PER_INSTANCE * (spec.members() - 1L + spec.nodes()),
+        "this cluster needs");
     preflight.checkInotify();
+    return preflight.problems;
+  }
+
+  /**
+   * Returns what prevents a running cluster from getting the last {@code added} nodes of a spec.
+   */
+  public static List<String> growthProblems(ClusterSpec spec, int added) throws IOException {
+    PreflightChecks preflight = new PreflightChecks(spec);
+    preflight.checkMemory(MEMORY_BYTES_PER_INSTANCE * added, "the new nodes need");
+    preflight.checkInotify();
+    for (LocalNode node : spec.localNodes().subList(spec.nodes() - added, spec.nodes())) {
+      if (Files.exists(NodeBridgeNetwork.namespace(node.name()))) {
+        preflight.problems.add(
+            "network namespace %1$s already exists: if it is unused, run 'ip netns del %1$s'"
+                .formatted(node.name()));
+      }
+    }
     return preflight.problems;
   }
 
@@ -127,7 +147,7 @@ public final class PreflightChecks {
   /** Returns conflicts with other programs, or with an earlier run, that prevent a first start. */
   public static List<String> conflicts(ClusterSpec spec) throws IOException {
     PreflightChecks preflight = new PreflightChecks(spec);
-    preflight.checkPorts();
+    preflight.checkPorts(spec.ports());
     if (spec.network().isHostNode()) {
       preflight.checkHostNode();
     } else {
@@ -139,8 +159,14 @@ public final class PreflightChecks {
 
   /** Returns a problem for each required port that is in use. */
   public static List<String> portConflicts(ClusterSpec spec) throws IOException {
+    return portConflicts(spec, spec.ports());
+  }
+
+  /** Returns a problem for each of these ports that is in use. */
+  public static List<String> portConflicts(ClusterSpec spec, List<Integer> ports)
+      throws IOException {
     PreflightChecks preflight = new PreflightChecks(spec);
-    preflight.checkPorts();
+    preflight.checkPorts(ports);
     return preflight.problems;
   }
 
@@ -212,9 +238,7 @@ public final class PreflightChecks {
     }
   }
 
-  private void checkMemory() throws IOException {
-    long needed =
-        MEMORY_BYTES_BASE + MEMORY_BYTES_PER_INSTANCE * (spec.members() - 1L + spec.nodes());
+  private void checkMemory(long needed, String subject) throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/meminfo"))) {
       if (line.startsWith("MemAvailable:")) {
         long available = Long.parseLong(line.replaceAll("\\D", "")) << 10;
@@ -222,7 +246,9 @@ public final class PreflightChecks {
           problems.add(
               "only "
                   + (available >> 20)
-                  + " MB of memory are available and this cluster needs about "
+                  + " MB of memory are available and "
+                  + subject
+                  + " about "
                   + (needed >> 20)
                   + " MB: stop other programs, or use fewer --nodes or --members");
         }
@@ -271,9 +297,9 @@ public final class PreflightChecks {
                     + " 'systemd.unified_cgroup_hierarchy=1'");
   }
 
-  private void checkPorts() throws IOException {
+  private void checkPorts(List<Integer> ports) throws IOException {
     List<ListeningSocket> listeners = ListeningSocket.all();
-    for (int port : spec.ports()) {
+    for (int port : ports) {
       for (ListeningSocket listener : listeners) {
         if (listener.port() == port && listener.conflictsWithLoopback()) {
           problems.add(

@@ -66,6 +66,11 @@ public record ClusterDataDirLayout(Path root) {
     return root.resolve("nodes").resolve(name);
   }
 
+  /** Returns the file that has the earlier number of nodes while {@code up} removes some. */
+  public Path nodeRemoval() {
+    return root.resolve("node-removal");
+  }
+
   /** Returns the directory of user settings for this host's nodes. It may predate the cluster. */
   public Path nodeSettings() {
     return root.resolve("node-settings");

@@ -47,6 +47,11 @@ public final class SupervisorProcess implements AutoCloseable {
     }
   }
 
+  /** Stops the supervisor, if it runs. Its components keep running. */
+  public static void stop(ClusterSpec spec) {
+    ClusterLocator.supervisor(spec).ifPresent(process -> process.stop(STOP_TIMEOUT));
+  }
+
   /** Starts the supervisor in a new session, with its own log. */
   public static SupervisorProcess start(ClusterSpec spec) throws IOException {
     if (!spec.slot().isNamed() && SystemdServiceControl.isManagedByUnit(spec.layout())) {
