@@ -152,9 +152,13 @@ class WholeBackupTest {
     alpha
         .kontiki("backup configure " + destination + ACCESS.replace("s3.env", "wrong.env"))
         .fails("signature");
-    alpha.kontiki("backup configure --images " + destination + ACCESS).succeeds("with loaded images");
+    alpha
+        .kontiki("backup configure --images " + destination + ACCESS)
+        .succeeds("with loaded images");
     LocalTime soon = LocalTime.now(ZoneOffset.UTC).plusSeconds(90);
-    alpha.kontiki("backup configure --schedule", soon.getMinute() + " " + soon.getHour() + " * * *").succeeds();
+    alpha
+        .kontiki("backup configure --schedule", soon.getMinute() + " " + soon.getHour() + " * * *")
+        .succeeds();
     within(
         600,
         () -> cluster.kubectl("-n kube-system get cm kontiki-backups -o yaml").succeeds("last-"));

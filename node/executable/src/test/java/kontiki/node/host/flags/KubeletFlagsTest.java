@@ -41,7 +41,8 @@ class KubeletFlagsTest {
         .map(field -> field.replaceFirst("^logging\\..*", "logging"))
         .containsAll(upstream.get("fields"))
         .filteredOn(field -> !upstream.get("fields").contains(field))
-        .containsExactly("containerLogArchiveMaxSize", "containerLogArchiveMaxAge", "deletedVolumeMaxAge");
+        .containsExactly(
+            "containerLogArchiveMaxSize", "containerLogArchiveMaxAge", "deletedVolumeMaxAge");
   }
 
   @Test
