@@ -66,11 +66,18 @@ class BackupFailureTest {
   @ParameterizedTest
   @ValueSource(strings = {"de3bd7f8", "3c69692d"})
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void theFileOfAReleaseVerifies(String release) {
+  void theFileOfAReleaseVerifiesAndRestores(String release) {
     host = testbed.addHost("alpha");
     host.write("/var/lib/phrase", "released\n");
     Path file = LocalCommands.ROOT.resolve("tests/released/" + release + "/cluster.backup");
+    cluster = new Cluster(host);
+
     host.kontiki("backup verify" + PHRASE, file.toString()).succeeds("is intact");
+    host.kontiki("backup restore --yes" + PHRASE, file.toString()).succeeds();
+
+    host.kubectl("-n keep get secret pass -o", "go-template={{.data.key | base64decode}}")
+        .succeeds("^s3cret$");
+    cluster.down();
   }
 
   private Duration takeFirstBackup() {
