@@ -71,6 +71,7 @@ class WholeBackupTest {
         .succeeds("This host is node beta");
     assertRestored("shop", id, committed);
     assertThat(beta.read("/etc/extra.yaml")).contains("77");
+    assertThat(beta.read(Host.DATA_DIR + "/cluster.json")).contains("-Xmx777m");
     within(60, () -> cluster.kubectl("get node beta -o yaml").succeeds("pods: \"77\""));
     beta.run("find", Host.DATA_DIR, "-name", "ca.key").succeeds("\\A\\z");
 
@@ -124,7 +125,8 @@ class WholeBackupTest {
     cluster.init();
     beta.write("/etc/extra.yaml", "nameserver 10.201.0.77\n");
     beta.kontiki(
-            "join --yes --kubelet-arg max-pods=77 --kubelet-arg resolv-conf=/etc/extra.yaml "
+            "join --yes --jvm-options node=-Xmx777m "
+                + "--kubelet-arg max-pods=77 --kubelet-arg resolv-conf=/etc/extra.yaml "
                 + cluster.workerJoinCommand().arguments())
         .succeeds();
     List.of(alpha, beta).forEach(host -> host.kontiki("image load", image).succeeds());

@@ -10,7 +10,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.node.host.HostCommand;
@@ -23,6 +22,7 @@ import kontiki.node.host.cluster.CertificatePlanner;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSlot;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.NetworkSpec;
@@ -32,6 +32,7 @@ import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.machine.NodeAddressDetector;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.node.host.supervise.JvmRole;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
@@ -152,9 +153,7 @@ public final class HostRestorer {
     List<String> join = new ArrayList<>(List.of("join", "--data-dir=" + layout.root()));
     if (ClusterSpec.read(layout.spec()).filter(ClusterLocator::hasJoined).isEmpty()) {
       join.addAll(joinArguments(content, flags));
-      old.map(spec -> spec.arguments().byComponent())
-          .orElse(Map.of())
-          .forEach((name, saved) -> saved.forEach(flag -> join.add("--" + name + "-arg=" + flag)));
+      old.ifPresent(spec -> join.addAll(savedFlags(spec)));
     }
     join.add("--node-name=" + node);
     if (flags.address() != null) {
@@ -166,6 +165,20 @@ public final class HostRestorer {
     run(command.out(), join, "the volumes are restored, but the node has not joined");
     loadImages(files);
     marker.finish();
+  }
+
+  /** Returns the flags of {@code join} that give a worker the settings that it had. */
+  private static List<String> savedFlags(ClusterSpec worker) {
+    List<String> flags = new ArrayList<>(List.of("--proxy-mode=" + worker.proxyMode().flagValue()));
+    for (var saved : worker.arguments().byComponent().entrySet()) {
+      String name = saved.getKey();
+      String flag = name.equals(JvmRole.ARGUMENTS_KEY) ? "--jvm-options=" : "--" + name + "-arg=";
+      // A worker inherits the cloud provider from its cluster.
+      saved.getValue().stream()
+          .filter(value -> !value.equals(ComponentArguments.EXTERNAL_CLOUD_PROVIDER))
+          .forEach(value -> flags.add(flag + value));
+    }
+    return flags;
   }
 
   private ClusterBackup.Content extract() throws IOException {

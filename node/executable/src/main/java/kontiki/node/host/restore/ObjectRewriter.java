@@ -42,7 +42,9 @@ record ObjectRewriter(String source, String target) {
   private static final List<String> JOB_LABELS =
       List.of("controller-uid", "batch.kubernetes.io/controller-uid");
 
-  /** An operator's custom resources come after the objects that it would otherwise create anew. */
+  /**
+   * An operator's custom resources come after the objects that it would otherwise create itself.
+   */
   static int order(Stored stored) {
     if (FIRST.contains(stored.resource())) {
       return FIRST.indexOf(stored.resource());

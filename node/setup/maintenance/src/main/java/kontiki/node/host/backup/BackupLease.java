@@ -17,7 +17,7 @@ import kontiki.orchestrator.client.ApiException;
  * A Lease that keeps two control planes from writing to the destination at once. The caller holds
  * its host's own lock, so a Lease with its host's name was left by a killed process.
  */
-final class BackupLease implements AutoCloseable {
+public final class BackupLease implements AutoCloseable {
   private static final String NAME = "kontiki-backup";
   private static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
   private static final Duration DURATION = Duration.ofSeconds(60);
@@ -34,7 +34,8 @@ final class BackupLease implements AutoCloseable {
     this.host = host;
   }
 
-  static BackupLease acquire(ApiClient api, String host, Consumer<String> progress)
+  /** Throws if another host holds it. */
+  public static BackupLease acquire(ApiClient api, String host, Consumer<String> progress)
       throws BackupRunningException {
     SystemObjects.apply(api, LEASES, SystemObjects.object("coordination.k8s.io/v1", "Lease", NAME));
     BackupLease lease = new BackupLease(api, host, progress);

@@ -74,7 +74,7 @@ public record BackupStatus(ApiClient api) {
   }
 
   /** Returns true on exactly one control plane each time that a scheduled backup is due. */
-  boolean claimScheduledRun(BackupSettings settings, Instant now) {
+  public boolean claimScheduledRun(BackupSettings settings, Instant now) {
     Optional<Instant> next = settings.nextBackup(now);
     if (next.isEmpty()) {
       return false;

@@ -79,9 +79,13 @@ final class MonitoredProcess {
 
   /** Runs a command without input, and returns its output. */
   static String run(List<String> command) throws IOException {
+    return run(command, 0);
+  }
+
+  static String run(List<String> command, int toleratedCode) throws IOException {
     var child = new MonitoredProcess(new ProcessBuilder(command), command.getFirst(), _ -> {});
     child.input().close();
-    return child.await(NO_TIMEOUT, 0).output();
+    return child.await(NO_TIMEOUT, toleratedCode).output();
   }
 
   private static FutureTask<String> collect(InputStream in, int limit) {

@@ -100,7 +100,8 @@ final class Restic {
             ? 1000 * Integer.parseInt(version.group(1)) + Integer.parseInt(version.group(2))
             : 0;
     if (number < OLDEST_VERSION) {
-      throw new IOException("restic 0.14 or later is not installed: run 'apt install restic'");
+      throw new IOException(
+          "restic 0.14 or later is not installed: run 'apt install --no-remove restic'");
     }
     return number;
   }

@@ -15,6 +15,8 @@ import kontiki.node.host.backup.NodeTask.VolumeGroup;
  * If it has changed meanwhile, its pods are paused while only the changes are copied.
  */
 final class VolumeSaver {
+  private static final int MAX_TIMES_DISK_SIZE = 4;
+
   private final Path root;
   private final Path timeMarker;
   private final Restic restic;
@@ -47,6 +49,7 @@ final class VolumeSaver {
 
   /** Copies some of a group's volumes, or throws if there is no usable copy. */
   Copy save(VolumeGroup group, List<String> handles) throws IOException {
+    requirePlausibleSize(root, handles);
     Copy copy;
     List<String> failures = new ArrayList<>();
     try {
@@ -57,6 +60,26 @@ final class VolumeSaver {
     }
     failures.addAll(copy.failures());
     return new Copy(copy.saved(), copy.consistency(), failures);
+  }
+
+  /**
+   * Sparse files and hard links cost a tenant no space, but could keep restic reading for years.
+   */
+  static void requirePlausibleSize(Path root, List<String> handles) throws IOException {
+    List<String> du = new ArrayList<>(List.of("du", "--summarize", "--bytes", "--count-links"));
+    handles.forEach(handle -> du.add(root.resolve(handle).toString()));
+    // du exits with 1 if a file is deleted meanwhile.
+    double bytes =
+        MonitoredProcess.run(du, 1)
+            .lines()
+            .map(line -> line.split("\t", 2)[0])
+            .mapToDouble(size -> size.matches("\\d+") ? Double.parseDouble(size) : Double.MAX_VALUE)
+            .sum();
+    if (bytes > MAX_TIMES_DISK_SIZE * (double) Files.getFileStore(root).getTotalSpace()) {
+      throw new IOException(
+          "its sparse files or hard links add up to more than %d times the disk's size"
+              .formatted(MAX_TIMES_DISK_SIZE));
+    }
   }
 
   private Copy copy(VolumeGroup group, List<String> handles) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,6 +51,21 @@ class ResticTest {
 
     assertThatThrownBy(() -> backup(HANDLE + "/swapped/secret"))
         .hasMessageContaining("too many levels of symbolic links");
+  }
+
+  @Test
+  void refusesAVolumeThatOnlyAppearsHuge() throws IOException {
+    Path sparse = volumes.resolve(HANDLE + "/sparse");
+    try (RandomAccessFile file = new RandomAccessFile(sparse.toFile(), "rw")) {
+      file.setLength(Files.getFileStore(volumes).getTotalSpace());
+    }
+    VolumeSaver.requirePlausibleSize(volumes, List.of(HANDLE));
+    for (int i = 0; i < 4; i++) {
+      Files.createLink(volumes.resolve(HANDLE + "/link" + i), sparse);
+    }
+
+    assertThatThrownBy(() -> VolumeSaver.requirePlausibleSize(volumes, List.of(HANDLE)))
+        .hasMessageContaining("4 times the disk's size");
   }
 
   @Test

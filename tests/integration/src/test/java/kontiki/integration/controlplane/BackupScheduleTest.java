@@ -1,0 +1,81 @@
+package kontiki.integration.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import kontiki.node.host.backup.BackupLease;
+import kontiki.node.host.backup.BackupSettings;
+import kontiki.node.host.backup.BackupStatus;
+import kontiki.node.host.backup.Destination;
+import kontiki.orchestrator.client.ApiClient;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Several control planes share one schedule. */
+@ExtendWith(SharedControlPlaneExtension.class)
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class BackupScheduleTest {
+  private static final Instant NOON = Instant.parse("2026-01-31T12:00:00Z");
+  private static final BackupSettings NIGHTLY =
+      new BackupSettings(
+          new Destination("/mnt/backups", Map.of(), ""),
+          "a passphrase",
+          BackupSettings.DEFAULT.backups(),
+          10,
+          false,
+          BackupSettings.DEFAULT.snapshots(),
+          1);
+
+  private static long claims(BackupStatus status, Instant now) throws Exception {
+    Callable<Boolean> claim = () -> status.claimScheduledRun(NIGHTLY, now);
+    long won = 0;
+    try (ExecutorService controlPlanes = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<Boolean> result : controlPlanes.invokeAll(Collections.nCopies(5, claim))) {
+        won += result.get() ? 1 : 0;
+      }
+    }
+    return won;
+  }
+
+  @Test
+  void oneControlPlaneTakesEachBackupAlsoAfterADowntime(TestControlPlane cluster) throws Exception {
+    try (ApiClient api = cluster.admin()) {
+      NIGHTLY.write(api);
+      assertThat(BackupSettings.read(api)).isEqualTo(NIGHTLY);
+      BackupStatus status = new BackupStatus(api);
+      status.schedule(NIGHTLY, NOON);
+
+      assertThat(claims(status, NOON.plus(Duration.ofHours(14)))).isZero();
+      for (int days : new int[] {1, 2, 3, 30}) {
+        assertThat(claims(status, NOON.plus(Duration.ofDays(days)))).isEqualTo(1);
+        assertThat(claims(status, NOON.plus(Duration.ofDays(days)))).isZero();
+      }
+    }
+  }
+
+  @Test
+  void oneHostWritesAtATimeAndMayRepeatItsKilledBackup(TestControlPlane cluster) throws Exception {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    try (ApiClient api = cluster.admin()) {
+      try (var _ = BackupLease.acquire(api, "alpha", warnings::add)) {
+        assertThatThrownBy(() -> BackupLease.acquire(api, "beta", warnings::add))
+            .hasMessageContaining("another backup is running on alpha");
+        BackupLease.acquire(api, "alpha", warnings::add).close();
+      }
+      BackupLease.acquire(api, "beta", warnings::add).close();
+    }
+    assertThat(warnings).isEmpty();
+  }
+}
