@@ -98,14 +98,15 @@ class BackupFailureTest {
     return Duration.ofNanos(System.nanoTime() - start);
   }
 
-  /** Kills either the command alone, or with its children. */
-  private void killWithin(Duration limit, String command) {
+  /** Kills either the command alone, or with its children. Returns 0 if it had finished, else 1. */
+  private int killWithin(Duration limit, String command) {
     String seconds = String.valueOf(random.nextLong(500, limit.toMillis()) / 1000.0);
     String alone = random.nextBoolean() ? "--foreground" : "--verbose";
     List<String> timeout = List.of("timeout", alone, "--signal=KILL", seconds, host.launcher());
     Result result = host.run(LocalCommands.concat(timeout, command.split(" ")));
     testbed.step("timeout %s %s: exit code %d".formatted(alone, seconds, result.exitCode()));
     assertThat(result.exitCode()).as(result.toString()).isIn(0, 137);
+    return Integer.signum(result.exitCode());
   }
 
   private void killBackups(Duration backupTime) {
@@ -122,8 +123,8 @@ class BackupFailureTest {
           .succeeds();
       assertPodsAreFree();
     }
-    for (int i = 0; i < KILLS; i++) {
-      killWithin(backupTime, "backup create");
+    for (int kills = 0; kills < KILLS; ) {
+      kills += killWithin(backupTime, "backup create");
       assertPodsAreFree();
       host.kontiki("backup verify").succeeds("is intact");
     }
@@ -189,9 +190,9 @@ class BackupFailureTest {
     host.kontiki(RESTORE).succeeds();
     Duration restoreTime = Duration.ofNanos(System.nanoTime() - start);
     assertVolumesAreComplete();
-    for (int i = 0; i < KILLS; i++) {
+    for (int kills = 0; kills < KILLS; ) {
       cluster.down();
-      killWithin(restoreTime, RESTORE);
+      kills += killWithin(restoreTime, RESTORE);
       if (host.exists(Host.DATA_DIR + "/restore-in-progress")
           || !host.exists(Host.DATA_DIR + "/cluster.json")) {
         host.kontiki(RESTORE).succeeds();
@@ -215,7 +216,9 @@ class BackupFailureTest {
     host.kontiki("backup verify").fails("verifying .* failed");
     host.kontiki("backup restore -n default --as copy").fails("no pod was created");
     cluster.kubectl("get pods -n copy").succeeds("No resources found");
-    host.shell("ls -A " + Host.DATA_DIR + "/nodes/kn1/kubelet/disks | grep -c -e ^pvc -e restore")
-        .succeeds("^2$");
+    String disks = Host.DATA_DIR + "/nodes/kn1/kubelet/disks";
+    assertThat(host.run("find", disks, "-name", "middle", "-o", "-name", ".restore").output())
+        .as("only the original has the damaged file")
+        .hasLineCount(1);
   }
 }

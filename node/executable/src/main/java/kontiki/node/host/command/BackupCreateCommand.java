@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import kontiki.node.host.ErrorFormatter;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
@@ -23,6 +24,7 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.images.ProgressBar;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,63 +83,68 @@ final class BackupCreateCommand extends HostCommand {
               : "--snapshot takes no FILE");
     }
     ClusterSpec cluster = dataDir.controlPlane();
-    try (ApiClient api = BackupCommand.connect(cluster)) {
-      BackupStatus status = new BackupStatus(api);
-      if (snapshot) {
-        takeSnapshot(cluster, status);
-        return 0;
-      }
-      BackupSettings settings = file == null ? BackupSettings.read(api) : BackupSettings.DEFAULT;
-      Destination destination = file == null ? BackupCommand.destination(settings) : null;
-      try {
-        if (destination != null) {
-          takeWholeBackup(cluster, status, settings, destination);
-        } else {
-          writeFile(cluster, Objects.requireNonNull(file));
-        }
-      } catch (BackupRunningException running) {
-        reportProblems(List.of(String.valueOf(running.getMessage())));
-        return scheduled ? 0 : Main.FAILED;
-      } catch (IOException | ApiException failed) {
-        record(() -> status.recordFailure(Instant.now(), ErrorFormatter.text(failed)));
-        throw failed;
-      }
-      record(() -> status.recordSuccess(Instant.now()));
+    if (snapshot) {
+      takeSnapshot(cluster);
+      return 0;
     }
+    BackupSettings settings = file == null ? settings(cluster) : BackupSettings.DEFAULT;
+    // Asking for a backup without a destination is not a failed backup.
+    Destination destination = file == null ? BackupCommand.destination(settings) : null;
+    try {
+      if (destination != null) {
+        takeWholeBackup(cluster, settings, destination);
+      } else {
+        writeFile(cluster, Objects.requireNonNull(file));
+      }
+    } catch (BackupRunningException running) {
+      reportProblems(List.of(String.valueOf(running.getMessage())));
+      return scheduled ? 0 : Main.FAILED;
+    } catch (IOException | ApiException failed) {
+      record(cluster, status -> status.recordFailure(Instant.now(), ErrorFormatter.text(failed)));
+      throw failed;
+    }
+    record(cluster, status -> status.recordSuccess(Instant.now()));
     return 0;
   }
 
+  private static BackupSettings settings(ClusterSpec cluster) throws IOException {
+    try (ApiClient api = BackupCommand.connect(cluster)) {
+      return BackupSettings.read(api);
+    }
+  }
+
   /** A backup is valid without this, so an error is only a warning. */
-  private void record(Runnable write) {
-    try {
-      write.run();
-    } catch (ApiException failed) {
+  private void record(ClusterSpec cluster, Consumer<BackupStatus> write) {
+    try (ApiClient api = BackupCommand.connect(cluster)) {
+      write.accept(new BackupStatus(api));
+    } catch (ApiException | PkiException | IllegalArgumentException failed) {
       warn("the result is not recorded for the backup alerts: " + failed.getMessage());
     }
   }
 
-  private void takeSnapshot(ClusterSpec cluster, BackupStatus status)
-      throws IOException, InterruptedException {
+  private void takeSnapshot(ClusterSpec cluster) throws IOException, InterruptedException {
     String host = cluster.network().isHostNode() ? cluster.network().node() : "localhost";
     try {
-      Path saved = new LocalSnapshots(cluster).take(BackupSettings.read(status.api()));
+      Path saved = new LocalSnapshots(cluster).take(settings(cluster));
       out().println("The datastore is saved in " + saved + ".");
     } catch (IOException failed) {
-      record(() -> status.recordSnapshot(host, ErrorFormatter.text(failed)));
+      record(cluster, status -> status.recordSnapshot(host, ErrorFormatter.text(failed)));
       throw failed;
     }
-    record(() -> status.recordSnapshot(host, ""));
+    record(cluster, status -> status.recordSnapshot(host, ""));
   }
 
   private void takeWholeBackup(
-      ClusterSpec cluster, BackupStatus status, BackupSettings settings, Destination destination)
+      ClusterSpec cluster, BackupSettings settings, Destination destination)
       throws IOException, InterruptedException {
-    BackupCreator.Outcome outcome =
-        new BackupCreator(cluster, status.api(), settings, new StepPrinter(out())::step)
-            .run(destination);
+    BackupCreator.Outcome outcome;
+    try (ApiClient api = BackupCommand.connect(cluster)) {
+      outcome =
+          new BackupCreator(cluster, api, settings, new StepPrinter(out())::step).run(destination);
+    }
     // The schedule may have changed meanwhile.
-    BackupSettings current = BackupSettings.read(status.api());
-    record(() -> status.recordStored(current, Instant.now()));
+    BackupSettings current = settings(cluster);
+    record(cluster, status -> status.recordStored(current, Instant.now()));
     Manifest manifest = outcome.manifest();
     out()
         .printf(

@@ -29,6 +29,7 @@ final class CommandReference {
           "kontiki ctl bench",
           "kontiki ctl create",
           "kontiki ctl rollout",
+          "kontiki ctl top",
           "kontiki kv backup",
           "kontiki kv bench",
           "kontiki kv member",
