@@ -53,6 +53,7 @@ class BackupFailureTest {
         .kubectl("apply -f", LocalCommands.resource("backup/writers.yaml").toString())
         .succeeds();
     cluster.kubectl("wait --for=condition=Ready --timeout=120s pod --all").succeeds();
+    host.kontiki("pki issue apiserver eve --out /var/lib").succeeds();
     Duration backupTime = takeFirstBackup();
     killBackups(backupTime);
     failHook();
@@ -189,6 +190,7 @@ class BackupFailureTest {
     long start = System.nanoTime();
     host.kontiki(RESTORE).succeeds();
     Duration restoreTime = Duration.ofNanos(System.nanoTime() - start);
+    host.kontiki("pki revoke apiserver/eve").succeeds();
     assertVolumesAreComplete();
     for (int kills = 0; kills < KILLS; ) {
       cluster.down();

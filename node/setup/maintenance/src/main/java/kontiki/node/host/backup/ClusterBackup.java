@@ -30,7 +30,6 @@ import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterNetworkDefaults;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
 import kontiki.node.host.plane.EtcdMembership;
 import kontiki.node.host.registry.PrivateFiles;
@@ -106,9 +105,10 @@ public final class ClusterBackup {
               + " this again");
     }
     caFiles.putAll(ControlPlaneCertBundle.readLeaves(pki));
-    Files.createDirectory(directory.resolve(CA_PREFIX));
     for (Map.Entry<String, byte[]> one : caFiles.entrySet()) {
-      Files.write(directory.resolve(CA_PREFIX + one.getKey()), one.getValue());
+      Path file = directory.resolve(CA_PREFIX + one.getKey());
+      Files.createDirectories(Objects.requireNonNull(file.getParent()));
+      Files.write(file, one.getValue());
     }
     Files.write(directory.resolve(SPEC), Files.readAllBytes(layout.spec()));
     if (Files.exists(layout.userResolvConf())) {
@@ -119,8 +119,11 @@ public final class ClusterBackup {
   /** Reads a directory that {@link #export} wrote. */
   static Content readExported(Path directory) throws IOException {
     Map<String, byte[]> caFiles = new TreeMap<>();
-    for (Path file : DirectoryTrees.list(directory.resolve(CA_PREFIX))) {
-      caFiles.put(String.valueOf(file.getFileName()), Files.readAllBytes(file));
+    Path root = directory.resolve(CA_PREFIX);
+    try (Stream<Path> entries = Files.walk(root)) {
+      for (Path file : entries.filter(Files::isRegularFile).toList()) {
+        caFiles.put(root.relativize(file).toString(), Files.readAllBytes(file));
+      }
     }
     return content(
         directory, caFiles, PrivateFiles.read(directory.resolve(RESOLVER)), "the backup");
