@@ -7,6 +7,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -51,6 +52,8 @@ public final class UnixSockets implements AutoCloseable {
     return NettyChannelBuilder.forAddress(address(socket))
         .channelType(EpollDomainSocketChannel.class, DomainSocketAddress.class)
         .eventLoopGroup(loop)
+        // gRPC's own pool of buffers would take up to 8 MB more.
+        .withOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
         .usePlaintext()
         // The default :authority header is the socket path, which runtimes reject.
         .overrideAuthority("localhost")
@@ -67,6 +70,7 @@ public final class UnixSockets implements AutoCloseable {
             .channelType(EpollServerDomainSocketChannel.class)
             .bossEventLoopGroup(loop)
             .workerEventLoopGroup(loop)
+            .withChildOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .withChildOption(ChannelOption.SO_KEEPALIVE, null)
             .executor(Thread::startVirtualThread);
     for (BindableService service : services) {

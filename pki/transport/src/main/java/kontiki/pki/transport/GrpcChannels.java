@@ -3,6 +3,7 @@ package kontiki.pki.transport;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -55,6 +56,8 @@ public final class GrpcChannels {
             .eventLoopGroup(EventLoops.group())
             .channelType(EventLoops.clientChannel(), InetSocketAddress.class)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+            // gRPC's own pool of buffers would take up to 8 MB more.
+            .withOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .defaultLoadBalancingPolicy(endpoints.size() == 1 ? "pick_first" : "round_robin")
             .keepAliveTime(KEEP_ALIVE.toSeconds(), TimeUnit.SECONDS)
             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -78,6 +81,7 @@ public final class GrpcChannels {
             .overrideAuthority("localhost")
             // A unix socket has no keep-alive: unset the option that gRPC sets on every channel.
             .withOption(ChannelOption.SO_KEEPALIVE, null)
+            .withOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .build();
     limitBackoff(channel, false);
     return channel;

@@ -9,6 +9,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelOption;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -44,6 +46,7 @@ final class GrpcProber {
         NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral(host), port))
             .usePlaintext()
             .disableRetry()
+            .withOption(ChannelOption.ALLOCATOR, ByteBufAllocator.DEFAULT)
             .maxInboundMessageSize(MAX_RESPONSE_BYTES)
             .userAgent(userAgent)
             .build();
