@@ -83,6 +83,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
       this.listener = new Listener(connection.newKey(), streams);
       connection(connection);
       frameListener(listener);
+      autoAckPingFrame(false);
       initialSettings(
           new Http2Settings()
               .maxConcurrentStreams(limits.streamsPerConnection())
@@ -326,6 +327,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
   private static final class Listener extends Http2FrameAdapter {
     private final Http2Connection.PropertyKey streamKey;
     private final Http2StreamAcceptor streams;
+    private final Http2PingResponder pings = new Http2PingResponder();
     private @Nullable Http2ServerConnection owner;
     private final Http2ConnectionAdapter closeListener =
         new Http2ConnectionAdapter() {
@@ -388,6 +390,17 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
       }
       handler.data(end && !data.isReadable() ? Unpooled.EMPTY_BUFFER : data, end);
       return padding;
+    }
+
+    @Override
+    public void onPingRead(ChannelHandlerContext ctx, long data) {
+      Http2ConnectionEncoder encoder = Objects.requireNonNull(owner).encoder();
+      pings.onPing(
+          ctx,
+          data,
+          () -> {
+            var _ = encoder.writePing(ctx, true, data, ctx.newPromise());
+          });
     }
 
     @Override
