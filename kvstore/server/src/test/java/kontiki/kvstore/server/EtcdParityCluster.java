@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import kontiki.pki.transport.GrpcChannels;
 import kontiki.pki.transport.TlsIdentity;
 
-/** Debian's etcd on loopback, with one process per member and a test cluster's certificates. */
+/** etcd on loopback, with one process per member and a test cluster's certificates. */
 final class EtcdParityCluster implements ParityCluster {
   private final TestCluster certificates;
   private final List<Integer> ports;
@@ -51,7 +51,7 @@ final class EtcdParityCluster implements ParityCluster {
             .mapToObj(m -> "m" + m + "=" + peerUrl(m))
             .collect(Collectors.joining(","));
     List<String> command = new ArrayList<>();
-    command.add("/usr/bin/etcd");
+    command.add(NEWER_ETCD.orElse("/usr/bin/etcd"));
     command.add("--name=m" + member);
     command.add("--data-dir=" + directory.resolve("m" + member));
     command.add("--listen-client-urls=" + endpoint(member));
@@ -65,7 +65,10 @@ final class EtcdParityCluster implements ParityCluster {
     command.add("--client-cert-auth");
     command.add("--bcrypt-cost=4");
     command.add(
-        "--experimental-watch-progress-notify-interval=" + PROGRESS_INTERVAL.toMillis() + "ms");
+        (NEWER_ETCD.isPresent() ? "--" : "--experimental-")
+            + "watch-progress-notify-interval="
+            + PROGRESS_INTERVAL.toMillis()
+            + "ms");
     return command;
   }
 

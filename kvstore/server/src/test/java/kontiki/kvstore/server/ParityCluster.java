@@ -6,6 +6,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import kontiki.kvstore.server.watch.WatchLimits;
 import kontiki.pki.transport.TlsIdentity;
@@ -15,6 +16,9 @@ import kontiki.pki.transport.TlsIdentity;
  * 1. Both clusters use the same certificates.
  */
 public interface ParityCluster extends AutoCloseable {
+  /** The etcd 3.7 program to compare with, instead of Debian's 3.4. */
+  Optional<String> NEWER_ETCD = Optional.ofNullable(System.getenv("ETCD37"));
+
   /** The progress notification interval for idle watchers. */
   Duration PROGRESS_INTERVAL = Duration.ofMillis(300);
 

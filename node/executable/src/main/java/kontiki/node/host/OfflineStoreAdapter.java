@@ -17,7 +17,10 @@ final class OfflineStoreAdapter implements OfflineStore {
   @Override
   public KvHistoryHash hash(Path dataDirectory, long revision) throws IOException {
     Checksum checksum = OfflineMaintenance.checksum(dataDirectory, revision);
-    return new KvHistoryHash(checksum.history(), checksum.revision(), checksum.compactRevision());
+    return new KvHistoryHash(
+        checksum.history(),
+        checksum.revision(),
+        checksum.compactRevision() > 0 ? checksum.compactRevision() : -1);
   }
 
   @Override

@@ -156,7 +156,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             return HashKVResponse.newBuilder()
                 .setHeader(header(state))
                 .setHash(view.hashKv(request.getRevision()))
-                .setCompactRevision(state.compactRevision())
+                .setCompactRevision(state.compactRevision() > 0 ? state.compactRevision() : -1)
                 .setHashRevision(
                     request.getRevision() <= 0 ? state.revision() : request.getRevision())
                 .build();

@@ -1,16 +1,21 @@
 package kontiki.kvstore.server.parity;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import kontiki.kvstore.server.ParityCluster;
 
 /**
- * All responses that differ from those of Debian's etcd, each with its reason. The checklist page
- * shows this list.
+ * All responses that differ from those of etcd 3.4 or 3.7, each with its reason. The checklist page
+ * shows these lists.
  */
 final class KnownDifferences {
   private static final String NEWER = "same as later etcd versions";
 
-  static final List<KnownDifference> ALL =
+  static final List<KnownDifference> ETCD_3_4 =
       List.of(
+          new KnownDifference(3, "HashKV", "", "compact_revision: -1", NEWER),
           new KnownDifference(
               3, "AuthStatus", "UNIMPLEMENTED", "header", "etcd 3.4 does not have this RPC"),
           new KnownDifference(7, "Range", "kvs", "invalid sort option", NEWER),
@@ -59,6 +64,51 @@ final class KnownDifferences {
           new KnownDifference(72, "GET /version", "3.4", "3.7", "Kontiki implements the 3.7 API"),
           new KnownDifference(
               73, "GET /health", "health", "reason", "later etcd versions return a reason"));
+
+  /** The rows that differ from etcd 3.7 as they do from 3.4. */
+  private static final Set<Integer> BOTH = Set.of(25, 38, 39, 50);
+
+  static final List<KnownDifference> ETCD_3_7 =
+      Stream.concat(
+              ETCD_3_4.stream().filter(known -> BOTH.contains(known.row())),
+              Stream.of(
+                  new KnownDifference(
+                      13,
+                      "",
+                      "DEADLINE_EXCEEDED",
+                      "UNAVAILABLE: etcdserver: request timed out",
+                      "etcd's error for a request without a leader, instead of a Go error"),
+                  new KnownDifference(
+                      60,
+                      "Status",
+                      "errors",
+                      "errors",
+                      "an alarm's text ends with a space, as in etcd 3.4"),
+                  new KnownDifference(
+                      61,
+                      "HashKV",
+                      "compact_revision",
+                      "",
+                      "etcd returns the cached result of a recent compaction at that revision, even"
+                          + " for revision 0"),
+                  new KnownDifference(
+                      69,
+                      "Range",
+                      "",
+                      "lease: 1",
+                      "a range with keys_only has the leases, as in etcd 3.4"),
+                  new KnownDifference(
+                      72,
+                      "GET /version",
+                      "",
+                      "3.6.0",
+                      "etcd 3.6 can open Kontiki's snapshots too")))
+          .sorted(Comparator.comparingInt(KnownDifference::row))
+          .toList();
+
+  /** The differences from the version that the tests run. */
+  static final List<KnownDifference> ALL =
+      ParityCluster.NEWER_ETCD.isPresent() ? ETCD_3_7 : ETCD_3_4;
 
   private KnownDifferences() {}
 }

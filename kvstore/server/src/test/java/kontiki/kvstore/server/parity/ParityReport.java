@@ -165,9 +165,19 @@ final class ParityReport {
     text.append("| Error | Reason, or the test that covers it |\n|---|---|\n");
     UncoveredErrors.REASONS.forEach(
         (error, why) -> text.append("| `" + error.message() + "` | " + why + " |\n"));
-    text.append("\n## Differences\n\n");
-    text.append("| Item | Request | etcd 3.4 | Kontiki | Reason |\n|---|---|---|---|---|\n");
-    for (KnownDifference difference : KnownDifferences.ALL) {
+    return text
+        + "\n## Differences\n"
+        + table("3.4", KnownDifferences.ETCD_3_4)
+        + table("3.7", KnownDifferences.ETCD_3_7);
+  }
+
+  private static String table(String version, List<KnownDifference> differences) {
+    StringBuilder text =
+        new StringBuilder(
+            "\n| Item | Request | etcd "
+                + version
+                + " | Kontiki | Reason |\n|---|---|---|---|---|\n");
+    for (KnownDifference difference : differences) {
       text.append(difference.markdown()).append('\n');
     }
     return text.toString();

@@ -65,7 +65,9 @@ class ParityTest {
     assertThat(report.uncoveredErrors())
         .as("errors that no request triggered, compared with UncoveredErrors")
         .isEqualTo(UncoveredErrors.REASONS.keySet());
-    assertDocsUpToDate(report);
+    if (ParityCluster.NEWER_ETCD.isEmpty()) {
+      assertDocsUpToDate(report);
+    }
   }
 
   private static void assertDocsUpToDate(ParityReport report) throws IOException {

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import java.util.Arrays;
 import java.util.List;
 import kontiki.kvstore.api.pb.WatchResponse;
+import kontiki.kvstore.server.ParityCluster;
 
 /** Parity checks for watches: request options, events and cancellation. */
 final class WatchChecks {
@@ -262,7 +263,10 @@ final class WatchChecks {
   private static void progress(ScriptSession session) {
     long first = ResponseFields.revision(session.send("Put key:'a' value:'1'"));
     var watch = session.open("Watch");
-    watch.send("progress_request { }").receive();
+    if (ParityCluster.NEWER_ETCD.isEmpty()) {
+      // etcd 3.7 does not respond on a stream without watchers.
+      watch.send("progress_request { }").receive();
+    }
     watch.send("create_request { key:'a' }").receive();
     watch.send("progress_request { }").receive();
     session.fill("a", "b");
