@@ -98,6 +98,7 @@ final class EmbeddedMember implements AutoCloseable {
     return new EtcdConfig(
         JunitEtcdTempDirectory.MEMBER,
         directory.data(),
+        null,
         InitialCluster.parse(
             JunitEtcdTempDirectory.MEMBER + "=" + peer, directory.root().toString()),
         false,
@@ -107,6 +108,7 @@ final class EmbeddedMember implements AutoCloseable {
         List.of(client),
         directory.serverCertificates(),
         directory.serverCertificates(),
+        EtcdConfig.PeerSanCheck.DEFAULT,
         EtcdConfig.Limits.DEFAULT,
         new RaftSettings(
             raft.heartbeat(),

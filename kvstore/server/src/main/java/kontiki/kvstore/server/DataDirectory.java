@@ -22,16 +22,22 @@ import org.jspecify.annotations.Nullable;
  * member/} holds the raft log and the storage engine.
  */
 final class DataDirectory implements AutoCloseable {
+  /** A line of the identity file. Versions that did not check the SANs of peers do not write it. */
+  private static final String VERIFIES_PEER_SANS = "verify-peer-sans=true";
+
   private final Path member;
   private final FileChannel channel;
 
   /** Cached because the lookup reads the whole mount table, while a query is one system call. */
   private final FileStore disk;
 
+  private FileStore logDisk;
+
   private DataDirectory(Path member, FileChannel channel) throws IOException {
     this.member = member;
     this.channel = channel;
     this.disk = Files.getFileStore(member);
+    this.logDisk = disk;
   }
 
   /**
@@ -101,7 +107,16 @@ final class DataDirectory implements AutoCloseable {
     String cluster = Long.toHexString(clusterId);
     String id = Long.toHexString(memberId);
     if (!Files.exists(file)) {
-      String text = "name=" + name + "\nmember=" + id + "\ncluster=" + cluster + "\n";
+      String text =
+          "name="
+              + name
+              + "\nmember="
+              + id
+              + "\ncluster="
+              + cluster
+              + "\n"
+              + VERIFIES_PEER_SANS
+              + "\n";
       DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
       return;
     }
@@ -130,14 +145,33 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
+  /** Finds or moves the raft log before it is opened. Unlocks the directory if that fails. */
+  void prepareLog(@Nullable Path walDirectory) throws IOException {
+    try {
+      new RaftLogDirectory(member).prepare(walDirectory);
+      if (Files.exists(member.resolve("raft"))) {
+        logDisk = Files.getFileStore(member.resolve("raft"));
+      }
+    } catch (EtcdMemberStartException | IOException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Returns whether this member has checked the SANs of its peers since it was created. */
+  boolean verifiesPeerSans() throws IOException {
+    return Files.readAllLines(member.resolve("identity")).contains(VERIFIES_PEER_SANS);
+  }
+
   Path member() {
     return member;
   }
 
-  /** Returns the current disk usage, given the bytes used by the storage engine. */
+  /** Returns the usage of the fuller disk, given the bytes used by the storage engine. */
   SpaceQuota.DiskUsage space(long usedBytes) {
     try {
-      return new SpaceQuota.DiskUsage(usedBytes, disk.getUsableSpace(), disk.getTotalSpace());
+      FileStore fuller = logDisk.getUsableSpace() < disk.getUsableSpace() ? logDisk : disk;
+      return new SpaceQuota.DiskUsage(usedBytes, fuller.getUsableSpace(), fuller.getTotalSpace());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

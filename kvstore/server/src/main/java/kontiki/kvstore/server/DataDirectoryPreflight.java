@@ -32,13 +32,15 @@ final class DataDirectoryPreflight {
       return;
     }
     requireDataDirectory(root);
-    if (!EtcdDataMigration.isNeeded(root)) {
+    Path wal = EtcdDataMigration.walDirectory(root, config.walDirectory());
+    if (!EtcdDataMigration.isNeeded(root, wal)) {
       return;
     }
     try (FileChannel lock = DataDirectory.lock(root)) {
-      if (lock.isOpen() && EtcdDataMigration.isNeeded(root)) {
+      if (lock.isOpen() && EtcdDataMigration.isNeeded(root, wal)) {
         new EtcdDataMigration(
                 root,
+                wal,
                 new EtcdDataMigration.Settings(
                     new PasswordHasher(config.auth().bcryptCost()), config.minLeaseTtlSeconds()))
             .run(

@@ -74,6 +74,12 @@ public final class EtcdCommand implements Callable<Integer> {
   @Nullable Path dataDirectory;
 
   @Option(
+      names = "--wal-dir",
+      paramLabel = "DIR",
+      description = "Directory for the Raft log, such as a dedicated disk. Default: in --data-dir")
+  String walDirectory = "";
+
+  @Option(
       names = "--config-file",
       paramLabel = "FILE",
       description =
@@ -129,6 +135,14 @@ public final class EtcdCommand implements Callable<Integer> {
 
   @Mixin MembershipOptions membership = new MembershipOptions();
   @Mixin EtcdTlsOptions certificates = new EtcdTlsOptions();
+
+  @Option(
+      names = "--peer-skip-client-san-verification",
+      arity = "0..1",
+      fallbackValue = "true",
+      description = "Accept a peer that connects from an address that is not in its certificate.")
+  @Nullable Boolean skipPeerSans;
+
   @Mixin HttpAccessOptions http = new HttpAccessOptions();
   @Mixin DiscoveryOptions discovery = new DiscoveryOptions();
   @Mixin LogOptions log = new LogOptions();
@@ -243,6 +257,7 @@ public final class EtcdCommand implements Callable<Integer> {
     return new EtcdConfig(
         member.name,
         directory,
+        walDirectory.isEmpty() ? null : Path.of(walDirectory).toAbsolutePath().normalize(),
         cluster,
         initialClusterState.equals("existing"),
         membership.settings(),
@@ -251,6 +266,7 @@ public final class EtcdCommand implements Callable<Integer> {
         advertised,
         clientTls,
         peerTls,
+        peerSanCheck(),
         limits.limits(),
         raft.settings(members, limits.maxRequestBytes()),
         RocksSettings.DEFAULT,
@@ -259,6 +275,13 @@ public final class EtcdCommand implements Callable<Integer> {
         auth.settings(),
         corruption.settings(),
         new EtcdConfig.HttpSettings(listenHttp.values(), listenMetrics.values(), http.policy()));
+  }
+
+  private EtcdConfig.PeerSanCheck peerSanCheck() {
+    if (skipPeerSans == null) {
+      return EtcdConfig.PeerSanCheck.DEFAULT;
+    }
+    return skipPeerSans ? EtcdConfig.PeerSanCheck.SKIP : EtcdConfig.PeerSanCheck.ENFORCE;
   }
 
   private InitialCluster initialCluster(Path directory, String peerUrl) {

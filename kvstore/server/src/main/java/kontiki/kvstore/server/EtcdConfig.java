@@ -19,17 +19,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The complete configuration of one member.
  *
+ * @param walDirectory the absolute path for the raft log, or null to keep it in the data directory
  * @param existing whether a member without data joins a running cluster
  * @param membership how to handle membership changes
  * @param listenClient one or more URLs
  * @param listenPeer one or more comma-separated URLs
  * @param advertiseClient the client URLs published in the member list
  * @param client null if no client URL uses TLS
+ * @param peerSans what to do with a peer whose address is not in its certificate
  * @param http the additional URLs and the access rules for HTTP requests
  */
 public record EtcdConfig(
     String name,
     Path dataDirectory,
+    @Nullable Path walDirectory,
     InitialCluster cluster,
     boolean existing,
     MembershipSettings membership,
@@ -38,6 +41,7 @@ public record EtcdConfig(
     List<String> advertiseClient,
     @Nullable Certificates client,
     Certificates peer,
+    PeerSanCheck peerSans,
     Limits limits,
     RaftSettings raft,
     RocksSettings rocks,
@@ -46,6 +50,15 @@ public record EtcdConfig(
     AuthSettings auth,
     CorruptionCheck.Settings corruption,
     HttpSettings http) {
+
+  /** The values of --peer-skip-client-san-verification. */
+  public enum PeerSanCheck {
+    SKIP,
+    ENFORCE,
+    /** Enforces the check, but only warns if a version without it created the data directory. */
+    DEFAULT
+  }
+
   /**
    * The settings for HTTP requests other than gRPC.
    *

@@ -160,12 +160,7 @@ final class EtcdFlags {
     supported("--peer-client-key-file", false);
     supported("--peer-crl-file", false);
     supported("--peer-key-file", false);
-    ignored(
-        "--peer-skip-client-san-verification",
-        true,
-        "the source address of a peer is never compared with its SANs; use --peer-cert-allowed-cn"
-            + " or --peer-cert-allowed-hostname",
-        "true");
+    supported("--peer-skip-client-san-verification", true);
     supported("--peer-trusted-ca-file", false);
     ignored("--pre-vote", true, "elections are always preceded by a pre-vote", "true");
     supported("--quota-backend-bytes", false);
@@ -191,7 +186,7 @@ final class EtcdFlags {
         "false");
     ignored("--v2-deprecation", false, "there is no v2 store");
     supported("--version", true);
-    ignored("--wal-dir", false, "the Raft log is stored in --data-dir");
+    supported("--wal-dir", false);
     ignored(
         "--warning-apply-duration",
         false,

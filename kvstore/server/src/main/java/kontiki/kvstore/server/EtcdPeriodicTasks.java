@@ -136,7 +136,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
         flush();
         detectLogPurge();
         node.log().updateWatermark();
-        var _ = node.log().writtenBytes();
+
         long applied = node.store().state().appliedIndex();
         for (int tick = 0; tick < ticks; tick++) {
           spaceChecks.tick(applied, quota.isLow(), quota::measure);

@@ -125,6 +125,7 @@ public final class EtcdServer implements AutoCloseable {
     TokenProvider tokens = TokenProvider.of(config.auth(), clock, System::nanoTime);
     this.directory =
         DataDirectory.open(config.dataDirectory(), config.name(), known.clusterId(), self.getID());
+    directory.prepareLog(config.walDirectory());
     bootstrap.persist(known);
     this.identity = force ? forceNewCluster(known) : known;
     forceFlag.persist(force);
@@ -154,6 +155,7 @@ public final class EtcdServer implements AutoCloseable {
                 config.proposer(),
                 peerIdentity,
                 outgoingIdentity,
+                MemberCertificates.addressVerifier(config, directory),
                 background,
                 clock),
             dispatcher,

@@ -10,6 +10,8 @@ import java.time.InstantSource;
 import java.util.Date;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.kvstore.server.peer.PeerAddressVerifier;
+import kontiki.kvstore.server.peer.PeerAddressVerifier.Mode;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.SelfSignedCertificates;
@@ -84,6 +86,20 @@ final class MemberCertificates {
           CertificateSet.STORE_PEER, files.chain(), files.key(), List.of(), clock.instant());
     }
     return loadListener("peer", files, clock);
+  }
+
+  /**
+   * Returns the check of the peers' addresses. The SANs of an unverified certificate prove nothing.
+   */
+  static PeerAddressVerifier addressVerifier(EtcdConfig config, DataDirectory directory)
+      throws IOException {
+    Mode mode =
+        switch (config.peerSans()) {
+          case SKIP -> Mode.SKIP;
+          case ENFORCE -> Mode.REJECT;
+          case DEFAULT -> directory.verifiesPeerSans() ? Mode.REJECT : Mode.WARN;
+        };
+    return new PeerAddressVerifier(config.peer().trust() == null ? Mode.SKIP : mode);
   }
 
   /** A TLS 1.2 suite works only with a server key of the type in its name. */

@@ -105,7 +105,7 @@ class FlagsTest {
         .containsExactly(
             "--grpc-keepalive-timeout has no effect: idle connections are pinged" + " after 30 s");
     assertThat(warnings("--pre-vote=false", "--unsafe-no-fsync")).hasSize(2);
-    assertThat(warnings("--wal-dir", "/x", "--max-snapshots=5", "--v2-deprecation=gone", "--vv"))
+    assertThat(warnings("--max-wals", "7", "--max-snapshots=5", "--v2-deprecation=gone", "--vv"))
         .hasSize(4);
     assertRejected("unknown flag --nonsense", "--logger", "zap", "--nonsense", "1");
     assertRejected("flag --logger needs a value", "--logger");
@@ -279,6 +279,7 @@ class FlagsTest {
             peer-transport-security: {cert-file: '', key-file: '', allowed-cn: null}
             """);
     assertThat(config.dataDirectory()).isEqualTo(Path.of("default.etcd"));
+    assertThat(config.walDirectory()).isEqualTo(Path.of("/fast/disk"));
     assertThat(config.limits().quotaBytes()).isEqualTo(8L << 30);
     assertThat(config.raft().retainedEntries()).isEqualTo(77);
     assertThat(config.client().admission().commonNames()).containsExactly("ann");

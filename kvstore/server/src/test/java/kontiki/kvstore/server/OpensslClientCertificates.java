@@ -2,12 +2,13 @@ package kontiki.kvstore.server;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
-/** Generates store client certificates with openssl, with any common name or none. */
+/** Generates client certificates with openssl, with any common name or none. */
 final class OpensslClientCertificates {
   private OpensslClientCertificates() {}
 
@@ -17,7 +18,16 @@ final class OpensslClientCertificates {
    */
   static void issue(PkiDirectory pki, String name, String subject)
       throws IOException, InterruptedException {
-    CertificateSet set = CertificateSet.STORE_CLIENT;
+    issue(pki, CertificateSet.STORE_CLIENT, name, subject, "");
+  }
+
+  /**
+   * @param sans such as {@code IP:127.0.0.1,DNS:localhost}, or empty
+   */
+  static void issue(PkiDirectory pki, CertificateSet set, String name, String subject, String sans)
+      throws IOException, InterruptedException {
+    Path extensions = pki.certificate(set, name).resolveSibling(name + ".ext");
+    Files.writeString(extensions, sans.isEmpty() ? "" : "subjectAltName=" + sans);
     Path request = pki.certificate(set, name).resolveSibling(name + ".csr");
     run(
         List.of(
@@ -42,6 +52,8 @@ final class OpensslClientCertificates {
             "-req",
             "-in",
             request.toString(),
+            "-extfile",
+            extensions.toString(),
             "-days",
             "1",
             "-CA",

@@ -263,6 +263,7 @@ public final class TestCluster implements AutoCloseable {
     return new EtcdConfig(
         name,
         root.resolve(name),
+        null,
         InitialCluster.parse(initialCluster, "test"),
         existing,
         membership,
@@ -271,6 +272,7 @@ public final class TestCluster implements AutoCloseable {
         List.of(client),
         certificates(CertificateSet.STORE_CLIENT, name),
         certificates(CertificateSet.STORE_PEER, name),
+        EtcdConfig.PeerSanCheck.DEFAULT,
         limits,
         settings,
         RocksSettings.TINY,

@@ -10,8 +10,13 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,6 +94,9 @@ public final class FrameConnection {
   private final class InboundHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private final FrameHandler handler;
 
+    /** The frames that were read before reading was paused. Null once the peer is admitted. */
+    private @Nullable List<byte[]> held = new ArrayList<>();
+
     InboundHandler(FrameHandler handler) {
       this.handler = handler;
     }
@@ -97,7 +105,7 @@ public final class FrameConnection {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
       if (event instanceof SslHandshakeCompletionEvent handshake) {
         if (handshake.isSuccess()) {
-          opened.complete(FrameConnection.this);
+          awaitAdmission(ctx);
         } else {
           Throwable reason = Throwables.getRootCause(handshake.cause());
           // Do not log port probes, which close without sending anything.
@@ -113,11 +121,43 @@ public final class FrameConnection {
       }
     }
 
+    private void awaitAdmission(ChannelHandlerContext ctx) {
+      SSLSession session = ctx.pipeline().get(SslHandler.class).engine().getSession();
+      CompletableFuture<Boolean> admitted = handler.admit(FrameConnection.this, session);
+      if (admitted.isDone()) {
+        finishAdmission(admitted.join());
+        return;
+      }
+      channel.config().setAutoRead(false);
+      var _ =
+          admitted
+              .thenAcceptAsync(this::finishAdmission, ctx.executor())
+              .exceptionally(failure -> {
+                exceptionCaught(ctx, failure);
+                return null;
+              });
+    }
+
+    private void finishAdmission(boolean admitted) {
+      if (!admitted || !opened.complete(FrameConnection.this)) {
+        close();
+        return;
+      }
+      List<byte[]> frames = Objects.requireNonNull(held);
+      held = null;
+      frames.forEach(frame -> handler.received(FrameConnection.this, frame));
+      channel.config().setAutoRead(true);
+    }
+
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) {
       byte[] bytes = new byte[frame.readableBytes()];
       frame.readBytes(bytes);
-      handler.received(FrameConnection.this, bytes);
+      if (held == null) {
+        handler.received(FrameConnection.this, bytes);
+      } else {
+        held.add(bytes);
+      }
     }
 
     @Override

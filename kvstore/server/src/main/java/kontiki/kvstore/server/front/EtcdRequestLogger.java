@@ -8,6 +8,7 @@ import kontiki.kvstore.api.RequestId;
 import kontiki.kvstore.api.pb.ElectionGrpc;
 import kontiki.kvstore.api.pb.LockGrpc;
 import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
+import kontiki.kvstore.server.telemetry.LogRateLimiter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import kontiki.kvstore.server.raft.MemberProgress;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftNode;
 import org.slf4j.Logger;
@@ -38,7 +40,13 @@ final class LeadershipTransfer {
     if (candidates.isEmpty()) {
       return false;
     }
-    long successor = choose(node, candidates);
+    long successor =
+        choose(
+            candidates,
+            node.commitIndex(),
+            id ->
+                node.request(id, new PeerMessage.GetAppliedIndex())
+                    .thenApply(MemberProgress::decode));
     try {
       node.members()
           .transferLeadership(successor, TRANSFER_TIMEOUT)
@@ -55,20 +63,28 @@ final class LeadershipTransfer {
     }
   }
 
-  private static long choose(RaftNode node, List<Long> candidates) {
-    long required = node.commitIndex() - MAX_LAG;
-    CompletableFuture<Long> first = new CompletableFuture<>();
-    for (long candidate : candidates) {
-      var _ =
-          node.request(candidate, new PeerMessage.GetAppliedIndex())
-              .thenAccept(applied -> {
-                if (applied.getLong() >= required) {
-                  first.complete(candidate);
-                }
-              });
-    }
-    return first
-        .completeOnTimeout(candidates.getFirst(), PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .join();
+  /** Prefers a voter that is up to date and warm, then one that is up to date. Blocks briefly. */
+  static long choose(
+      List<Long> candidates,
+      long commitIndex,
+      LongFunction<CompletableFuture<MemberProgress>> progress) {
+    CompletableFuture<Long> warm = new CompletableFuture<>();
+    CompletableFuture<Long> cold = new CompletableFuture<>();
+    CompletableFuture<?>[] responses =
+        candidates.stream()
+            .map(candidate ->
+                progress
+                    .apply(candidate)
+                    .thenAccept(member -> {
+                      if (member.appliedIndex() >= commitIndex - MAX_LAG) {
+                        (member.isCold() ? cold : warm).complete(candidate);
+                      }
+                    }))
+            .toArray(CompletableFuture<?>[]::new);
+    var _ =
+        CompletableFuture.allOf(responses)
+            .orTimeout(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .whenComplete((_, _) -> warm.complete(cold.getNow(candidates.getFirst())));
+    return warm.join();
   }
 }

@@ -13,8 +13,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import javax.net.ssl.SSLSession;
 import kontiki.kvstore.server.failpoint.Failpoint;
 import kontiki.kvstore.server.failpoint.Failpoints;
+import kontiki.kvstore.server.telemetry.RatisThreadNames;
 import kontiki.pki.transport.FrameConnection;
 import kontiki.pki.transport.FrameHandler;
 import kontiki.pki.transport.FrameServer;
@@ -180,6 +182,11 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
   }
 
   @Override
+  public CompletableFuture<Boolean> admit(FrameConnection connection, SSLSession session) {
+    return network.addresses().admit(connection.remote(), session);
+  }
+
+  @Override
   public void received(FrameConnection connection, byte[] frame) {
     ByteBuffer in = ByteBuffer.wrap(frame);
     byte code = in.get();
@@ -298,6 +305,7 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
   }
 
   private static byte[] encodeAppendReply(AppendEntriesReplyProto reply) {
+    RatisThreadNames.renameCurrent();
     if (reply.getMatchIndex() >= 0) {
       Failpoints.hit(Failpoint.RAFT_BEFORE_FOLLOWER_SEND);
     }

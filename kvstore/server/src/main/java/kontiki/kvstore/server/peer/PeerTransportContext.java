@@ -30,6 +30,7 @@ import kontiki.pki.transport.TlsIdentity;
 public record PeerTransportContext(
     List<SocketAddress> listen,
     TlsIdentity identity,
+    PeerAddressVerifier addresses,
     PeerLimits limits,
     long cluster,
     BiFunction<Long, ByteBuffer, Optional<byte[]>> otherGroupHandler,

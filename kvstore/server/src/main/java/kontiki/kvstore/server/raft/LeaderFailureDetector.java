@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * members, they campaign one after another, in case the first one's log is too short to win.
  *
  * <p>This changes only when a member campaigns, never who can win: Raft still decides the votes. A
- * leader that is frozen, partitioned or powered off refuses no connections, and is detected by the
- * election timeout.
+ * leader that is frozen, partitioned or powered off refuses no connections, and is detected by
+ * {@link LeaderTimeoutDetector}.
  *
  * <p>Thread-safe.
  */
@@ -39,6 +39,9 @@ final class LeaderFailureDetector implements AutoCloseable {
 
     /** Runs the same check on another member. The future fails if there is no response. */
     CompletableFuture<Boolean> refusesConnectionsFrom(long other, long member);
+
+    /** Returns whether the member has just started. Blocks briefly. */
+    boolean isCold(long member);
 
     /** Starts an election to replace the leader, unless the term is over. */
     void campaign(long leader, long term);
@@ -136,7 +139,12 @@ final class LeaderFailureDetector implements AutoCloseable {
   private void campaignInTurn(RaftStatus before) throws InterruptedException {
     List<Long> remaining =
         cluster.others().stream().filter(member -> member != before.leader()).sorted().toList();
-    long ahead = remaining.stream().filter(member -> member < before.self()).count();
+    // Members go by ID, and those that have just started go last.
+    boolean isCold = cluster.isCold(before.self());
+    long ahead =
+        remaining.stream()
+            .filter(member -> cluster.isCold(member) == isCold ? member < before.self() : isCold)
+            .count();
     Duration wait = limits.stagger.multipliedBy(ahead);
     for (int round = 0; round < limits.rounds; round++) {
       if (closedWithin(wait)) {

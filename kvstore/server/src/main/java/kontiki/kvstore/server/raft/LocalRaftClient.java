@@ -75,6 +75,14 @@ final class LocalRaftClient {
         .handle((reply, failure) -> failure == null && reply.isSuccess());
   }
 
+  static RaftServer.Division division(RaftServer server, RaftGroupId group) {
+    try {
+      return server.getDivision(group);
+    } catch (IOException e) {
+      throw new IllegalStateException("the raft group is closed", e);
+    }
+  }
+
   /** Sends a request and converts a synchronous failure into a failed future. */
   static CompletableFuture<RaftClientReply> reply(Request request) {
     try {

@@ -50,7 +50,7 @@ public sealed interface PeerMessage {
   /** Takes effect if the recipient is the leader. The membership package encodes the response. */
   record ChangeMembers(ByteBuffer change) implements PeerMessage {}
 
-  /** Requests the recipient's applied index. Response: 8 bytes. */
+  /** Requests the recipient's applied index. Response: {@link MemberProgress}. */
   record GetAppliedIndex() implements PeerMessage {}
 
   /** Requests the recipient's checksum at a revision. The corruption check encodes the response. */

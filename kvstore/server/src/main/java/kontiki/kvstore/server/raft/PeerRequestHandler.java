@@ -69,7 +69,7 @@ final class PeerRequestHandler implements BiFunction<Long, ByteBuffer, Completab
       case PeerMessage.ProbeMember probe ->
           runBlocking(() -> new byte[] {(byte) (node.refusesConnections(probe.member()) ? 1 : 0)});
       case PeerMessage.GetAppliedIndex _ ->
-          CompletableFuture.completedFuture(encodeLong(node.store().state().appliedIndex()));
+          CompletableFuture.completedFuture(node.progress().encode());
       case PeerMessage.LeaseRenew _,
           PeerMessage.LeaseRemaining _,
           PeerMessage.GetMembershipStatus _,

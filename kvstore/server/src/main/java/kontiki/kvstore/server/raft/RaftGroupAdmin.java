@@ -1,6 +1,5 @@
 package kontiki.kvstore.server.raft;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -148,10 +147,6 @@ public final class RaftGroupAdmin {
   }
 
   private RaftServer.Division division() {
-    try {
-      return server.getDivision(group);
-    } catch (IOException e) {
-      throw new IllegalStateException("the raft group is closed", e);
-    }
+    return LocalRaftClient.division(server, group);
   }
 }

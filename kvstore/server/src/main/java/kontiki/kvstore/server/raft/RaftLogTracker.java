@@ -21,7 +21,7 @@ public final class RaftLogTracker {
   private final String member;
   private final LogWatermark watermark;
   private final long watermarkAtStart;
-  private final LogBytesCounter written = new LogBytesCounter();
+  private final LogBytesCounter written;
 
   /**
    * @param member the member's Ratis name, including the group
@@ -30,8 +30,10 @@ public final class RaftLogTracker {
       Path watermarkFile,
       String member,
       Supplier<RaftServer.Division> division,
-      Supplier<StoreState> state)
+      Supplier<StoreState> state,
+      LogBytesCounter written)
       throws IOException {
+    this.written = written;
     this.member = member;
     this.division = division;
     this.state = state;
@@ -76,9 +78,9 @@ public final class RaftLogTracker {
     return division.get().getInfo().getLastAppliedIndex() >= watermarkAtStart;
   }
 
-  /** Returns the bytes written to the log since the first call. Must be called periodically. */
+  /** Returns the bytes written to the log since the member started. */
   public long writtenBytes() {
-    return written.bytes(log());
+    return written.bytes();
   }
 
   /** Returns the latency histogram of log syncs. */

@@ -79,6 +79,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   private final RaftGroupAdmin members;
   private final RatisLeaderFailureActions failover;
   private final LeaderFailureDetector failureDetector;
+  private final LeaderTimeoutDetector timeoutDetector;
 
   /**
    * @param peerHandler handles non-Raft requests about leases and membership; may block
@@ -110,6 +111,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
         new PeerTransportContext(
             setup.listen(),
             setup.identity(),
+            setup.peerAddresses(),
             setup.raft().peerLimits(),
             groupIds.current(),
             this::respondToFormerGroup,
@@ -140,7 +142,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
             watermarkFile,
             RaftGroupMemberId.valueOf(self(), group.getGroupId()).toString(),
             this::division,
-            () -> store().state());
+            () -> store().state(),
+            stateMachine.logBytes());
     this.server =
         RaftServer.newBuilder()
             .setServerId(self())
@@ -161,6 +164,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
             group.getGroupId(),
             server,
             peerClient);
+    this.timeoutDetector = new LeaderTimeoutDetector(failover, setup.raft().election());
     this.failureDetector =
         new LeaderFailureDetector(
             failover, LeaderFailureDetector.Limits.DEFAULT, setup.background());
@@ -168,6 +172,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
 
   public void start() throws IOException {
     server.start();
+    stateMachine.logBytes().startAfter(division().getRaftLog().getNextIndex() - 1);
+    Thread.ofPlatform().name("leader-timeout").daemon().start(timeoutDetector::run);
     proposer.start();
   }
 
@@ -297,6 +303,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   @Override
   public void close() throws IOException {
     failureDetector.close();
+    timeoutDetector.close();
     stateMachine.markClosing();
     proposer.close();
     reads.close();
@@ -321,11 +328,12 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   }
 
   private RaftServer.Division division() {
-    try {
-      return server.getDivision(group.getGroupId());
-    } catch (IOException e) {
-      throw new IllegalStateException("the raft group is closed", e);
-    }
+    return LocalRaftClient.division(server, group.getGroupId());
+  }
+
+  MemberProgress progress() {
+    return new MemberProgress(
+        store().state().appliedIndex(), failover.isCold(setup.ids().memberId()));
   }
 
   /** Returns whether a member's address refuses connections. Blocks briefly. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
+import kontiki.kvstore.server.peer.PeerAddressVerifier;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.pki.transport.TlsIdentity;
 import org.apache.ratis.protocol.RaftGroup;
@@ -33,6 +34,7 @@ public record RaftNodeConfig(
     ProposerLimits limits,
     TlsIdentity identity,
     TlsIdentity outgoingIdentity,
+    PeerAddressVerifier peerAddresses,
     Executor background,
     InstantSource clock) {
 

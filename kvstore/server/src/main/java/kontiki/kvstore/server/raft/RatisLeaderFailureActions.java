@@ -1,26 +1,35 @@
 package kontiki.kvstore.server.raft;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import kontiki.kvstore.server.peer.PeerAddress;
+import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Probes ports and starts Ratis elections for {@link LeaderFailureDetector}. Thread-safe. */
-final class RatisLeaderFailureActions implements LeaderFailureDetector.Cluster {
+/** Probes ports and starts Ratis elections for the two failure detectors. Thread-safe. */
+final class RatisLeaderFailureActions
+    implements LeaderFailureDetector.Cluster, LeaderTimeoutDetector.Cluster {
   private static final Logger LOG = LoggerFactory.getLogger(RatisLeaderFailureActions.class);
 
   private static final int PROBE_TIMEOUT_MILLIS = 100;
@@ -31,6 +40,7 @@ final class RatisLeaderFailureActions implements LeaderFailureDetector.Cluster {
   private final RaftGroupId group;
   private final RaftServer server;
   private final PeerClient link;
+  private final long startNanos = System.nanoTime();
 
   /**
    * @param members supplies the current voting members
@@ -95,6 +105,66 @@ final class RatisLeaderFailureActions implements LeaderFailureDetector.Cluster {
         .thenApply(response -> response.get() == 1);
   }
 
+  @Override
+  public boolean isCold(long member) {
+    if (member == self) {
+      return System.nanoTime() - startNanos < MemberProgress.WARM_UP.toNanos();
+    }
+    return link.request(member, new PeerMessage.GetAppliedIndex())
+        .handle((response, failure) -> failure != null || MemberProgress.decode(response).isCold())
+        .completeOnTimeout(true, PROBE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  @Override
+  public Duration sinceLastContact() {
+    DivisionInfo info = division().getInfo();
+    if (!info.isAlive() || !info.isFollower()) {
+      return Duration.ZERO;
+    }
+    FollowerInfoProto follower = info.getRoleInfoProto().getFollowerInfo();
+    return follower.getOutstandingOp() > 0
+        ? Duration.ZERO
+        : Duration.ofMillis(follower.getLeaderInfo().getLastRpcElapsedTimeMs());
+  }
+
+  @Override
+  public CompletableFuture<Boolean> preVote(long member, long term) {
+    TermIndex last = division().getRaftLog().getLastEntryTermIndex();
+    if (last == null) {
+      // A snapshot has just replaced the log. Ratis's own timer handles this case.
+      return CompletableFuture.completedFuture(false);
+    }
+    RequestVoteRequestProto request =
+        RequestVoteRequestProto.newBuilder()
+            .setServerRequest(header(self, member))
+            .setCandidateTerm(term)
+            .setCandidateLastEntry(last.toProto())
+            .setPreVote(true)
+            .build();
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            RequestVoteReplyProto reply = server.getServerRpc().requestVote(request);
+            return reply.getServerReply().getSuccess() && reply.getTerm() <= term;
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        Thread::startVirtualThread);
+  }
+
+  private RaftRpcRequestProto.Builder header(long from, long to) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(RaftMember.peerId(from).toByteString())
+        .setReplyId(RaftMember.peerId(to).toByteString())
+        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group));
+  }
+
+  private RaftServer.Division division() {
+    return LocalRaftClient.division(server, group);
+  }
+
   /** Acts in the failed leader's name, as only a leader can request an immediate Ratis election. */
   @Override
   public void campaign(long leader, long term) {
@@ -104,11 +174,7 @@ final class RatisLeaderFailureActions implements LeaderFailureDetector.Cluster {
     }
     StartLeaderElectionRequestProto request =
         StartLeaderElectionRequestProto.newBuilder()
-            .setServerRequest(
-                RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(RaftMember.peerId(leader).toByteString())
-                    .setReplyId(RaftMember.peerId(self).toByteString())
-                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group)))
+            .setServerRequest(header(leader, self))
             .setLeaderLastEntry(TermIndexProto.newBuilder().setTerm(term))
             .build();
     try {

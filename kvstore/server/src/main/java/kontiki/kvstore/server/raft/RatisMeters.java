@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import kontiki.base.metrics.Histogram;
+import kontiki.kvstore.server.telemetry.RatisThreadNames;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
@@ -137,6 +138,8 @@ public final class RatisMeters extends MetricRegistries {
 
     @Override
     public void inc(long n) {
+      // The only call that Ratis makes on its commit thread.
+      RatisThreadNames.renameCurrent();
       count.add(n);
     }
 

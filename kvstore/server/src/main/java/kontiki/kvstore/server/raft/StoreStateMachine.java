@@ -22,8 +22,10 @@ import kontiki.kvstore.server.failpoint.Failpoints;
 import kontiki.kvstore.server.peer.FollowerCommitNotifier;
 import kontiki.kvstore.server.raft.proposal.Proposer;
 import kontiki.kvstore.server.raft.read.AppliedIndexTracker;
+import kontiki.kvstore.server.raft.storage.LogBytesCounter;
 import kontiki.kvstore.server.raft.storage.RaftLogVerifier;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
+import kontiki.kvstore.server.telemetry.RatisThreadNames;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
@@ -57,6 +59,7 @@ final class StoreStateMachine extends BaseStateMachine {
   private final AppliedIndexTracker applied;
   private final FollowerCommitNotifier commits;
   private final BiFunction<Long, StoreDirectory, CompletableFuture<TermIndex>> fetch;
+  private final LogBytesCounter logBytes = new LogBytesCounter();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
   private volatile @Nullable MvccStore store;
   private volatile @Nullable Path log;
@@ -87,6 +90,10 @@ final class StoreStateMachine extends BaseStateMachine {
     this.commits = commits;
     this.listener = listener;
     this.fetch = fetch;
+  }
+
+  LogBytesCounter logBytes() {
+    return logBytes;
   }
 
   MvccStore store() {
@@ -135,8 +142,10 @@ final class StoreStateMachine extends BaseStateMachine {
 
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext context) {
+    RatisThreadNames.renameCurrent();
     commits.notifyAppenders();
     LogEntryProto log = Objects.requireNonNull(context.getLogEntry());
+    logBytes.applied(log);
     long index = log.getIndex();
     long term = log.getTerm();
     runOrFault(() -> {
@@ -191,6 +200,7 @@ final class StoreStateMachine extends BaseStateMachine {
   /** Called before Ratis syncs its log up to this index. */
   @Override
   public CompletableFuture<Void> flush(long logIndex) {
+    RatisThreadNames.renameCurrent();
     Failpoints.hit(Failpoint.RAFT_BEFORE_SAVE);
     return super.flush(logIndex);
   }

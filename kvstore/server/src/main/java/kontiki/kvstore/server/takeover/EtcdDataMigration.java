@@ -14,6 +14,7 @@ import kontiki.kvstore.server.membership.ForcedClusterRecovery;
 import kontiki.kvstore.server.membership.MemberBootstrap;
 import kontiki.kvstore.server.raft.storage.MemberDbDirectories;
 import kontiki.kvstore.server.snapshot.SnapshotRestorer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,15 +39,26 @@ public final class EtcdDataMigration {
 
   private final Path root;
   private final Path member;
+  private final Path wal;
   private final Settings settings;
 
   /**
    * @param root the data directory
+   * @param wal the result of {@link #walDirectory}
    */
-  public EtcdDataMigration(Path root, Settings settings) {
+  public EtcdDataMigration(Path root, Path wal, Settings settings) {
+    this.wal = wal;
     this.root = root;
     this.member = root.resolve("member");
     this.settings = settings;
+  }
+
+  /** Returns where etcd's WAL is: in --wal-dir, unless it has been moved to the data directory. */
+  public static Path walDirectory(Path root, @Nullable Path dedicated) throws IOException {
+    Path inside = root.resolve("member/wal");
+    return dedicated == null || (WalDirectory.last(dedicated).isEmpty() && Files.exists(inside))
+        ? inside
+        : dedicated;
   }
 
   /**
@@ -55,7 +67,7 @@ public final class EtcdDataMigration {
    * @throws EtcdMemberStartException if it has data from both etcd and this store, and either may
    *     be current
    */
-  public static boolean isNeeded(Path root) throws IOException {
+  public static boolean isNeeded(Path root, Path wal) throws IOException {
     Path member = root.resolve("member");
     if (!Files.isDirectory(member.resolve("wal")) && !Files.isDirectory(member.resolve("snap"))) {
       return false;
@@ -63,8 +75,8 @@ public final class EtcdDataMigration {
     if (!MemberDbDirectories.exist(member)) {
       return true;
     }
-    if (!MigrationMarker.exists(member) || MigrationMarker.isStale(member)) {
-      throw MigrationErrors.conflictingData(root, MigrationMarker.exists(member));
+    if (!MigrationMarker.exists(member) || MigrationMarker.isStale(member, wal)) {
+      throw MigrationErrors.conflictingData(root, wal, MigrationMarker.exists(member));
     }
     return false;
   }
@@ -107,7 +119,7 @@ public final class EtcdDataMigration {
   private StoppedEtcdMember read(boolean forceNewCluster) throws IOException {
     try {
       requireStopped();
-      return StoppedEtcdMember.read(root, forceNewCluster);
+      return StoppedEtcdMember.read(root, wal, forceNewCluster);
     } catch (IOException e) {
       throw MigrationErrors.damaged(root, String.valueOf(e.getMessage()));
     }
@@ -126,7 +138,7 @@ public final class EtcdDataMigration {
 
   /** etcd locks its WAL files while it runs. */
   private void requireStopped() throws IOException {
-    for (Path file : WalDirectory.files(member.resolve("wal"))) {
+    for (Path file : WalDirectory.files(wal)) {
       try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
         if (channel.tryLock(0, Long.MAX_VALUE, true) == null) {
           throw MigrationErrors.etcdRunning(root, file);

@@ -35,7 +35,7 @@ final class MigrationErrors {
     return of(
         root,
         "it has no log in " + missing,
-        "If etcd ran with --wal-dir, move the files from that directory there. Otherwise restore"
+        "If etcd ran with --wal-dir, pass the same flag. Otherwise restore"
             + " its database: kontiki kv snapshot restore "
             + root.resolve("member/snap/db")
             + " --skip-hash-check");
@@ -82,7 +82,7 @@ final class MigrationErrors {
             + " others are lost, start with --force-new-cluster");
   }
 
-  static EtcdMemberStartException conflictingData(Path root, boolean migratedBefore) {
+  static EtcdMemberStartException conflictingData(Path root, Path wal, boolean migratedBefore) {
     return new EtcdMemberStartException(
         "the data directory "
             + root
@@ -91,10 +91,10 @@ final class MigrationErrors {
                 ? "which has run on it again since the migration"
                 : "and neither was derived from the other")
             + ": cannot tell which is current. To keep this store's data, move "
-            + root.resolve("member/wal")
+            + (wal.startsWith(root.resolve("member")) ? wal : wal.resolve("*.wal"))
             + " and "
             + root.resolve("member/snap")
-            + " elsewhere; to migrate etcd's, move both into member/ of a new directory and pass"
-            + " that as --data-dir");
+            + " elsewhere; to migrate etcd's, move them to member/wal and member/snap of a new"
+            + " directory and pass that as --data-dir");
   }
 }

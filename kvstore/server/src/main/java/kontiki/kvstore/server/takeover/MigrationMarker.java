@@ -55,12 +55,12 @@ record MigrationMarker(String file, long end, String next) {
   }
 
   /** Returns whether etcd has written to its WAL since the migration; false if the WAL is gone. */
-  static boolean isStale(Path member) throws IOException {
+  static boolean isStale(Path member, Path wal) throws IOException {
     Properties properties = new Properties();
     try (var reader = Files.newBufferedReader(member.resolve(FILE_NAME))) {
       properties.load(reader);
     }
-    Optional<Path> last = WalDirectory.last(member.resolve("wal"));
+    Optional<Path> last = WalDirectory.last(wal);
     MigrationMarker recorded =
         new MigrationMarker(
             properties.getProperty("file", ""),

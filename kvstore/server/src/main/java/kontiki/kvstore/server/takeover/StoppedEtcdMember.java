@@ -37,9 +37,10 @@ record StoppedEtcdMember(
    * @param forceNewCluster whether to accept one member of several, with its uncommitted entries
    * @throws EtcdMemberStartException if it cannot be migrated; the message says why and what to do
    */
-  static StoppedEtcdMember read(Path root, boolean forceNewCluster) throws IOException {
+  static StoppedEtcdMember read(Path root, Path logDirectory, boolean forceNewCluster)
+      throws IOException {
     Path member = root.resolve("member");
-    Path logDirectory = member.resolve("wal");
+
     List<Path> files = WalDirectory.files(logDirectory);
     if (files.isEmpty()) {
       throw MigrationErrors.missingLog(root, logDirectory);

@@ -87,6 +87,7 @@ class ListenersTest {
     return new EtcdConfig(
         usual.name(),
         usual.dataDirectory(),
+        usual.walDirectory(),
         usual.cluster(),
         usual.existing(),
         usual.membership(),
@@ -95,6 +96,7 @@ class ListenersTest {
         usual.advertiseClient(),
         client,
         usual.peer(),
+        usual.peerSans(),
         usual.limits(),
         usual.raft(),
         usual.rocks(),

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tests when a member campaigns because the leader's address refuses connections. */
 class LeaderFailureDetectorTest {
@@ -61,6 +62,17 @@ class LeaderFailureDetectorTest {
   }
 
   @Test
+  @Timeout(60)
+  void doesNotWaitForMemberThatHasJustStarted() {
+    members.cold = 1;
+    Duration hour = Duration.ofHours(1);
+    new LeaderFailureDetector(
+            members, new LeaderFailureDetector.Limits(hour, 1, hour, hour, 1), Runnable::run)
+        .connectionClosed();
+    assertThat(members.campaigns).hasSize(1);
+  }
+
+  @Test
   void leaderDoesNotProbe() {
     members.role = new RaftStatus(7, 2, 2, true);
     detector.connectionClosed();
@@ -93,6 +105,7 @@ class LeaderFailureDetectorTest {
     private RaftStatus electedBeforeItsTurn;
     private boolean othersAreRefused = true;
     private int listens;
+    private long cold;
     private int probes;
 
     @Override
@@ -120,6 +133,11 @@ class LeaderFailureDetectorTest {
         role = electedBeforeItsTurn;
       }
       return CompletableFuture.completedFuture(othersAreRefused);
+    }
+
+    @Override
+    public boolean isCold(long member) {
+      return member == cold;
     }
 
     @Override

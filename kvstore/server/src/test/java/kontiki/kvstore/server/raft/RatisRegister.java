@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import kontiki.kvstore.server.NetworkPartition;
 import kontiki.kvstore.server.ReplicatedRegister;
 import kontiki.kvstore.server.peer.FollowerCommitNotifier;
+import kontiki.kvstore.server.peer.PeerAddressVerifier;
 import kontiki.kvstore.server.peer.PeerConnectionPool;
 import kontiki.kvstore.server.peer.PeerRpc;
 import kontiki.kvstore.server.peer.PeerTransportContext;
@@ -110,6 +111,7 @@ public final class RatisRegister implements ReplicatedRegister {
         new PeerTransportContext(
             List.of(new InetSocketAddress("127.0.0.1", port)),
             identity,
+            new PeerAddressVerifier(PeerAddressVerifier.Mode.REJECT),
             NetworkPartition.SLOW_FAILURE_DETECTION.peerLimits(),
             0,
             (_, _) -> Optional.empty(),

@@ -111,17 +111,18 @@ final class EtcdAotTraining {
     }
     for (String member : memberIds(all)) {
       runKv("move-leader", member, all);
-      runBenchmark("put", 1, "2s");
-      runBenchmark("put", 32, "3s");
-      runBenchmark("range", 32, "1s");
-      runBenchmark("txn", 32, "1s");
-      runBenchmark("lease", 32, "1s");
+      runBenchmark("put", "--clients=1", "2s");
+      runBenchmark("put", "--clients=32", "3s");
+      runBenchmark("range", "--clients=32", "1s");
+      runBenchmark("txn", "--clients=32", "1s");
+      runBenchmark("lease", "--clients=32", "1s");
+      runBenchmark("watch", "--watchers=10", "1s");
     }
     runKv("get", "--prefix", "train", "--endpoints=" + plaintextUrl(1));
   }
 
   /** Benchmarks the recorded member over TLS. Errors are printed but do not stop the training. */
-  private void runBenchmark(String kind, int clients, String time) {
+  private void runBenchmark(String kind, String load, String time) {
     Main.run(
         new PrintWriter(Writer.nullWriter()),
         new PrintWriter(System.err, true, StandardCharsets.UTF_8),
@@ -135,7 +136,7 @@ final class EtcdAotTraining {
                 .resolve("fixtures/client/cert.pem"),
         "--cert=" + pki.certificate(CertificateSet.STORE_CLIENT, "kv"),
         "--key=" + pki.key(CertificateSet.STORE_CLIENT, "kv"),
-        "--clients=" + clients,
+        load,
         "--time=" + time,
         "--warm-up=0s",
         "--rounds=1");

@@ -135,7 +135,9 @@ public final class ProcessTopology {
             .add("--peer-cert-file", pki.certificate(CertificateSet.STORE_PEER, member))
             .add("--peer-key-file", pki.key(CertificateSet.STORE_PEER, member))
             .add("--peer-trusted-ca-file", pki.caCertificate(CertificateSet.STORE_PEER))
-            .flag("--peer-client-cert-auth");
+            .flag("--peer-client-cert-auth")
+            // This CA signs only members, and a host may connect from any of its addresses.
+            .flag("--peer-skip-client-san-verification");
     HealthProbe probe = new HealthProbe.Https(kubeconfigs.etcdProbe(local), "/health", "/livez");
     return new ComponentConfig(etcdMemberName(number), arguments, probe);
   }

@@ -1,9 +1,9 @@
-package kontiki.kvstore.server.front;
+package kontiki.kvstore.server.telemetry;
 
 import java.util.concurrent.TimeUnit;
 
 /** Limits the number of log lines per second. Thread-safe. */
-final class LogRateLimiter {
+public final class LogRateLimiter {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   private final int perSecond;
@@ -12,7 +12,7 @@ final class LogRateLimiter {
   private int written;
   private int suppressed;
 
-  LogRateLimiter(int perSecond) {
+  public LogRateLimiter(int perSecond) {
     this.perSecond = perSecond;
   }
 
@@ -22,7 +22,7 @@ final class LogRateLimiter {
    * @param now from {@link System#nanoTime}
    * @return the number of lines suppressed before this one, or -1 if this line must be suppressed
    */
-  synchronized int tryAcquire(long now) {
+  public synchronized int tryAcquire(long now) {
     if (!started || now - windowStart >= SECOND) {
       started = true;
       windowStart = now;

@@ -1,4 +1,4 @@
-package kontiki.kvstore.server.front;
+package kontiki.kvstore.server.telemetry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

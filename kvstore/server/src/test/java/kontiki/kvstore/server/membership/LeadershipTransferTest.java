@@ -1,0 +1,40 @@
+package kontiki.kvstore.server.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import kontiki.kvstore.server.raft.MemberProgress;
+import org.junit.jupiter.api.Test;
+
+/** Tests the choice of a stopping leader's successor. */
+class LeadershipTransferTest {
+  private static final MemberProgress WARM = new MemberProgress(1000, false);
+  private static final MemberProgress COLD = new MemberProgress(1000, true);
+  private static final MemberProgress BEHIND = new MemberProgress(1, false);
+
+  @Test
+  void prefersUpToDateAndThenWarmMember() {
+    assertThat(choose(COLD, WARM)).isEqualTo(1);
+    assertThat(choose(BEHIND, COLD)).isEqualTo(1);
+    assertThat(choose(null, COLD)).isEqualTo(1);
+    assertThat(choose(BEHIND, BEHIND)).isZero();
+  }
+
+  @Test
+  void memberOfEarlierVersionIsWarm() {
+    assertThat(MemberProgress.decode(ByteBuffer.allocate(8).putLong(0, 1000))).isEqualTo(WARM);
+  }
+
+  /** A null member never responds. */
+  private static long choose(MemberProgress... members) {
+    return LeadershipTransfer.choose(
+        List.of(0L, 1L),
+        1000,
+        id ->
+            members[(int) id] == null
+                ? new CompletableFuture<>()
+                : CompletableFuture.completedFuture(members[(int) id]));
+  }
+}
