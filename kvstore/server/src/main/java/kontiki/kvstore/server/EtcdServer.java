@@ -57,6 +57,7 @@ import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftNodeConfig;
 import kontiki.kvstore.server.raft.RaftStatus;
 import kontiki.kvstore.server.raft.storage.CorruptionErrors;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 import kontiki.kvstore.server.snapshot.ClientSnapshotFileCreator;
 import kontiki.kvstore.server.watch.WatchHub;
 import kontiki.pki.transport.TlsIdentity;
@@ -165,8 +166,8 @@ public final class EtcdServer implements AutoCloseable {
             node, identity, config.raft().election(), config.membership(), dispatcher::fault);
     this.corruption = new CorruptionCheck(node, membership, config.corruption(), System::nanoTime);
     dispatcher.setFaultExplainer(membership::diagnose);
-    this.hub = new WatchHub(config.watch(), ids, node::store);
-    this.lessor = new Lessor(System::nanoTime, this::expireLease);
+    this.hub = new WatchHub(config.watch(), ids, node::store, TaskScheduler.system());
+    this.lessor = new Lessor(TaskScheduler.system(), this::expireLease);
     this.compaction =
         new CompactionWorker(
             node::store, config.limits().compactionRecords(), config.limits().compactionPause());

@@ -2,6 +2,7 @@ package kontiki.kvstore.server.front;
 
 import io.grpc.stub.StreamObserver;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,7 +38,7 @@ import kontiki.kvstore.server.raft.RaftStatus;
  * queries are served by the leader, and other members forward them. Calls may block.
  */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
-  private static final long NOT_LEADER = -2;
+  private static final long NOT_LEADER = Lessor.NOT_LEADER;
   private static final long LEADER_TIMEOUT_SECONDS = 5;
   private static final long RETRY_MILLIS = 50;
 
@@ -189,26 +190,18 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     return ByteBuffer.allocate(Long.BYTES).putLong(handleAsLeader(message)).array();
   }
 
-  /**
-   * This member's lease timers are valid only while it is the leader, and it may have been deposed
-   * without noticing, so a quorum must confirm first. The same barrier makes recent grants through
-   * other members visible.
-   */
   private long handleAsLeader(PeerMessage message) {
-    RaftStatus before = node.role();
-    if (!before.isLeader()) {
-      return NOT_LEADER;
+    LongSupplier query =
+        switch (message) {
+          case PeerMessage.LeaseRenew renew -> () -> lessor.renew(renew.id());
+          case PeerMessage.LeaseRemaining remaining -> () -> lessor.remainingMillis(remaining.id());
+          default -> throw new IllegalArgumentException("not a lease message: " + message);
+        };
+    try {
+      return lessor.queryAsLeader(node::role, node.reads(), query).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RefusedException refused ? refused : e;
     }
-    GrpcResponses.awaitBarrier(node.reads().barrier());
-    RaftStatus after = node.role();
-    if (!after.isLeader() || after.term() != before.term() || !lessor.isLeader()) {
-      return NOT_LEADER;
-    }
-    return switch (message) {
-      case PeerMessage.LeaseRenew renew -> lessor.renew(renew.id());
-      case PeerMessage.LeaseRemaining remaining -> lessor.remainingMillis(remaining.id());
-      default -> throw new IllegalArgumentException("not a lease message: " + message);
-    };
   }
 
   /** Sends the request to the current leader, retrying until it responds or the timeout expires. */

@@ -5,21 +5,31 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import kontiki.kvstore.mvcc.Applied;
 import kontiki.kvstore.mvcc.LeaseTable;
+import kontiki.kvstore.mvcc.Outcome;
+import kontiki.kvstore.mvcc.RefusedException;
+import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.raft.read.ReadIndex;
+import kontiki.kvstore.server.scheduling.PollDriver;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks lease expiry while this member is the leader, and proposes the revocation of expired
  * leases. A new leader restarts every lease with its full TTL, so a leader change can extend a
- * lease but never shorten it. Thread-safe; a dedicated thread checks for expiry.
+ * lease but never shorten it. Thread-safe; a driver checks for expiry.
  */
 public final class Lessor implements AutoCloseable {
+  /** The result of a query that another member must serve. */
+  public static final long NOT_LEADER = -2;
+
   /** The maximum number of revocations proposed at once. */
   static final int REVOKE_BATCH = 500;
 
@@ -31,23 +41,20 @@ public final class Lessor implements AutoCloseable {
     void revoke(long lease, long term);
   }
 
-  private final LongSupplier nanoClock;
+  private final TaskScheduler scheduler;
   private final Revoker revoker;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
   private final Map<Long, LeaseTimer> timers = new HashMap<>();
   private final PriorityQueue<ExpiryCheck> expiryChecks = new PriorityQueue<>();
   private final LongAdder renewed = new LongAdder();
-  private final Thread thread;
+  private final PollDriver driver;
   private long term;
   private boolean leading;
-  private boolean closed;
 
-  /** Takes a monotonic clock, such as {@link System#nanoTime}. */
-  public Lessor(LongSupplier nanoClock, Revoker revoker) {
-    this.nanoClock = nanoClock;
+  public Lessor(TaskScheduler scheduler, Revoker revoker) {
+    this.scheduler = scheduler;
     this.revoker = revoker;
-    this.thread = Thread.ofPlatform().name("lessor").daemon().unstarted(this::run);
+    this.driver = scheduler.newDriver("lessor", this::poll);
   }
 
   /** The expiry time of a lease. Renewal updates it in place. */
@@ -70,7 +77,7 @@ public final class Lessor implements AutoCloseable {
   }
 
   public void start() {
-    thread.start();
+    driver.start();
   }
 
   /** Called when this member becomes the leader. Restarts all leases with their full TTL. */
@@ -82,7 +89,6 @@ public final class Lessor implements AutoCloseable {
       timers.clear();
       expiryChecks.clear();
       leases.forEach(lease -> startTimer(lease.id(), lease.ttlSeconds()));
-      changed.signal();
     } finally {
       lock.unlock();
     }
@@ -116,7 +122,6 @@ public final class Lessor implements AutoCloseable {
           case Applied.LeaseChange.Revoked revoked -> timers.remove(revoked.id());
         }
       }
-      changed.signal();
     } finally {
       lock.unlock();
     }
@@ -127,7 +132,7 @@ public final class Lessor implements AutoCloseable {
     lock.lock();
     try {
       LeaseTimer timer = timers.get(lease);
-      long now = nanoClock.getAsLong();
+      long now = scheduler.nanoTime();
       if (timer == null || timer.revoking || timer.expiresAt - now <= 0) {
         return 0;
       }
@@ -152,16 +157,39 @@ public final class Lessor implements AutoCloseable {
       if (timer == null) {
         return -1;
       }
-      return Math.max(0, TimeUnit.NANOSECONDS.toMillis(timer.expiresAt - nanoClock.getAsLong()));
+      return Math.max(0, TimeUnit.NANOSECONDS.toMillis(timer.expiresAt - scheduler.nanoTime()));
     } finally {
       lock.unlock();
     }
   }
 
-  public boolean isLeader() {
+  /**
+   * Runs {@link #renew} or {@link #remainingMillis} for a client, or completes with {@link
+   * #NOT_LEADER}. The timers are valid only on the leader, which may have been deposed without
+   * noticing, so a quorum must confirm first. The same barrier makes recent grants through other
+   * members visible. The future fails with a {@link RefusedException} if the barrier does.
+   */
+  public CompletableFuture<Long> queryAsLeader(
+      Supplier<RaftStatus> role, ReadIndex reads, LongSupplier query) {
+    RaftStatus before = role.get();
+    if (!before.isLeader()) {
+      return CompletableFuture.completedFuture(NOT_LEADER);
+    }
+    return reads
+        .barrier()
+        .thenApply(outcome -> {
+          if (outcome instanceof Outcome.Refused refused) {
+            throw new RefusedException(refused.error());
+          }
+          return role.get().equals(before) ? queryIfLeading(query) : NOT_LEADER;
+        });
+  }
+
+  /** Holds the lock throughout, because a demotion would make every lease look expired. */
+  private long queryIfLeading(LongSupplier query) {
     lock.lock();
     try {
-      return leading;
+      return leading ? query.getAsLong() : NOT_LEADER;
     } finally {
       lock.unlock();
     }
@@ -169,51 +197,40 @@ public final class Lessor implements AutoCloseable {
 
   @Override
   public void close() {
-    lock.lock();
-    try {
-      closed = true;
-      changed.signal();
-    } finally {
-      lock.unlock();
-    }
+    demote();
+    driver.stop();
   }
 
   private void startTimer(long lease, long ttlSeconds) {
     LeaseTimer timer = new LeaseTimer(ttlSeconds);
-    timer.expiresAt = nanoClock.getAsLong() + TimeUnit.SECONDS.toNanos(ttlSeconds);
+    timer.expiresAt = scheduler.nanoTime() + TimeUnit.SECONDS.toNanos(ttlSeconds);
     timers.put(lease, timer);
+    ExpiryCheck first = expiryChecks.peek();
     expiryChecks.add(new ExpiryCheck(timer.expiresAt, lease));
+    if (first == null || timer.expiresAt - first.at < 0) {
+      driver.wake();
+    }
   }
 
-  private void run() {
-    while (true) {
-      List<Long> expired;
-      long inTerm;
-      lock.lock();
-      try {
-        ExpiryCheck first = expiryChecks.peek();
-        if (closed) {
-          return;
-        }
-        if (first == null) {
-          changed.await();
-        } else if (first.at - nanoClock.getAsLong() > 0) {
-          changed.awaitNanos(first.at - nanoClock.getAsLong());
-        }
-        expired = takeExpired();
-        inTerm = term;
-      } catch (InterruptedException e) {
-        return;
-      } finally {
-        lock.unlock();
-      }
-      expired.forEach(lease -> revoker.revoke(lease, inTerm));
+  private long poll() {
+    List<Long> expired;
+    long inTerm;
+    ExpiryCheck next;
+    lock.lock();
+    try {
+      expired = takeExpired();
+      inTerm = term;
+      next = expiryChecks.peek();
+    } finally {
+      lock.unlock();
     }
+    expired.forEach(lease -> revoker.revoke(lease, inTerm));
+    return next == null ? PollDriver.UNTIL_WOKEN : next.at - scheduler.nanoTime();
   }
 
   private List<Long> takeExpired() {
     List<Long> expired = new ArrayList<>();
-    long now = nanoClock.getAsLong();
+    long now = scheduler.nanoTime();
     while (expired.size() < REVOKE_BATCH) {
       ExpiryCheck first = expiryChecks.peek();
       if (first == null || first.at - now > 0) {

@@ -1,9 +1,11 @@
 package kontiki.kvstore.server.peer;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.ratis.server.leader.LogAppender;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 
 /**
  * Wakes the leader's log appenders when an entry is committed, and tracks which followers have
@@ -13,38 +15,44 @@ public final class FollowerCommitNotifier {
   /** How long a follower counts as waiting after its last request. */
   private static final long AWAITED_NANOS = 1_000_000_000;
 
-  private final Map<LogAppender, AppendDelay> appenders = new ConcurrentHashMap<>();
+  private final LongSupplier nanoClock;
+  private final List<FollowerReplicator> replicators = new CopyOnWriteArrayList<>();
+  private final List<AppendDelay> delays = new CopyOnWriteArrayList<>();
   private final Map<Long, Long> awaited = new ConcurrentHashMap<>();
 
-  void add(LogAppender appender, AppendDelay delay) {
-    appenders.put(appender, delay);
+  public FollowerCommitNotifier(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
+
+  void add(FollowerReplicator replicator, AppendDelay delay) {
+    replicators.add(replicator);
+    delays.add(delay);
   }
 
   /** Returns the delays of all followers. */
   Collection<AppendDelay> delays() {
-    return appenders.values();
+    return delays;
   }
 
-  void remove(LogAppender appender) {
-    appenders.remove(appender);
+  void remove(FollowerReplicator replicator, AppendDelay delay) {
+    replicators.remove(replicator);
+    delays.remove(delay);
   }
 
   /** Signals that the commit index may have advanced. Cheap, and a no-op on followers. */
   public void notifyAppenders() {
-    for (LogAppender appender : appenders.keySet()) {
-      appender.notifyLogAppender();
-    }
+    replicators.forEach(FollowerReplicator::wake);
   }
 
   /** Records that a client of the given member is waiting for the commit index. */
   public void markAwaitedBy(long member) {
-    awaited.put(member, System.nanoTime());
+    awaited.put(member, nanoClock.getAsLong());
     notifyAppenders();
   }
 
   /** Returns whether the member should be notified of commits immediately. */
   boolean isAwaitedBy(long member) {
     Long markedAt = awaited.get(member);
-    return markedAt != null && System.nanoTime() - markedAt < AWAITED_NANOS;
+    return markedAt != null && nanoClock.getAsLong() - markedAt < AWAITED_NANOS;
   }
 }

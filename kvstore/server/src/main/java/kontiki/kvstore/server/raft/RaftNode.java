@@ -30,6 +30,7 @@ import kontiki.kvstore.server.raft.read.VoterConfiguration;
 import kontiki.kvstore.server.raft.storage.CorruptionErrors;
 import kontiki.kvstore.server.raft.storage.LogWatermark;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -65,7 +66,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   private final StoreStateMachine stateMachine;
   private final RaftServer server;
   private final LocalRaftClient local;
-  private final FollowerCommitNotifier commits = new FollowerCommitNotifier();
+  private final FollowerCommitNotifier commits = new FollowerCommitNotifier(System::nanoTime);
   private final PeerConnectionPool connections;
   private final PeerClient peerClient;
   private final CheckpointProvider checkpoints;
@@ -95,14 +96,15 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     this.checkpoints =
         new CheckpointProvider(setup.directory().resolve("checkpoints"), listener::fault);
     this.requestHandler = new PeerRequestHandler(this, checkpoints, catchUpTracker, peerHandler);
-    this.proposer = new Proposer(this, setup.limits(), setup.clock());
+    this.proposer = new Proposer(this, setup.limits(), setup.clock(), TaskScheduler.system());
     AppliedIndexTracker applied = new AppliedIndexTracker();
     this.reads =
         new ReadIndex(
             this,
             applied,
             new ReadIndex.Limits(
-                setup.raft().election(), setup.limits().retryDelay(), setup.limits().timeout()));
+                setup.raft().election(), setup.limits().retryDelay(), setup.limits().timeout()),
+            TaskScheduler.system());
     this.connections =
         new PeerConnectionPool(
             setup.ids().memberId(), setup.outgoingIdentity(), setup.raft().peerLimits());
@@ -130,7 +132,11 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
         new StoreStateMachine(files, proposer, applied, commits, listener, this::fetchSnapshot);
     this.forwarder =
         new ProposalForwarder(
-            peerClient::request, this::role, setup.limits().retryDelay(), setup.limits().timeout());
+            peerClient::request,
+            this::role,
+            setup.limits().retryDelay(),
+            setup.limits().timeout(),
+            TaskScheduler.system());
     Path logDirectory = RaftGroupIds.storageDirectory(setup.directory(), groupIds.current());
     boolean first = !Files.exists(logDirectory.resolve("current"));
     Path watermarkFile = StoreDirectory.watermarkFile(setup.directory());

@@ -14,8 +14,8 @@ import kontiki.kvstore.api.pb.ResponseHeader;
 
 /**
  * The watchers and pending responses of one client stream. The watcher map is confined to the hub's
- * thread. Sending is thread-safe and never blocks: responses that the client cannot receive yet
- * wait in a bounded buffer.
+ * tasks. Sending is thread-safe and never blocks: responses that the client cannot receive yet wait
+ * in a bounded buffer.
  */
 public final class ServerWatchStream {
   private final WatchSink sink;

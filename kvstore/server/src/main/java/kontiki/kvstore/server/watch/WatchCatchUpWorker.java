@@ -3,7 +3,6 @@ package kontiki.kvstore.server.watch;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -13,6 +12,8 @@ import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.mvcc.StoreView;
+import kontiki.kvstore.server.scheduling.PollDriver;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 
 /**
  * Serves unsynced watchers from history, round-robin in bounded batches, while their clients can
@@ -24,11 +25,8 @@ final class WatchCatchUpWorker implements AutoCloseable {
   private final Supplier<MvccStore> store;
   private final BiConsumer<Watcher, Result> onDone;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition work = lock.newCondition();
   private final List<Watcher> unsynced = new ArrayList<>();
-  private final Thread thread;
-  private boolean woken;
-  private boolean closed;
+  private final PollDriver driver;
 
   /** The reason a watcher is released to the hub. */
   sealed interface Result {
@@ -42,24 +40,24 @@ final class WatchCatchUpWorker implements AutoCloseable {
       WatchLimits limits,
       HeaderIds ids,
       Supplier<MvccStore> store,
-      BiConsumer<Watcher, Result> onDone) {
+      BiConsumer<Watcher, Result> onDone,
+      TaskScheduler scheduler) {
     this.limits = limits;
     this.ids = ids;
     this.store = store;
     this.onDone = onDone;
-    this.thread = Thread.ofPlatform().name("watch-catch-up").daemon().unstarted(this::run);
+    this.driver = scheduler.newDriver("watch-catch-up", this::poll);
   }
 
   void start() {
-    thread.start();
+    driver.start();
   }
 
   void add(Watcher watcher) {
     lock.lock();
     try {
       unsynced.add(watcher);
-      woken = true;
-      work.signal();
+      driver.wake();
     } finally {
       lock.unlock();
     }
@@ -67,12 +65,8 @@ final class WatchCatchUpWorker implements AutoCloseable {
 
   /** Wakes the thread because a client can receive more. */
   void wake() {
-    lock.lock();
-    try {
-      woken = true;
-      work.signal();
-    } finally {
-      lock.unlock();
+    if (size() > 0) {
+      driver.wake();
     }
   }
 
@@ -87,39 +81,18 @@ final class WatchCatchUpWorker implements AutoCloseable {
 
   @Override
   public void close() {
+    driver.stop();
+  }
+
+  private long poll() {
+    List<Watcher> round;
     lock.lock();
     try {
-      closed = true;
-      woken = true;
-      work.signal();
+      round = List.copyOf(unsynced);
     } finally {
       lock.unlock();
     }
-  }
-
-  private void run() {
-    while (true) {
-      List<Watcher> round;
-      lock.lock();
-      try {
-        while (!woken) {
-          work.await();
-        }
-        if (closed) {
-          return;
-        }
-        woken = false;
-        round = List.copyOf(unsynced);
-      } catch (InterruptedException e) {
-        return;
-      } finally {
-        lock.unlock();
-      }
-      if (!serve(round)) {
-        continue;
-      }
-      wake();
-    }
+    return serve(round) ? 0 : PollDriver.UNTIL_WOKEN;
   }
 
   /** Returns true if any watcher can be served again immediately. */

@@ -8,8 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -24,25 +22,30 @@ import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.StoreState;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 
 /**
- * Delivers changes to watchers. The hub's single thread serves synced watchers from newly applied
- * entries, in revision order. Watchers that start in the past or have a slow client read history on
- * the {@link WatchCatchUpWorker} thread until they are synced. So no watcher blocks another, all
- * queues are bounded, and no event is lost or duplicated.
+ * Delivers changes to watchers. The {@link WatchTaskQueue} serves synced watchers from newly
+ * applied entries, in revision order. Watchers that start in the past or have a slow client read
+ * history on the {@link WatchCatchUpWorker} thread until they are synced. So no watcher blocks
+ * another, all queues are bounded, and no event is lost or duplicated.
  *
  * <p>All methods are thread-safe and non-blocking.
  */
 public final class WatchHub implements AutoCloseable {
+  // Up to these limits, the apply thread delivers changes itself, which is cheaper than a handoff.
+  // The previous delivery predicts the number of responses.
+  private static final int MAX_INLINE_COMPARISONS = 2_048;
+  private static final int MAX_INLINE_RESPONSES = 8;
+
   private final WatchLimits limits;
   private final HeaderIds ids;
   private final Supplier<MvccStore> store;
-  private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();
+  private final WatchTaskQueue queue;
   private final AtomicInteger queuedChanges = new AtomicInteger();
   private final WatcherIndex synced = new WatcherIndex();
   private final Set<ServerWatchStream> streams = new LinkedHashSet<>();
   private final WatchCatchUpWorker catchUp;
-  private final Thread thread;
   private final AtomicInteger watcherCount = new AtomicInteger();
   private final LongAdder sentEvents = new LongAdder();
   private final AtomicLong buffered = new AtomicLong();
@@ -50,25 +53,24 @@ public final class WatchHub implements AutoCloseable {
   // The last revision that was applied while no stream was open.
   private volatile long lastUnwatchedRevision;
   private volatile long term;
-  private volatile boolean closed;
+  private volatile int lastResponses;
   private long revision;
-  private long nextProgressNanos;
 
   /** {@code store} supplies the current store, which is unavailable during a snapshot install. */
-  public WatchHub(WatchLimits limits, HeaderIds ids, Supplier<MvccStore> store) {
+  public WatchHub(
+      WatchLimits limits, HeaderIds ids, Supplier<MvccStore> store, TaskScheduler scheduler) {
     this.limits = limits;
     this.ids = ids;
     this.store = store;
-    this.catchUp = new WatchCatchUpWorker(limits, ids, store, this::caughtUp);
-    this.thread = Thread.ofPlatform().name("watch-hub").daemon().unstarted(this::run);
-    this.nextProgressNanos = System.nanoTime() + limits.progressInterval().toNanos();
+    this.catchUp = new WatchCatchUpWorker(limits, ids, store, this::caughtUp, scheduler);
+    this.queue = new WatchTaskQueue(scheduler, limits.progressInterval(), this::notifyProgress);
   }
 
   public void start() {
     StoreState state = store.get().state();
     revision = state.revision();
     term = state.appliedTerm();
-    thread.start();
+    queue.start();
     catchUp.start();
   }
 
@@ -91,6 +93,11 @@ public final class WatchHub implements AutoCloseable {
     }
     if (queuedChanges.get() > limits.queuedChanges() || !applied.complete()) {
       queue.add(() -> skipTo(last));
+      return;
+    }
+    if ((long) changes.size() * watcherCount.get() <= MAX_INLINE_COMPARISONS
+        && lastResponses <= MAX_INLINE_RESPONSES
+        && queue.runIfIdle(() -> deliver(changes, last))) {
       return;
     }
     queuedChanges.addAndGet(changes.size());
@@ -193,30 +200,13 @@ public final class WatchHub implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
     queue.add(() -> {
       List.copyOf(streams).forEach(s -> s.end(EtcdError.STOPPED.status()));
       clients.addAndGet(-streams.size());
       streams.clear();
     });
+    queue.stop();
     catchUp.close();
-  }
-
-  private void run() {
-    while (!closed || !queue.isEmpty()) {
-      try {
-        long wait = nextProgressNanos - System.nanoTime();
-        Runnable task = queue.poll(Math.max(0, wait), TimeUnit.NANOSECONDS);
-        if (task != null) {
-          task.run();
-        }
-        if (nextProgressNanos - System.nanoTime() <= 0) {
-          notifyProgress();
-        }
-      } catch (InterruptedException e) {
-        return;
-      }
-    }
   }
 
   private void deliver(List<Change> changes, long last) {
@@ -238,8 +228,14 @@ public final class WatchHub implements AutoCloseable {
           });
     }
     ResponseHeader header = ids.header(last, term);
-    touched.forEach(
-        (stream, watchers) -> watchers.forEach(w -> sendOrFallBehind(stream, w, header)));
+    int responses = 0;
+    for (List<Watcher> watchers : touched.values()) {
+      watchers.forEach(watcher -> sendOrFallBehind(watcher.stream(), watcher, header));
+      responses += watchers.size();
+    }
+    if (responses > 0) {
+      lastResponses = responses;
+    }
     revision = last;
   }
 
@@ -370,7 +366,6 @@ public final class WatchHub implements AutoCloseable {
   }
 
   private void notifyProgress() {
-    nextProgressNanos = System.nanoTime() + limits.progressInterval().toNanos();
     for (Watcher watcher : synced.all()) {
       if (!watcher.getAndClearEventSent() && watcher.wantsProgress() && !startsInFuture(watcher)) {
         watcher.stream().send(WatchResponses.progress(header(), watcher.id()));

@@ -9,7 +9,7 @@ import kontiki.kvstore.api.pb.WatchCreateRequest.FilterType;
 import kontiki.kvstore.mvcc.Change;
 
 /**
- * A single watch. Its mutable fields are confined to the hub's thread, except that the catch-up
+ * A single watch. Its mutable fields are confined to the hub's tasks, except that the catch-up
  * thread owns the next revision while {@link #catchingUp} is true.
  */
 final class Watcher {

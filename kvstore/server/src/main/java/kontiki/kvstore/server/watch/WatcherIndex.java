@@ -12,7 +12,7 @@ import kontiki.kvstore.api.KeyRange;
 
 /**
  * Finds the watchers of a key. Single-key watchers are found by hash and range watchers by a scan,
- * with one comparison per distinct range. Confined to the hub's thread.
+ * with one comparison per distinct range. Confined to the hub's tasks.
  */
 final class WatcherIndex {
   private final Map<ByteString, Set<Watcher>> single = new HashMap<>();

@@ -117,7 +117,7 @@ public final class RatisRegister implements ReplicatedRegister {
             (_, _) -> Optional.empty(),
             Long.parseLong(name, 16),
             links,
-            new FollowerCommitNotifier(),
+            new FollowerCommitNotifier(System::nanoTime),
             (_, _) -> CompletableFuture.failedFuture(new IOException("unexpected request")),
             () -> {},
             () -> true,

@@ -27,6 +27,7 @@ import kontiki.kvstore.server.raft.proposal.Proposer;
 import kontiki.kvstore.server.raft.proposal.ProposerLimits;
 import kontiki.kvstore.server.raft.read.AppliedIndexTracker;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -91,9 +92,13 @@ class StoreStateMachineTest implements ApplyListener {
     machine =
         new StoreStateMachine(
             files,
-            new Proposer(new NoOpSubmitter(), ProposerLimits.DEFAULT, InstantSource.system()),
+            new Proposer(
+                new NoOpSubmitter(),
+                ProposerLimits.DEFAULT,
+                InstantSource.system(),
+                TaskScheduler.system()),
             new AppliedIndexTracker(),
-            new FollowerCommitNotifier(),
+            new FollowerCommitNotifier(System::nanoTime),
             this,
             (_, into) -> offer(into));
     machine.initialize(NAMED, RaftGroupId.randomId(), storage);

@@ -17,6 +17,7 @@ import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,7 +60,8 @@ class WatchHubTest {
                     throw new StoreClosedException();
                   }
                   return store;
-                })) {
+                },
+                TaskScheduler.system())) {
       hub.start();
       away.set(true);
       assertThat(firstResponse(hub)).isEqualTo(Status.Code.UNAVAILABLE);

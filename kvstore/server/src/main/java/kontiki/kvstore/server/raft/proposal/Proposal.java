@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param size the encoded size in bytes
  * @param onlyTerm if not 0, the command may be proposed only by this member as the leader of that
  *     term
- * @param deadlineNanos the deadline, based on {@link System#nanoTime}
+ * @param deadlineNanos the deadline, on the proposer's monotonic clock
  * @param trace records the request's steps; null for internal requests
  */
 record Proposal(

@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import kontiki.kvstore.server.raft.PeerClient;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 
 /**
  * Forwards entries to the leader and retries if there is no response. {@link ProposalDeduplicator}
@@ -24,20 +24,26 @@ public final class ProposalForwarder {
   private final LeaderClient link;
   private final Supplier<RaftStatus> role;
   private final Duration timeout;
+  private final TaskScheduler scheduler;
   private final Executor retryExecutor;
 
   public ProposalForwarder(
-      LeaderClient link, Supplier<RaftStatus> role, Duration retryDelay, Duration timeout) {
+      LeaderClient link,
+      Supplier<RaftStatus> role,
+      Duration retryDelay,
+      Duration timeout,
+      TaskScheduler scheduler) {
+    this.scheduler = scheduler;
     this.link = link;
     this.role = role;
     this.timeout = timeout;
-    this.retryExecutor =
-        CompletableFuture.delayedExecutor(retryDelay.toMillis(), TimeUnit.MILLISECONDS);
+    this.retryExecutor = scheduler.delayedExecutor(retryDelay);
   }
 
   /** Forwards the entry and returns the result. The future never completes exceptionally. */
   public CompletableFuture<ProposalResult> forward(byte[] entry, RaftStatus to) {
-    return forward(entry, to, System.nanoTime() + timeout.toNanos(), ProposalResult.NOT_PROPOSED);
+    return forward(
+        entry, to, scheduler.nanoTime() + timeout.toNanos(), ProposalResult.NOT_PROPOSED);
   }
 
   private record Attempt(ProposalResult result, boolean retry) {}
@@ -56,7 +62,7 @@ public final class ProposalForwarder {
           boolean sameLeader = now.term() == to.term() && now.leader() == to.leader();
           return new Attempt(
               PeerClient.neverSent(failure) ? previousResult : ProposalResult.UNKNOWN,
-              sameLeader && System.nanoTime() - deadlineNanos < 0);
+              sameLeader && scheduler.nanoTime() - deadlineNanos < 0);
         })
         .thenCompose(attempt ->
             attempt.retry

@@ -1,6 +1,5 @@
 package kontiki.kvstore.server.raft.proposal;
 
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,49 +8,54 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.scheduling.PollDriver;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Batches requests into log entries and completes each request once its entry is applied
  * <em>locally</em>, so a client reads its own writes on the member it wrote to. If nothing is in
- * flight, a request is sent immediately (on the caller's thread if this member is the leader).
- * Otherwise requests accumulate into the next batch, which may wait briefly: see {@link
- * BatchDelay}.
+ * flight, a request is sent immediately. Otherwise requests accumulate into the next batch, which
+ * may wait briefly: see {@link BatchDelay}.
  *
  * <p>A leader change neither loses nor duplicates requests: an entry is bound to one term ({@link
  * Entry.Origin}), and is proposed again only when it certainly never took effect.
  *
- * <p>Thread-safe. A dedicated thread proposes. The apply thread completes the futures, outside the
- * lock.
+ * <p>Thread-safe. A batch is sent by the thread that makes it due: a caller's, or the apply thread.
+ * The driver handles only delays, retries and timeouts. Futures complete outside the lock.
  */
 public final class Proposer implements AutoCloseable {
-  private static final Duration IDLE_WAIT = Duration.ofSeconds(1);
-
   private final EntrySubmitter submitter;
   private final ProposerLimits limits;
   private final InstantSource clock;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition work = lock.newCondition();
   private final ArrayDeque<Proposal> pending = new ArrayDeque<>();
   private final TreeMap<Long, ProposalBatch> inFlight = new TreeMap<>();
+  private final List<Proposal> wrongTerm = new ArrayList<>();
   private final LongAdder failed = new LongAdder();
   private final BatchDelay delay;
-  private final Thread thread;
+  private final TaskScheduler scheduler;
+  private final PollDriver driver;
   private long pendingBytes;
   private long sequence;
   private long appliedTerm;
   private long retryAtNanos;
+  private long pollAtNanos;
   private boolean closed;
 
-  public Proposer(EntrySubmitter submitter, ProposerLimits limits, InstantSource clock) {
+  public Proposer(
+      EntrySubmitter submitter,
+      ProposerLimits limits,
+      InstantSource clock,
+      TaskScheduler scheduler) {
+    this.scheduler = scheduler;
     this.submitter = submitter;
     this.limits = limits;
     this.clock = clock;
@@ -59,12 +63,13 @@ public final class Proposer implements AutoCloseable {
     // Entries from before a restart may still be applied, so sequence numbers must not collide with
     // theirs.
     this.sequence = clock.millis() << 20;
-    this.retryAtNanos = System.nanoTime();
-    this.thread = Thread.ofPlatform().name("proposer").daemon().unstarted(this::run);
+    this.retryAtNanos = scheduler.nanoTime();
+    this.pollAtNanos = retryAtNanos;
+    this.driver = scheduler.newDriver("proposer", this::poll);
   }
 
   public void start() {
-    thread.start();
+    driver.start();
   }
 
   /** The future always completes. Cluster errors are reported as {@link Outcome.Refused}. */
@@ -119,6 +124,7 @@ public final class Proposer implements AutoCloseable {
    */
   public void applied(Entry.Origin origin, long term, List<Outcome> outcomes) {
     ProposalBatch done;
+    ProposalBatch next;
     lock.lock();
     try {
       ProposalBatch batch = inFlight.get(origin.sequence());
@@ -126,14 +132,13 @@ public final class Proposer implements AutoCloseable {
       done = ours && origin.term() == term ? inFlight.remove(origin.sequence()) : null;
       termApplied(term);
       if (done != null && inFlight.isEmpty()) {
-        delay.applied(done.proposals().size(), pending.size(), System.nanoTime());
+        delay.applied(done.proposals().size(), pending.size(), scheduler.nanoTime());
       }
-      if (done != null && !pending.isEmpty()) {
-        work.signal();
-      }
+      next = done == null ? null : nextBatch();
     } finally {
       lock.unlock();
     }
+    send(next);
     if (done != null) {
       done.enter(EtcdRequestTrace.Step.ANSWER);
       done.complete(outcomes);
@@ -150,12 +155,12 @@ public final class Proposer implements AutoCloseable {
     }
   }
 
-  /** Wakes the proposer thread because the leader may have changed. */
+  /** Retries now, because the leader may have changed. */
   public void wake() {
     lock.lock();
     try {
-      retryAtNanos = System.nanoTime();
-      work.signal();
+      retryAtNanos = scheduler.nanoTime();
+      driver.wake();
     } finally {
       lock.unlock();
     }
@@ -168,7 +173,7 @@ public final class Proposer implements AutoCloseable {
     try {
       lost = new ArrayList<>(inFlight.values());
       inFlight.clear();
-      work.signal();
+      driver.wake();
     } finally {
       lock.unlock();
     }
@@ -185,7 +190,7 @@ public final class Proposer implements AutoCloseable {
       inFlight.values().forEach(batch -> remaining.addAll(batch.proposals()));
       pending.clear();
       inFlight.clear();
-      work.signal();
+      driver.stop();
     } finally {
       lock.unlock();
     }
@@ -198,36 +203,24 @@ public final class Proposer implements AutoCloseable {
   }
 
   private long deadline() {
-    return System.nanoTime() + limits.timeout().toNanos();
+    return scheduler.nanoTime() + limits.timeout().toNanos();
   }
 
   private CompletableFuture<Outcome> enqueue(Proposal proposal) {
-    ProposalBatch immediate = null;
-    EtcdError error = null;
+    ProposalBatch batch;
+    EtcdError error;
     lock.lock();
     try {
-      immediate = startBatchIfIdle(proposal);
-      if (immediate == null) {
-        error = queue(proposal);
-      }
+      error = queue(proposal);
+      batch = nextBatch();
     } finally {
       lock.unlock();
     }
-    if (immediate != null) {
-      send(immediate);
-    } else if (error != null) {
+    send(batch);
+    if (error != null) {
       proposal.future().complete(new Outcome.Refused(error));
     }
     return proposal.future();
-  }
-
-  /** Fast path: on an idle leader, the request is appended without a thread handoff. */
-  private @Nullable ProposalBatch startBatchIfIdle(Proposal proposal) {
-    if (closed || !inFlight.isEmpty() || !pending.isEmpty() || proposal.onlyTerm() != 0) {
-      return null;
-    }
-    RaftStatus role = submitter.role();
-    return role.isLeader() && !isDelayed(1) ? startBatch(role, List.of(proposal)) : null;
   }
 
   /** Queues the request. Returns null on success, or the reason for rejecting it. */
@@ -241,71 +234,54 @@ public final class Proposer implements AutoCloseable {
     }
     pending.add(proposal);
     pendingBytes += proposal.size();
-    // The first request starts the timer of a delay.
-    if ((inFlight.isEmpty() && (pending.size() == 1 || !isDelayed(pending.size())))
-        || pending.size() >= limits.eagerBatch()) {
-      work.signal();
-    }
     return null;
   }
 
-  private boolean isDelayed(int requests) {
-    return delay.remainingNanos(requests, pendingBytes, System.nanoTime()) > 0;
-  }
-
-  private void run() {
+  private long poll() {
     List<Proposal> timedOut = new ArrayList<>();
-    List<Proposal> wrongTerm = new ArrayList<>();
-    while (true) {
-      ProposalBatch batch = null;
-      lock.lock();
-      try {
-        if (closed) {
-          return;
-        }
-        long now = System.nanoTime();
-        collectTimedOut(now, timedOut);
-        if (maySend(now)) {
-          batch = nextBatch(now, wrongTerm);
-        }
-        if (batch == null && timedOut.isEmpty() && wrongTerm.isEmpty()) {
-          awaitWork(now);
-        }
-      } catch (InterruptedException e) {
-        return;
-      } finally {
-        lock.unlock();
-      }
-      reject(timedOut, EtcdError.TIMEOUT);
-      timedOut.clear();
-      reject(wrongTerm, EtcdError.NOT_LEADER);
+    List<Proposal> notLeader;
+    ProposalBatch batch;
+    long waitNanos;
+    lock.lock();
+    try {
+      long now = scheduler.nanoTime();
+      pollAtNanos = now;
+      waitNanos = collectTimedOut(now, timedOut);
+      batch = nextBatch();
+      notLeader = List.copyOf(wrongTerm);
       wrongTerm.clear();
-      if (batch != null) {
-        send(batch);
-      }
+      waitNanos = Math.min(waitNanos, nanosUntilSend(now));
+      pollAtNanos = now + waitNanos;
+    } finally {
+      lock.unlock();
     }
+    reject(timedOut, EtcdError.TIMEOUT);
+    reject(notLeader, EtcdError.NOT_LEADER);
+    send(batch);
+    return waitNanos;
   }
 
-  private void awaitWork(long now) throws InterruptedException {
-    // Batches sent by other threads also need timeout checks.
-    boolean idle = pending.isEmpty() && inFlight.isEmpty();
-    long delayNanos = idle ? 0 : delay.remainingNanos(pending.size(), pendingBytes, now);
-    work.awaitNanos(
-        delayNanos > 0 ? delayNanos : (idle ? IDLE_WAIT : limits.retryDelay()).toNanos());
-  }
-
-  private boolean maySend(long now) {
+  private long nanosUntilSend(long now) {
     if (pending.isEmpty()
-        || now - retryAtNanos < 0
-        || delay.remainingNanos(pending.size(), pendingBytes, now) > 0) {
-      return false;
+        || inFlight.size() >= (pending.size() < limits.eagerBatch() ? 1 : limits.maxInFlight())) {
+      return PollDriver.UNTIL_WOKEN;
     }
-    return inFlight.isEmpty()
-        || (inFlight.size() < limits.maxInFlight() && pending.size() >= limits.eagerBatch());
+    return Math.max(retryAtNanos - now, delay.remainingNanos(pending.size(), pendingBytes, now));
   }
 
-  /** Returns the next batch, or null if there is no leader or nothing to send. */
-  private @Nullable ProposalBatch nextBatch(long now, List<Proposal> wrongTerm) {
+  /** Starts a batch if one is due. Wakes the driver only if it would be late for the rest. */
+  private @Nullable ProposalBatch nextBatch() {
+    long now = scheduler.nanoTime();
+    ProposalBatch batch = nanosUntilSend(now) == 0 ? startBatch(now) : null;
+    if (!wrongTerm.isEmpty() || nanosUntilSend(now) < pollAtNanos - now) {
+      pollAtNanos = now;
+      driver.wake();
+    }
+    return batch;
+  }
+
+  /** Returns null if there is no leader or nothing to send. */
+  private @Nullable ProposalBatch startBatch(long now) {
     RaftStatus role = submitter.role();
     if (!role.isLeader() && (!role.hasLeader() || role.leader() == role.self())) {
       retryAtNanos = now + limits.retryDelay().toNanos();
@@ -330,18 +306,17 @@ public final class Proposer implements AutoCloseable {
     if (chosen.isEmpty()) {
       return null;
     }
-    return startBatch(role, chosen);
-  }
-
-  private ProposalBatch startBatch(RaftStatus role, List<Proposal> chosen) {
     ProposalBatch batch = ProposalBatch.of(role, ++sequence, clock.millis(), chosen);
     inFlight.put(batch.sequence(), batch);
-    delay.sent(System.nanoTime());
+    delay.sent(now);
     batch.enter(EtcdRequestTrace.Step.COMMIT);
     return batch;
   }
 
-  private void send(ProposalBatch batch) {
+  private void send(@Nullable ProposalBatch batch) {
+    if (batch == null) {
+      return;
+    }
     var _ =
         submitter
             .submit(batch.entry().encode(), batch.role())
@@ -357,8 +332,8 @@ public final class Proposer implements AutoCloseable {
     try {
       if (inFlight.remove(batch.sequence(), batch)) {
         requeue(batch);
-        retryAtNanos = System.nanoTime() + limits.retryDelay().toNanos();
-        work.signal();
+        retryAtNanos = scheduler.nanoTime() + limits.retryDelay().toNanos();
+        driver.wake();
       }
     } finally {
       lock.unlock();
@@ -377,8 +352,8 @@ public final class Proposer implements AutoCloseable {
       inFlight.remove(batch.sequence());
       requeue(batch);
     }
-    retryAtNanos = System.nanoTime();
-    work.signal();
+    retryAtNanos = scheduler.nanoTime();
+    driver.wake();
   }
 
   private void requeue(ProposalBatch batch) {
@@ -390,19 +365,27 @@ public final class Proposer implements AutoCloseable {
     }
   }
 
-  private void collectTimedOut(long now, List<Proposal> timedOut) {
-    while (!pending.isEmpty() && pending.peek().deadlineNanos() - now < 0) {
+  /** Returns the nanoseconds until the next timeout. A later request cannot time out earlier. */
+  private long collectTimedOut(long now, List<Proposal> timedOut) {
+    while (!pending.isEmpty() && pending.peek().deadlineNanos() - now <= 0) {
       Proposal expired = pending.remove();
       pendingBytes -= expired.size();
       timedOut.add(expired);
     }
+    long next =
+        pending.isEmpty() ? limits.timeout().toNanos() : pending.peek().deadlineNanos() - now;
     Iterator<ProposalBatch> batches = inFlight.values().iterator();
     while (batches.hasNext()) {
       ProposalBatch batch = batches.next();
-      if (batch.proposals().stream().allMatch(p -> p.deadlineNanos() - now < 0)) {
+      long remaining =
+          batch.proposals().stream().mapToLong(p -> p.deadlineNanos() - now).max().orElseThrow();
+      if (remaining <= 0) {
         timedOut.addAll(batch.proposals());
         batches.remove();
+      } else {
+        next = Math.min(next, remaining);
       }
     }
+    return next;
   }
 }

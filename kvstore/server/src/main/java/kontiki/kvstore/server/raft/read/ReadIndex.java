@@ -5,12 +5,12 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 
 /**
  * Implements linearizable reads without log writes (section 6.4 of the Raft dissertation). The
@@ -56,6 +56,7 @@ public final class ReadIndex {
   private final Cluster cluster;
   private final AppliedIndexTracker applied;
   private final Limits limits;
+  private final TaskScheduler scheduler;
   private final Executor retryExecutor;
   private final RequestCoalescer<Long> confirmations;
   private final RequestCoalescer<Long> indexes;
@@ -63,19 +64,20 @@ public final class ReadIndex {
   private final LongAdder failed = new LongAdder();
   private volatile boolean closed;
 
-  public ReadIndex(Cluster cluster, AppliedIndexTracker applied, Limits limits) {
+  public ReadIndex(
+      Cluster cluster, AppliedIndexTracker applied, Limits limits, TaskScheduler scheduler) {
+    this.scheduler = scheduler;
     this.cluster = cluster;
     this.applied = applied;
     this.limits = limits;
-    this.retryExecutor =
-        CompletableFuture.delayedExecutor(limits.retryDelay().toMillis(), TimeUnit.MILLISECONDS);
+    this.retryExecutor = scheduler.delayedExecutor(limits.retryDelay());
     this.confirmations = new RequestCoalescer<>(() -> withRoundTimeout(this::confirm));
     this.indexes = new RequestCoalescer<>(() -> withRoundTimeout(this::index));
   }
 
   /** Completes when every write that any member acknowledged before this call is applied here. */
   public CompletableFuture<Outcome> barrier() {
-    return attempt(System.nanoTime() + limits.timeout().toNanos());
+    return attempt(scheduler.nanoTime() + limits.timeout().toNanos());
   }
 
   /** Returns whether this member has applied the entry and notified all its listeners. */
@@ -114,7 +116,7 @@ public final class ReadIndex {
           if (closed) {
             return rejected(EtcdError.STOPPED);
           }
-          if (System.nanoTime() - deadlineNanos > 0) {
+          if (scheduler.nanoTime() - deadlineNanos > 0) {
             failed.increment();
             return rejected(EtcdError.TIMEOUT);
           }
@@ -128,10 +130,8 @@ public final class ReadIndex {
     CompletableFuture<Outcome> outcome = reached.thenApply(_ -> Outcome.Unanswered.UNANSWERED);
     return outcome.isDone()
         ? outcome
-        : outcome.completeOnTimeout(
-            new Outcome.Refused(EtcdError.TIMEOUT),
-            deadlineNanos - System.nanoTime(),
-            TimeUnit.NANOSECONDS);
+        : scheduler.completeOnTimeout(
+            outcome, new Outcome.Refused(EtcdError.TIMEOUT), deadlineNanos - scheduler.nanoTime());
   }
 
   private static CompletableFuture<Outcome> rejected(EtcdError error) {
@@ -142,7 +142,7 @@ public final class ReadIndex {
     CompletableFuture<Long> response = round.get();
     return response.isDone()
         ? response
-        : response.completeOnTimeout(UNCONFIRMED, limits.round().toMillis(), TimeUnit.MILLISECONDS);
+        : scheduler.completeOnTimeout(response, UNCONFIRMED, limits.round().toNanos());
   }
 
   private CompletableFuture<Long> index() {

@@ -11,6 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 import org.junit.jupiter.api.Test;
 
 /** Tests the forwarder against a leader with scripted responses. */
@@ -54,7 +55,8 @@ class ProposalForwarderTest {
             },
             () -> role,
             Duration.ofMillis(1),
-            Duration.ofMinutes(1));
+            Duration.ofMinutes(1),
+            TaskScheduler.system());
     assertThat(forwarder.forward(new byte[1], FOLLOWER).get(10, TimeUnit.SECONDS))
         .isEqualTo(ProposalResult.UNKNOWN);
     assertThat(responses).isEmpty();
@@ -68,7 +70,11 @@ class ProposalForwarderTest {
 
   private ProposalResult forward(Duration timeout) throws Exception {
     return new ProposalForwarder(
-            (_, _) -> responses.remove(), () -> role, Duration.ofMillis(1), timeout)
+            (_, _) -> responses.remove(),
+            () -> role,
+            Duration.ofMillis(1),
+            timeout,
+            TaskScheduler.system())
         .forward(new byte[1], FOLLOWER)
         .get(10, TimeUnit.SECONDS);
   }

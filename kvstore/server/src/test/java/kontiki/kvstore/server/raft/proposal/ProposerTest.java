@@ -20,6 +20,7 @@ import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -149,7 +150,7 @@ class ProposerTest {
   }
 
   private Proposer proposer(ProposerLimits limits) {
-    Proposer started = new Proposer(log, limits, InstantSource.system());
+    Proposer started = new Proposer(log, limits, InstantSource.system(), TaskScheduler.system());
     started.start();
     return started;
   }

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.scheduling.TaskScheduler;
 import org.junit.jupiter.api.Test;
 
 /** Tests the read index in a cluster whose responses the test controls. */
@@ -155,7 +156,10 @@ class ReadIndexTest {
 
   private ReadIndex readIndex(Duration round, Duration timeout) {
     return new ReadIndex(
-        members, applied, new ReadIndex.Limits(round, Duration.ofMillis(1), timeout));
+        members,
+        applied,
+        new ReadIndex.Limits(round, Duration.ofMillis(1), timeout),
+        TaskScheduler.system());
   }
 
   private record PendingRequest(long member, CompletableFuture<Long> reply) {
