@@ -404,9 +404,9 @@ public final class EtcdServer implements AutoCloseable {
         config.limits().quotaBytes());
   }
 
-  private void expireLease(long lease, long term) {
+  private CompletableFuture<?> expireLease(long lease, long term) {
     meters.leaseExpired();
-    var _ = node.proposer().proposeAsLeader(new Command.LeaseExpire(lease), term);
+    return node.proposer().proposeAsLeader(new Command.LeaseExpire(lease), term);
   }
 
   private static TransportLimits transportLimits(EtcdConfig config) {

@@ -38,7 +38,8 @@ public final class Lessor implements AutoCloseable {
   /** Proposes the revocation of a lease, only in the given leader term. */
   @FunctionalInterface
   public interface Revoker {
-    void revoke(long lease, long term);
+    /** The future completes once the revocation is applied, or can no longer be. */
+    CompletableFuture<?> revoke(long lease, long term);
   }
 
   private final TaskScheduler scheduler;
@@ -59,17 +60,21 @@ public final class Lessor implements AutoCloseable {
 
   /** The expiry time of a lease. Renewal updates it in place. */
   private static final class LeaseTimer {
+    private final long id;
     private final long ttlSeconds;
     private long expiresAt;
     private boolean revoking;
+    // Confined to the driver.
+    private @Nullable CompletableFuture<?> revocation;
 
-    LeaseTimer(long ttlSeconds) {
+    LeaseTimer(long id, long ttlSeconds) {
+      this.id = id;
       this.ttlSeconds = ttlSeconds;
     }
   }
 
   /** A scheduled expiry check. The lease may have been renewed by the time it is due. */
-  private record ExpiryCheck(long at, long lease) implements Comparable<ExpiryCheck> {
+  private record ExpiryCheck(long at, LeaseTimer timer) implements Comparable<ExpiryCheck> {
     @Override
     public int compareTo(ExpiryCheck other) {
       return Long.signum(at - other.at);
@@ -202,18 +207,18 @@ public final class Lessor implements AutoCloseable {
   }
 
   private void startTimer(long lease, long ttlSeconds) {
-    LeaseTimer timer = new LeaseTimer(ttlSeconds);
+    LeaseTimer timer = new LeaseTimer(lease, ttlSeconds);
     timer.expiresAt = scheduler.nanoTime() + TimeUnit.SECONDS.toNanos(ttlSeconds);
     timers.put(lease, timer);
     ExpiryCheck first = expiryChecks.peek();
-    expiryChecks.add(new ExpiryCheck(timer.expiresAt, lease));
+    expiryChecks.add(new ExpiryCheck(timer.expiresAt, timer));
     if (first == null || timer.expiresAt - first.at < 0) {
       driver.wake();
     }
   }
 
   private long poll() {
-    List<Long> expired;
+    List<LeaseTimer> expired;
     long inTerm;
     ExpiryCheck next;
     lock.lock();
@@ -224,12 +229,12 @@ public final class Lessor implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    expired.forEach(lease -> revoker.revoke(lease, inTerm));
+    expired.forEach(timer -> timer.revocation = revoker.revoke(timer.id, inTerm));
     return next == null ? PollDriver.UNTIL_WOKEN : next.at - scheduler.nanoTime();
   }
 
-  private List<Long> takeExpired() {
-    List<Long> expired = new ArrayList<>();
+  private List<LeaseTimer> takeExpired() {
+    List<LeaseTimer> expired = new ArrayList<>();
     long now = scheduler.nanoTime();
     while (expired.size() < REVOKE_BATCH) {
       ExpiryCheck first = expiryChecks.peek();
@@ -237,14 +242,21 @@ public final class Lessor implements AutoCloseable {
         break;
       }
       expiryChecks.remove();
-      @Nullable LeaseTimer timer = timers.get(first.lease);
-      if (timer != null && timer.expiresAt - now > 0) {
-        expiryChecks.add(new ExpiryCheck(timer.expiresAt, first.lease));
-      } else if (timer != null) {
+      LeaseTimer timer = first.timer;
+      if (!timer.equals(timers.get(timer.id))) {
+        // The lease was revoked. A new lease with its ID has its own check.
+        continue;
+      }
+      if (timer.expiresAt - now > 0) {
+        expiryChecks.add(new ExpiryCheck(timer.expiresAt, timer));
+      } else {
         // Check again later in case the revocation is rejected.
         timer.revoking = true;
-        expiryChecks.add(new ExpiryCheck(now + RETRY_NANOS, first.lease));
-        expired.add(first.lease);
+        expiryChecks.add(new ExpiryCheck(now + RETRY_NANOS, timer));
+        // A second revocation in the log could remove a new lease with the same ID.
+        if (timer.revocation == null || timer.revocation.isDone()) {
+          expired.add(timer);
+        }
       }
     }
     return expired;

@@ -53,6 +53,7 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
   private final RaftServer server;
   private final PeerTransportContext network;
   private final RpcType type;
+  private final AppendReceiver appends = new AppendReceiver();
 
   /**
    * Serializes InstallSnapshot requests, which a leader may retry while the first is still being
@@ -231,8 +232,8 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
         ByteString leader = request.getServerRequest().getRequestorId();
         PeerTraffic.ByteCounters bytes = traffic(idOf(RaftPeerId.valueOf(leader)), body);
         ElectionTimerStopper.stopBefore(request, server);
-        yield server
-            .appendEntriesAsync(request)
+        yield appends
+            .receive(request, server::appendEntriesAsync)
             .thenApply(reply -> countSent(bytes, encodeAppendReply(reply)));
       }
       case VOTE -> {

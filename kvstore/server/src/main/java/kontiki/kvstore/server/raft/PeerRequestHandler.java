@@ -52,7 +52,7 @@ final class PeerRequestHandler implements BiFunction<Long, ByteBuffer, Completab
         forward.entry().get(entry);
         Entry.Origin origin = Entry.originOf(UnsafeByteOperations.unsafeWrap(entry));
         yield deduplicator
-            .accept(origin, () -> node.append(entry, forward.term()))
+            .accept(node.role(), origin, () -> node.append(entry, forward.term()))
             .thenApply(result -> new byte[] {result.code()});
       }
       case PeerMessage.GetTerm _ ->

@@ -143,6 +143,7 @@ public final class WatchHub implements AutoCloseable {
       if (watcher != null) {
         unregister(watcher);
         stream.send(WatchResponses.canceled(header(), id));
+        sendRequestedProgress(stream);
       }
     });
   }
@@ -335,6 +336,7 @@ public final class WatchHub implements AutoCloseable {
               .send(
                   WatchResponses.compacted(
                       ids.header(0, 0), watcher.id(), compacted.compactRevision()));
+          sendRequestedProgress(watcher.stream());
         }
         case WatchCatchUpWorker.Result.Synced _ -> {
           if (watcher.nextRevision() > revision) {

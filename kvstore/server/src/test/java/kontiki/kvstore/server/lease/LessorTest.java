@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import kontiki.kvstore.mvcc.Applied.LeaseChange;
 import kontiki.kvstore.mvcc.LeaseTable.Lease;
 import kontiki.kvstore.server.simulation.SimulatedProcess;
@@ -14,8 +15,14 @@ import org.junit.jupiter.api.Test;
 class LessorTest {
   private final SimulationClock clock = new SimulationClock(1);
   private final List<String> revoked = new ArrayList<>();
+  private final CompletableFuture<Void> revocation = new CompletableFuture<>();
   private final Lessor lessor =
-      new Lessor(new SimulatedProcess(clock), (lease, term) -> revoked.add(lease + "@" + term));
+      new Lessor(
+          new SimulatedProcess(clock),
+          (lease, term) -> {
+            revoked.add(lease + "@" + term);
+            return revocation;
+          });
 
   @AfterEach
   void close() {
@@ -41,6 +48,26 @@ class LessorTest {
     assertThat(lessor.remainingMillis(1)).isEqualTo(10_000);
     clock.advance(10_000);
     assertThat(lessor.renew(1)).isZero();
+  }
+
+  @Test
+  void repeatsRevocationOnlyAfterItHasFailed() {
+    lessor.promote(3, List.of(new Lease(1, 1)));
+    lessor.start();
+    clock.advance(5_100);
+    assertThat(revoked).hasSize(1);
+    revocation.complete(null);
+    clock.advance(500);
+    assertThat(revoked).hasSize(2);
+  }
+
+  @Test
+  void revokesLeaseWithReusedIdOnce() {
+    lessor.promote(3, List.of(new Lease(1, 1)));
+    lessor.applied(List.of(new LeaseChange.Revoked(1), new LeaseChange.Granted(1, 2)));
+    lessor.start();
+    clock.advance(2_100);
+    assertThat(revoked).containsExactly("1@3");
   }
 
   @Test

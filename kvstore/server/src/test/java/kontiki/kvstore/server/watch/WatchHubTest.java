@@ -6,20 +6,29 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 import kontiki.kvstore.api.pb.WatchResponse;
+import kontiki.kvstore.mvcc.Command;
+import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.rocks.RocksEngine;
 import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.scheduling.TaskScheduler;
+import kontiki.kvstore.server.simulation.SimulatedProcess;
+import kontiki.kvstore.server.simulation.SimulationClock;
+import kontiki.kvstore.server.simulation.SingleThreadEngine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchHubTest {
   private static final HeaderIds IDS = new HeaderIds(1, 2);
@@ -69,6 +78,33 @@ class WatchHubTest {
       assertThat(firstResponse(hub))
           .isInstanceOfSatisfying(
               WatchResponse.class, response -> assertThat(response.getCreated()).isTrue());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sendsRequestedProgressWhenUnsyncedWatcherIsCompactedOrCanceled(boolean cancel) {
+    var clock = new SimulationClock(1);
+    var client = new RecordingClient(new LinkedBlockingQueue<>());
+    Command put = new Command.Put(PutRequest.newBuilder().setKey(ANY.getKey()).build());
+    try (var store = new MvccStore(new SingleThreadEngine(), IDS);
+        var hub =
+            new WatchHub(WatchLimits.DEFAULT, IDS, () -> store, new SimulatedProcess(clock))) {
+      store.apply(
+          0,
+          1,
+          new Entry(new Entry.Origin(1, 1, 1), 0, List.of(put, put, new Command.Compact(3))),
+          false);
+      hub.start();
+      ServerWatchStream stream = hub.open(client);
+      hub.create(stream, ANY);
+      hub.create(stream, ANY.toBuilder().setWatchId(7).setStartRevision(1).build());
+      hub.progress(stream);
+      if (cancel) {
+        hub.cancel(stream, 7);
+      }
+      clock.advance(10);
+      assertThat(client.received()).last().isEqualTo(WatchResponses.progress(IDS.header(3, 1)));
     }
   }
 

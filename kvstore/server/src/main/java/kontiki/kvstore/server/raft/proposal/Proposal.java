@@ -33,4 +33,9 @@ record Proposal(
         EtcdRequestTrace.current(),
         new CompletableFuture<>());
   }
+
+  /** The lessor must not repeat an expiry that may be in the log, so it waits for the result. */
+  boolean timesOutInFlight() {
+    return !(command instanceof Command.LeaseExpire);
+  }
 }

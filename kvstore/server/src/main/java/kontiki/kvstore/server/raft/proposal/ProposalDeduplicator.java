@@ -6,11 +6,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import kontiki.kvstore.mvcc.Entry;
+import kontiki.kvstore.server.raft.RaftStatus;
 
 /**
  * Remembers the entries that other members have forwarded, so that an entry resent after a lost
- * response is not appended twice. Retries are always safe, because an entry is bound to one term
- * and that term's leader has tracked entries since its election. Thread-safe.
+ * response is not appended twice. An entry is bound to one term, and only that term's leader has
+ * tracked entries since its election. A former leader may have restarted, so it never reports that
+ * an entry was not proposed. Thread-safe.
  */
 public final class ProposalDeduplicator {
   /** Far more than a member has in flight at once. Older entries are rejected, never appended. */
@@ -26,16 +28,19 @@ public final class ProposalDeduplicator {
 
   /** Appends the entry. For a duplicate, returns the result of the first attempt. */
   public CompletableFuture<ProposalResult> accept(
-      Entry.Origin origin, Supplier<CompletableFuture<ProposalResult>> append) {
+      RaftStatus role, Entry.Origin origin, Supplier<CompletableFuture<ProposalResult>> append) {
+    if (role.leader() != role.self() || role.term() != origin.term()) {
+      return CompletableFuture.completedFuture(ProposalResult.UNKNOWN);
+    }
     CompletableFuture<ProposalResult> pending = new CompletableFuture<>();
     synchronized (this) {
       Window window = members.computeIfAbsent(origin.member(), _ -> new Window());
-      if (origin.term() != window.term) {
+      if (origin.term() > window.term) {
         window.results.clear();
         window.term = origin.term();
         window.lastEvicted = Long.MIN_VALUE;
       }
-      if (origin.sequence() <= window.lastEvicted) {
+      if (origin.term() < window.term || origin.sequence() <= window.lastEvicted) {
         return CompletableFuture.completedFuture(ProposalResult.UNKNOWN);
       }
       CompletableFuture<ProposalResult> known =

@@ -380,8 +380,12 @@ public final class Proposer implements AutoCloseable {
       long remaining =
           batch.proposals().stream().mapToLong(p -> p.deadlineNanos() - now).max().orElseThrow();
       if (remaining <= 0) {
-        timedOut.addAll(batch.proposals());
-        batches.remove();
+        batch.proposals().stream()
+            .filter(p -> p.timesOutInFlight() && !p.future().isDone())
+            .forEach(timedOut::add);
+        if (batch.proposals().stream().allMatch(Proposal::timesOutInFlight)) {
+          batches.remove();
+        }
       } else {
         next = Math.min(next, remaining);
       }

@@ -2,9 +2,11 @@ package kontiki.kvstore.server.raft.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import kontiki.kvstore.mvcc.Entry;
+import kontiki.kvstore.server.raft.RaftStatus;
 import org.junit.jupiter.api.Test;
 
 class ProposalDeduplicatorTest {
@@ -44,8 +46,26 @@ class ProposalDeduplicatorTest {
     assertThat(appended).hasValue(ProposalDeduplicator.WINDOW_SIZE + 1);
   }
 
+  @Test
+  void delayedEntryOfOlderTermKeepsWindow() {
+    assertThat(accept(1, 11, 4)).isCompletedWithValue(ProposalResult.COMMITTED);
+    assertThat(accept(1, 10, 3)).isCompletedWithValue(ProposalResult.UNKNOWN);
+    assertThat(accept(1, 11, 4)).isCompletedWithValue(ProposalResult.COMMITTED);
+    assertThat(appended).hasValue(1);
+  }
+
+  @Test
+  void restartedLeaderDoesNotReportEntryAsNotProposed() {
+    log = CompletableFuture.completedFuture(ProposalResult.NOT_PROPOSED);
+    for (var role : List.of(new RaftStatus(3, 0, 9, false), new RaftStatus(4, 9, 9, true))) {
+      assertThat(forwards.accept(role, new Entry.Origin(1, 10, 3), () -> log))
+          .isCompletedWithValue(ProposalResult.UNKNOWN);
+    }
+  }
+
   private CompletableFuture<ProposalResult> accept(long member, long sequence, long term) {
     return forwards.accept(
+        new RaftStatus(term, 9, 9, true),
         new Entry.Origin(member, sequence, term),
         () -> {
           appended.incrementAndGet();

@@ -21,6 +21,8 @@ import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.server.raft.RaftStatus;
 import kontiki.kvstore.server.scheduling.TaskScheduler;
+import kontiki.kvstore.server.simulation.SimulatedProcess;
+import kontiki.kvstore.server.simulation.SimulationClock;
 import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -143,6 +145,36 @@ class ProposerTest {
     log.role = new RaftStatus(2, SELF, SELF, true);
     var _ = proposer.proposeAsLeader(put("a"), 1).get(10, TimeUnit.SECONDS);
     assertThat(proposer.failedCount()).isEqualTo(1);
+  }
+
+  @Test
+  void sendsBatchesWithoutItsDriver() {
+    proposer.close();
+    proposer =
+        new Proposer(log, ProposerLimits.DEFAULT, InstantSource.system(), TaskScheduler.system());
+    var _ = proposer.propose(put("a"));
+    var second = proposer.propose(put("b"));
+    apply(log.entries.remove(), 1);
+    apply(log.entries.remove(), 1);
+    assertThat(second).isCompletedWithValue(DONE);
+  }
+
+  @Test
+  void leaseExpiryInLogOutlastsTimeoutOfItsBatch() {
+    var clock = new SimulationClock(1);
+    proposer.close();
+    proposer =
+        new Proposer(
+            log, ProposerLimits.DEFAULT, InstantSource.system(), new SimulatedProcess(clock));
+    proposer.start();
+    var _ = proposer.propose(put("a"));
+    var write = proposer.propose(put("b"));
+    var expiry = proposer.proposeAsLeader(new Command.LeaseExpire(1), 1);
+    apply(log.entries.remove(), 1);
+    clock.advance(60_000);
+    assertThat(write).isCompletedWithValue(new Outcome.Refused(EtcdError.TIMEOUT));
+    apply(log.entries.remove(), 1);
+    assertThat(expiry).isCompletedWithValue(DONE);
   }
 
   private void apply(Entry entry, long term) {
