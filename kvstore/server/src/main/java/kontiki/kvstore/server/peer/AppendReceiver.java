@@ -1,7 +1,9 @@
 package kontiki.kvstore.server.peer;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 
@@ -17,8 +19,9 @@ public final class AppendReceiver {
         throws IOException;
   }
 
-  // Completes when Ratis has responded to all requests with entries so far. Fails if a write did.
-  private volatile CompletableFuture<?> written = CompletableFuture.completedFuture(null);
+  // By leader term: completes when Ratis has responded to all requests with entries so far.
+  // A leader commits only through entries of its own term, so it need not wait for other terms.
+  private final Map<Long, CompletableFuture<?>> written = new ConcurrentHashMap<>();
 
   /**
    * Acknowledges entries only after earlier appends are synced. Ratis acknowledges a resent entry
@@ -27,7 +30,8 @@ public final class AppendReceiver {
   public CompletableFuture<AppendEntriesReplyProto> receive(
       AppendEntriesRequestProto request, Handler ratis) {
     // Registered first, because a copy can arrive on another connection while Ratis has this one.
-    CompletableFuture<?> own = request.getEntriesCount() == 0 ? null : register();
+    CompletableFuture<?> own =
+        request.getEntriesCount() == 0 ? null : register(request.getLeaderTerm());
     CompletableFuture<AppendEntriesReplyProto> reply;
     try {
       reply = ratis.append(limitCommit(request));
@@ -40,7 +44,7 @@ public final class AppendReceiver {
     if (own == null) {
       return reply;
     }
-    CompletableFuture<?> all = written;
+    CompletableFuture<?> all = written.getOrDefault(request.getLeaderTerm(), own);
     var _ =
         reply.whenComplete((_, failure) -> {
           if (failure == null) {
@@ -52,9 +56,10 @@ public final class AppendReceiver {
     return all.thenCompose(_ -> reply);
   }
 
-  private synchronized CompletableFuture<?> register() {
+  private CompletableFuture<?> register(long term) {
     CompletableFuture<?> own = new CompletableFuture<>();
-    written = written.isDone() ? own : CompletableFuture.allOf(written, own);
+    CompletableFuture<?> all = written.merge(term, own, CompletableFuture::allOf);
+    var _ = all.whenComplete((_, _) -> written.remove(term, all));
     return own;
   }
 
