@@ -28,15 +28,12 @@ public final class NetworkPartition implements AutoCloseable {
   private static volatile @Nullable String isolated;
 
   NetworkPartition() {
-    for (String call :
-        new String[] {"RaftServerImpl.appendEntries", "RaftServerImpl.requestVote"}) {
-      CodeInjectionForTesting.put(
-          call,
-          (local, remote, arguments) -> {
-            hang(Objects.toString(local), Objects.toString(remote));
-            return false;
-          });
-    }
+    CodeInjectionForTesting.put(
+        "PeerTransport.received",
+        (local, remote, arguments) -> {
+          hang(Objects.toString(local), Objects.toString(remote));
+          return false;
+        });
   }
 
   private static void hang(String local, String remote) {

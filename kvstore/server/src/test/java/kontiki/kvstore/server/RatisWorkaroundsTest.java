@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import kontiki.kvstore.api.KvClient;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +36,44 @@ class RatisWorkaroundsTest {
       assertThat(Thread.getAllStackTraces().keySet())
           .extracting(Thread::getName)
           .contains("raft-log", "raft-commit", "raft-apply", "raft-heartbeat");
+    }
+  }
+
+  /** Stalls a follower inside an append, while the other two members change the leader. */
+  @Test
+  @Tag("long")
+  void noVoteOrAppendOvertakesAnAppend() throws Exception {
+    List<String> calls = List.of("RaftServerImpl.appendEntries", "RaftServerImpl.requestVote");
+    AtomicInteger entered = new AtomicInteger();
+    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+    try (TestCluster cluster =
+        new TestCluster(directory, 3).with(NetworkPartition.SLOW_FAILURE_DETECTION)) {
+      cluster.startAll();
+      int leader = cluster.leader();
+      int next = leader % 3 + 1;
+      String stalled = Long.toHexString(cluster.server(next % 3 + 1).role().self());
+      for (String call : calls) {
+        CodeInjectionForTesting.put(
+            call,
+            (local, _, _) ->
+                stalled.equals(local.toString())
+                    && entered.incrementAndGet() == 1
+                    && resumed.join());
+      }
+      try (KvClient client = cluster.client(next)) {
+        TestCluster.await("a stalled append", () -> entered.get() > 0);
+        cluster
+            .server(leader)
+            .node()
+            .members()
+            .transferLeadership(cluster.server(next).role().self(), TestCluster.TIMEOUT)
+            .join();
+        client.put(ByteString.copyFromUtf8("k"), ByteString.EMPTY);
+        assertThat(entered).hasValue(1);
+      } finally {
+        calls.forEach(CodeInjectionForTesting::remove);
+        resumed.complete(false);
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import kontiki.kvstore.server.telemetry.RatisThreadNames;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -61,6 +62,7 @@ final class PeerLogAppender extends RatisFollowerProgress implements FollowerRep
 
   @Override
   public void run() throws InterruptedException {
+    RatisThreadNames.renameCurrent();
     while (isRunning()) {
       snapshot.sendIfNeeded();
       notifyLogAppender();

@@ -38,6 +38,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,12 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
    * temporary file, and a crash could leave a partial or mixed configuration.
    */
   private final ReentrantLock installLock = new ReentrantLock();
+
+  /**
+   * Serializes appends and votes. Ratis checks the term of an append under its own lock, but
+   * changes the log after releasing it. A vote or another leader's append must not come in between.
+   */
+  private final ReentrantLock termLock = new ReentrantLock();
 
   private @Nullable FrameServer listener;
 
@@ -233,14 +240,14 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
         PeerTraffic.ByteCounters bytes = traffic(idOf(RaftPeerId.valueOf(leader)), body);
         ElectionTimerStopper.stopBefore(request, server);
         yield appends
-            .receive(request, server::appendEntriesAsync)
+            .receive(request, append -> withLock(termLock, () -> server.appendEntriesAsync(append)))
             .thenApply(reply -> countSent(bytes, encodeAppendReply(reply)));
       }
       case VOTE -> {
         RequestVoteRequestProto request = parse(body, RequestVoteRequestProto.parser());
         checkRecipient(request.getServerRequest());
         yield runBlocking(() -> {
-          RequestVoteReplyProto reply = server.requestVote(request);
+          RequestVoteReplyProto reply = withLock(termLock, () -> server.requestVote(request));
           network.syncVote().run();
           return reply;
         });
@@ -249,20 +256,13 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
         StartLeaderElectionRequestProto request =
             parse(body, StartLeaderElectionRequestProto.parser());
         checkRecipient(request.getServerRequest());
-        yield runBlocking(() -> server.startLeaderElection(request));
+        yield runBlocking(() -> withLock(termLock, () -> server.startLeaderElection(request)));
       }
       case SNAPSHOT -> {
         InstallSnapshotRequestProto request = parse(body, InstallSnapshotRequestProto.parser());
         checkRecipient(request.getServerRequest());
         checkParticipating();
-        yield runBlocking(() -> {
-          installLock.lock();
-          try {
-            return server.installSnapshot(request);
-          } finally {
-            installLock.unlock();
-          }
-        });
+        yield runBlocking(() -> withLock(installLock, () -> server.installSnapshot(request)));
       }
       case REQUEST -> {
         long cluster = body.getLong();
@@ -315,6 +315,9 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
 
   /** Prevents a member that reuses another member's address from responding on its behalf. */
   private void checkRecipient(RaftRpcRequestProto header) throws IOException {
+    // Lets tests hold back the messages between members of one process.
+    CodeInjectionForTesting.execute(
+        "PeerTransport.received", server.getId(), RaftPeerId.valueOf(header.getRequestorId()));
     ByteString recipient = header.getReplyId();
     if (idOf(RaftPeerId.valueOf(recipient)) != network.member()) {
       throw new IOException("the request is addressed to member " + recipient.toStringUtf8());
@@ -332,11 +335,20 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
   }
 
   @FunctionalInterface
-  private interface BlockingCall {
-    MessageLite run() throws IOException;
+  private interface BlockingCall<T> {
+    T run() throws IOException;
   }
 
-  private CompletableFuture<byte[]> runBlocking(BlockingCall work) {
+  private static <T> T withLock(ReentrantLock lock, BlockingCall<T> work) throws IOException {
+    lock.lock();
+    try {
+      return work.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private CompletableFuture<byte[]> runBlocking(BlockingCall<MessageLite> work) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
