@@ -98,11 +98,9 @@ final class KnownDifferences {
                       "lease: 1",
                       "a range with keys_only has the leases, as in etcd 3.4"),
                   new KnownDifference(
-                      72,
-                      "GET /version",
-                      "",
-                      "3.6.0",
-                      "etcd 3.6 can open Kontiki's snapshots too")))
+                      72, "GET /version", "", "3.6.0", "etcd 3.6 can open Kontiki's snapshots too"),
+                  new KnownDifference(
+                      73, "GET /health", "503", "503", "the body has no final newline")))
           .sorted(Comparator.comparingInt(KnownDifference::row))
           .toList();
 
