@@ -100,7 +100,7 @@ enum Mutant {
       "locks"),
   PROPOSE_AGAIN(
       new BytecodeMutation(
-          "kontiki.kvstore.server.raft.RaftNode",
+          "kontiki.kvstore.server.raft.LocalRaftClient",
           "append",
           INSTEAD,
           "ProposalMessage.mayBeInLog",
