@@ -2,7 +2,9 @@ package kontiki.chaos;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,6 +55,11 @@ final class ChaosExternalEtcdOptions {
       description = "Client private key (PEM).")
   private Path key = Path.of("");
 
+  @Option(
+      names = "--until-eof",
+      description = "With --endpoints, stop the clients early when standard input is closed.")
+  private boolean untilEof;
+
   /** Throws IllegalArgumentException if an option cannot be used with {@code --endpoints}. */
   void check(ParseResult options) {
     for (String option : MANAGED_STORE_OPTIONS) {
@@ -73,14 +80,28 @@ final class ChaosExternalEtcdOptions {
       throws IOException, InterruptedException {
     List<URI> members = endpoints.stream().map(ChaosExternalEtcdOptions::address).toList();
     TlsIdentity identity = TlsIdentity.load(certificate, key, caCertificate);
+    var run = new ChaosRun(plan, out);
+    if (untilEof) {
+      Thread.ofPlatform().name("stdin").daemon().start(() -> stopAtEof(run));
+    }
     try (var cluster = new ExternalEtcdChaosTarget(members, identity)) {
       try {
-        return new ChaosRun(plan, out).run(cluster, work);
+        return run.run(cluster, work);
       } finally {
         for (var kind : ChaosWorkloadKind.values()) {
           cluster.delete(ByteString.copyFromUtf8(kind.prefix(plan.seed())));
         }
       }
+    }
+  }
+
+  private static void stopAtEof(ChaosRun run) {
+    try {
+      System.in.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      run.stop();
     }
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGeneratorFactory;
 import kontiki.chaos.checker.CheckerVerdict;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
@@ -38,6 +39,7 @@ public final class ChaosRun {
 
   private final Plan plan;
   private final PrintWriter out;
+  private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
 
   public ChaosRun(Plan plan, PrintWriter out) {
     this.plan = plan;
@@ -80,21 +82,27 @@ public final class ChaosRun {
     return HistoryCheckers.check(recorded);
   }
 
+  /** Stops the clients early, so that the run goes on to its checks. Any thread may call this. */
+  void stop() {
+    stopRequested.complete(null);
+  }
+
   private void injectFaults(ChaosEtcdCluster cluster, ChaosWorkload workload, HistoryFile history)
       throws IOException, InterruptedException {
     var random = RandomGeneratorFactory.of("L64X128MixRandom").create(plan.seed());
-    new FaultPhase(history, () -> workload.progress().toString(), out)
-        .run(
-            plan.time(),
-            (note, stopped) ->
-                plan.faults().isEmpty()
-                    ? () -> {}
-                    : new StoreFaultDriver(
-                            cluster,
-                            new FaultSchedule(random, plan.faults(), plan.quietPeriod()),
-                            note,
-                            stopped)
-                        ::run);
+    var phase = new FaultPhase(history, () -> workload.progress().toString(), out);
+    var _ = stopRequested.thenRun(phase::stop);
+    phase.run(
+        plan.time(),
+        (note, stopped) ->
+            plan.faults().isEmpty()
+                ? () -> {}
+                : new StoreFaultDriver(
+                        cluster,
+                        new FaultSchedule(random, plan.faults(), plan.quietPeriod()),
+                        note,
+                        stopped)
+                    ::run);
   }
 
   private void log(String format, Object... arguments) {

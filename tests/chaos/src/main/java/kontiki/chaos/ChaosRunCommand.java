@@ -92,6 +92,12 @@ final class ChaosRunCommand implements Callable<Integer> {
   private int clients = ChaosWorkloadSettings.DEFAULT.clients();
 
   @Option(
+      names = "--delay",
+      paramLabel = "MS",
+      description = "Delay between the requests of a datastore client (default: 5).")
+  private int delayMillis = ChaosWorkloadSettings.DEFAULT.pauseMillis();
+
+  @Option(
       names = "--seed",
       paramLabel = "NUMBER",
       description = "Seed of the fault schedule, to repeat a run (default: random).")
@@ -208,6 +214,9 @@ final class ChaosRunCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--time must be between 1 and " + MAX_SECONDS + " seconds");
     }
+    if (delayMillis < 0) {
+      throw new IllegalArgumentException("--delay must not be negative");
+    }
     if (quietSeconds < 0 || quietSeconds > seconds) {
       throw new IllegalArgumentException(
           "--calm must be between 0 and --time seconds, not " + quietSeconds);
@@ -274,7 +283,8 @@ final class ChaosRunCommand implements Callable<Integer> {
 
   private List<CheckerVerdict> run(ChaosRun.Plan plan, Path dir)
       throws IOException, InterruptedException {
-    var load = ChaosWorkloadSettings.DEFAULT.withClients(clients);
+    var load =
+        new ChaosWorkloadSettings(clients, delayMillis, ChaosWorkloadSettings.DEFAULT.maxCalls());
     var work =
         new CompositeWorkload(
             workloads.stream()

@@ -58,9 +58,9 @@ public final class FaultPhase {
     Driver driver = factory.driver(this::recordFault, stopped);
     Thread thread = Thread.ofPlatform().name("faults").start(() -> drive(driver));
     long deadline = System.nanoTime() + time.toNanos();
-    while (System.nanoTime() < deadline && failure.get() == null) {
+    while (System.nanoTime() < deadline && failure.get() == null && stopped.getCount() > 0) {
       long left = Math.min(PROGRESS_INTERVAL.toNanos(), deadline - System.nanoTime());
-      TimeUnit.NANOSECONDS.sleep(Math.max(1, left));
+      var _ = stopped.await(left, TimeUnit.NANOSECONDS);
       log(progress.get());
     }
     stopped.countDown();
@@ -72,6 +72,11 @@ public final class FaultPhase {
     if (cause != null) {
       throw new IOException("fault injection failed: " + cause.getMessage(), cause);
     }
+  }
+
+  /** Makes {@link #run} return before its time is over. Any thread may call this. */
+  public void stop() {
+    stopped.countDown();
   }
 
   private void drive(Driver driver) {

@@ -9,8 +9,4 @@ package kontiki.chaos.workload;
  */
 public record ChaosWorkloadSettings(int clients, int pauseMillis, long maxCalls) {
   public static final ChaosWorkloadSettings DEFAULT = new ChaosWorkloadSettings(9, 5, 2_000_000);
-
-  public ChaosWorkloadSettings withClients(int number) {
-    return new ChaosWorkloadSettings(number, pauseMillis, maxCalls);
-  }
 }

@@ -68,7 +68,7 @@ final class WorkloadClients {
         int delayMillis =
             outcome instanceof OperationOutcome.Acknowledged
                 ? load.pauseMillis()
-                : ERROR_DELAY_MILLIS;
+                : Math.max(load.pauseMillis(), ERROR_DELAY_MILLIS);
         var _ = stopped.await(delayMillis, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
