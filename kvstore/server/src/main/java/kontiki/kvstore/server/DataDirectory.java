@@ -25,6 +25,9 @@ final class DataDirectory implements AutoCloseable {
   /** A line of the identity file. Versions that did not check the SANs of peers do not write it. */
   private static final String VERIFIES_PEER_SANS = "verify-peer-sans=true";
 
+  /** Exists in the root until a restore has synced all its data. */
+  static final String RESTORE_MARKER = "restoring";
+
   private final Path member;
   private final FileChannel channel;
 
@@ -92,6 +95,18 @@ final class DataDirectory implements AutoCloseable {
           "the data directory " + root + " is in use by another process; stop it first");
     }
     return channel;
+  }
+
+  /** Throws EtcdMemberStartException if the directory may have only part of a snapshot. */
+  static void rejectUnfinishedRestore(Path root) {
+    if (Files.exists(root.resolve(RESTORE_MARKER))) {
+      throw new EtcdMemberStartException(
+          "a restore into "
+              + root
+              + " has not finished. Unless it is still running, delete "
+              + root
+              + " and restore the snapshot again");
+    }
   }
 
   private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {

@@ -32,6 +32,7 @@ final class DataDirectoryPreflight {
       return;
     }
     requireDataDirectory(root);
+    DataDirectory.rejectUnfinishedRestore(root);
     Path wal = EtcdDataMigration.walDirectory(root, config.walDirectory());
     if (!EtcdDataMigration.isNeeded(root, wal)) {
       return;

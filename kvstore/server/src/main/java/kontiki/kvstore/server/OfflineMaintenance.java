@@ -71,6 +71,7 @@ public final class OfflineMaintenance {
 
   private static <T> T withEngine(Path directory, Function<RocksEngine, T> work)
       throws IOException {
+    DataDirectory.rejectUnfinishedRestore(directory);
     if (!isDataDirectory(directory)) {
       throw new EtcdMemberStartException(
           directory

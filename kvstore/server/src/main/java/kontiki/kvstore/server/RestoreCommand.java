@@ -178,7 +178,11 @@ public final class RestoreCommand implements Callable<Integer> {
       Path root, Backup.@Nullable Point point, long clusterId, long memberId) throws IOException {
     boolean existed = Files.exists(root);
     Files.createDirectories(root);
+    DataDirectory.rejectUnfinishedRestore(root);
     requireEmpty(root);
+    // First, so that no member starts on what a crash leaves behind.
+    Path marker = Files.createFile(root.resolve(DataDirectory.RESTORE_MARKER));
+    DurableFiles.sync(root);
     try (DataDirectory directory = DataDirectory.open(root, member.name, clusterId, memberId)) {
       boolean succeeded = false;
       try {
@@ -192,12 +196,16 @@ public final class RestoreCommand implements Callable<Integer> {
                     engineDirectory,
                     options)
                 : SnapshotRestorer.run(point, engineDirectory, options);
+        DurableFiles.sync(directory.member());
+        Files.delete(marker);
+        DurableFiles.sync(root);
         succeeded = true;
         return summary;
       } finally {
         // Only with the lock held: otherwise the files may be those of another process.
         if (!succeeded) {
           DurableFiles.deleteTree(directory.member());
+          Files.deleteIfExists(marker);
           DurableFiles.deleteTree(existed ? root.resolve("LOCK") : root);
         }
       }

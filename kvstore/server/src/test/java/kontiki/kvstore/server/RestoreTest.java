@@ -13,6 +13,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
@@ -156,6 +157,28 @@ class RestoreTest {
       Files.createDirectories(directory.resolve("m1/member"));
       assertThat(restore(cluster, 1, file)).contains("is not empty");
       assertThat(directory.resolve("m1/member")).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void rejectsWhatAnInterruptedRestoreLeaves() throws Exception {
+    // The restore blocks when it opens this pipe.
+    Path pipe = directory.resolve("snapshot");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    try (TestCluster cluster = new TestCluster(directory, 2)) {
+      var restoring = CompletableFuture.supplyAsync(() -> restore(cluster, 1, pipe));
+      Path original = cluster.dataDirectory(1);
+      Path copy = cluster.dataDirectory(2);
+      TestCluster.await("the restore", () -> Files.exists(original.resolve("member/identity")));
+      assertThat(new ProcessBuilder("cp", "-r", "" + original, "" + copy).start().waitFor())
+          .isZero();
+      Files.write(pipe, new byte[0]);
+      assertThat(restoring.get()).doesNotStartWith("restored");
+      Files.move(copy, original);
+
+      String advice = "delete " + original + " and restore the snapshot again";
+      assertThatThrownBy(() -> cluster.start(1)).hasMessageContaining(advice);
+      assertThat(restore(cluster, 1, pipe)).contains(advice);
     }
   }
 
