@@ -34,6 +34,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksObject;
 import org.rocksdb.Slice;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
@@ -62,6 +63,8 @@ public final class RocksEngine implements Engine {
   }
 
   private final List<RocksObject> owned = new ArrayList<>();
+  private final List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
+  private final DBOptions dbOptions;
   private final RocksDB db;
   private final List<ColumnFamilyHandle> families;
   private final int[] familyIds;
@@ -90,7 +93,7 @@ public final class RocksEngine implements Engine {
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setWriteBufferSize(settings.writeBufferBytes())
             .setLevelCompactionDynamicLevelBytes(true);
-    DBOptions options =
+    this.dbOptions =
         own(new DBOptions())
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
@@ -103,12 +106,11 @@ public final class RocksEngine implements Engine {
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setMaxLogFileSize(LOG_FILE_BYTES)
             .setKeepLogFileNum(LOG_FILES);
-    List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
     for (Table table : Table.values()) {
       descriptors.add(new ColumnFamilyDescriptor(familyName(table), family));
     }
     this.families = new ArrayList<>();
-    this.db = RocksDB.open(options, directory.toString(), descriptors, families);
+    this.db = RocksDB.open(dbOptions, directory.toString(), descriptors, families);
     this.familyIds = families.stream().mapToInt(ColumnFamilyHandle::getID).toArray();
     this.writeOptions = own(new WriteOptions().setDisableWAL(true));
   }
@@ -128,6 +130,7 @@ public final class RocksEngine implements Engine {
       Path directory, RocksSettings settings, Consumer<EngineException> onDamage) {
     try {
       Files.createDirectories(directory);
+      verifyCurrent(directory);
       return new RocksEngine(directory, settings, onDamage);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -168,15 +171,46 @@ public final class RocksEngine implements Engine {
 
   @Override
   public void checkpoint(Path directory) {
-    flush();
     retain();
     try (Checkpoint checkpoint = Checkpoint.create(db)) {
+      long sequence = db.getLatestSequenceNumber();
+      flush();
       checkpoint.createCheckpoint(directory.toString());
+      verifyManifest(directory, sequence);
     } catch (RocksDBException e) {
       throw failure("cannot write a checkpoint to " + directory, e);
     } finally {
       release();
     }
+  }
+
+  /**
+   * RocksDB copies its MANIFEST into a checkpoint unchecked. When it reads one, it can mistake
+   * damage for a torn write, and open an older state.
+   */
+  private void verifyManifest(Path checkpoint, long sequence) throws RocksDBException {
+    try (RocksDB copy =
+        RocksDB.openReadOnly(dbOptions, checkpoint.toString(), descriptors, new ArrayList<>())) {
+      if (copy.getLatestSequenceNumber() < sequence) {
+        throw corruption("the MANIFEST file has lost its last records");
+      }
+    }
+  }
+
+  /** CURRENT has no checksum, so RocksDB reports its damage as an ordinary I/O error. */
+  private static void verifyCurrent(Path directory) throws IOException, RocksDBException {
+    Path current = directory.resolve("CURRENT");
+    if (Files.isRegularFile(current)) {
+      String name = Files.readString(current, StandardCharsets.ISO_8859_1).strip();
+      if (!name.matches("MANIFEST-\\d+") || Files.notExists(directory.resolve(name))) {
+        throw corruption(current + " does not name an existing MANIFEST file");
+      }
+    }
+  }
+
+  private static RocksDBException corruption(String message) {
+    return new RocksDBException(
+        message, new Status(Status.Code.Corruption, Status.SubCode.None, message));
   }
 
   @Override

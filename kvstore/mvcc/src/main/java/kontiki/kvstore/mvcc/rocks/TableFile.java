@@ -1,6 +1,8 @@
 package kontiki.kvstore.mvcc.rocks;
 
 import java.nio.file.Path;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
@@ -20,7 +22,11 @@ public final class TableFile {
     if (!file.toString().endsWith(SUFFIX)) {
       return;
     }
-    try (Options options = new Options();
+    // verifyChecksum skips the partitions of a filter. With a filter policy, open reads them.
+    try (BloomFilter filter = new BloomFilter();
+        Options options =
+            new Options()
+                .setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(filter));
         SstFileReader reader = new SstFileReader(options)) {
       reader.open(file.toString());
       reader.verifyChecksum();
