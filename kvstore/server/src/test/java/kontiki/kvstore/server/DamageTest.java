@@ -15,9 +15,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
+import kontiki.kvstore.api.pb.DefragmentRequest;
+import kontiki.kvstore.server.raft.RaftSettings;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that corrupted, truncated or missing files are detected and reported, and never served. */
 @Tag("long")
@@ -160,6 +164,76 @@ class DamageTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"CURRENT", "raft-meta"})
+  void reportsDamagedOrMissingMetadata(String name) throws IOException, InterruptedException {
+    try (TestCluster cluster = stoppedStoreWithKeys()) {
+      Path file = largest(member(cluster), name).resolveSibling(name);
+      byte[] whole = Files.readAllBytes(file);
+      flipBit(file, Files.readString(file).indexOf(name.equals("CURRENT") ? "0" : "term"));
+      startError(cluster, file.getParent().toString(), "kontiki kv member remove");
+      Files.delete(file);
+      startError(cluster, file.getParent().toString(), "kontiki kv member remove");
+      Files.write(file, whole);
+      assertServesAllKeys(cluster);
+    }
+  }
+
+  @Test
+  void ignoresDamagedWatermark() throws IOException, InterruptedException {
+    try (TestCluster cluster = stoppedStoreWithKeys()) {
+      flipBit(member(cluster).resolve("reached"), 0);
+      assertServesAllKeys(cluster);
+    }
+  }
+
+  @Test
+  void damagedLeaderSendsNoCheckpointAndIsReplaced() throws IOException, InterruptedException {
+    RaftSettings raft = RaftSettings.DEFAULT;
+    // The log is purged only by a defragmentation, and then as far as possible.
+    raft =
+        new RaftSettings(
+            raft.heartbeat(),
+            raft.election(),
+            raft.firstElection(),
+            raft.maxEntryBytes(),
+            raft.flushEntries(),
+            0);
+    try (TestCluster cluster = new TestCluster(directory, 3).with(raft)) {
+      cluster.startAll();
+      cluster.stop(3);
+      int leader = cluster.leader();
+      int healthy = 3 - leader;
+      try (KvClient client = cluster.client(leader)) {
+        // More than one segment.
+        putKeys(client, 100_000);
+        var _ = client.maintenance().defragment(DefragmentRequest.getDefaultInstance());
+      }
+      TestCluster.await("a purge of the log", () -> cluster.firstLogIndex(leader) > KEYS / 2);
+      long id = cluster.server(leader).role().self();
+      flipBit(largest(cluster.dataDirectory(leader), "MANIFEST"), 20);
+      cluster.start(3);
+      assertThat(EtcdFatalErrorMessages.describe(cluster.awaitFault(leader)))
+          .contains("MANIFEST", "kontiki kv member remove");
+      cluster.stop(leader);
+      long applied = cluster.server(healthy).node().appliedIndex();
+      TestCluster.await("m3 to catch up", () -> cluster.server(3).node().appliedIndex() >= applied);
+      cluster.awaitReady(3);
+
+      var requests = new MemberRequests(cluster, healthy);
+      requests.remove(id);
+      cluster.wipe(leader);
+      requests.addAndStart(leader, false);
+      for (int member : cluster.running()) {
+        try (KvClient client = cluster.client(member)) {
+          assertThat(client.range(KeyRange.prefix("w/")).getKvsList())
+              .hasSize(KEYS)
+              .allMatch(entry -> entry.getValue().equals(value(100_000)));
+        }
+      }
+    }
+  }
+
   /** Each term starts a new segment file; make its creation fail. */
   @Test
   void memberStopsWhenLogCannotBeWritten() throws IOException, InterruptedException {
@@ -197,12 +271,20 @@ class DamageTest {
   private TestCluster stoppedStoreWithKeys() throws IOException, InterruptedException {
     TestCluster cluster = TestCluster.started(directory, 1);
     try (KvClient client = cluster.client(1)) {
-      for (int i = 0; i < KEYS; i++) {
-        client.put(ByteString.copyFromUtf8("w/" + i), ByteString.copyFromUtf8("v".repeat(200)));
-      }
+      putKeys(client, 200);
     }
     cluster.stop(1);
     return cluster;
+  }
+
+  private static void putKeys(KvClient client, int valueBytes) {
+    for (int i = 0; i < KEYS; i++) {
+      client.put(ByteString.copyFromUtf8("w/" + i), value(valueBytes));
+    }
+  }
+
+  private static ByteString value(int bytes) {
+    return ByteString.copyFromUtf8("v".repeat(bytes));
   }
 
   private static void assertServesAllKeys(TestCluster cluster) throws InterruptedException {

@@ -192,6 +192,10 @@ final class ProcessCluster implements AutoCloseable {
     }
   }
 
+  long pid(int member) {
+    return running.get(member).pid();
+  }
+
   boolean isRunning(int member) {
     return running.get(member).isAlive();
   }

@@ -1,5 +1,7 @@
 package kontiki.kvstore.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
-/** A small in-memory file system, unmounted on close. Requires root. */
+/** A small file system, unmounted on close. Requires root. */
 final class SmallDisk implements AutoCloseable {
   private static final int CHUNK_BYTES = 64 << 10;
 
@@ -25,6 +27,37 @@ final class SmallDisk implements AutoCloseable {
         run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", path.toString());
     Assumptions.assumeTrue(refusal.isEmpty(), "cannot mount a small disk: " + refusal);
     return new SmallDisk(path);
+  }
+
+  /** Like {@link #mount}, but with ext4 in an image file instead of memory. */
+  static SmallDisk ext4(Path path, int mebibytes) throws IOException, InterruptedException {
+    SmallDisk disk = new SmallDisk(Files.createDirectories(path));
+    String refusal = disk.shell("mkfs.ext4 -q \"$1\" " + mebibytes + "M; mount \"$1\" \"$0\"");
+    Assumptions.assumeTrue(refusal.isEmpty(), "no disk can be mounted: " + refusal);
+    return disk;
+  }
+
+  /** Discards what is only in the page cache of an ext4 disk, which must not be in use. */
+  void cutPower() throws IOException, InterruptedException {
+    assertThat(
+            shell("cp \"$1\" \"$1.cut\"; umount \"$0\"; mv \"$1.cut\" \"$1\"; mount \"$1\" \"$0\""))
+        .isEmpty();
+  }
+
+  /** Overwrites a text on an ext4 disk with zeros. The page cache keeps it, in a clean page. */
+  void eraseBelowCache(String text) throws IOException, InterruptedException {
+    String script =
+        """
+        sync -f "$0"
+        found=$(LC_ALL=C grep -Fabom1 %s "$1")
+        dd if=/dev/zero of="$1" bs=1 seek="${found%%%%:*}" count=%d conv=notrunc
+        """;
+    assertThat(shell(script.formatted(text, text.length()))).isEmpty();
+  }
+
+  /** Runs a script with the mount point as $0 and the image as $1. Returns its error, if any. */
+  private String shell(String script) throws IOException, InterruptedException {
+    return run("sh", "-ec", script, path.toString(), path + ".image");
   }
 
   Path path() {

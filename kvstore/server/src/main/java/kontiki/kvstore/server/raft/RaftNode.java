@@ -29,6 +29,7 @@ import kontiki.kvstore.server.raft.read.ReadIndex;
 import kontiki.kvstore.server.raft.read.VoterConfiguration;
 import kontiki.kvstore.server.raft.storage.CorruptionErrors;
 import kontiki.kvstore.server.raft.storage.LogWatermark;
+import kontiki.kvstore.server.raft.storage.RaftLogVerifier;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
 import kontiki.kvstore.server.scheduling.TaskScheduler;
 import org.apache.ratis.protocol.RaftGroup;
@@ -177,6 +178,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   }
 
   public void start() throws IOException {
+    RaftLogVerifier.verifyVote(
+        RaftGroupIds.storageDirectory(setup.directory(), groupIds.current()).resolve("current"));
     server.start();
     stateMachine.logBytes().startAfter(division().getRaftLog().getNextIndex() - 1);
     Thread.ofPlatform().name("leader-timeout").daemon().start(timeoutDetector::run);
@@ -397,7 +400,12 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
               .filter(member -> member != leader && member != setup.ids().memberId())
               .toList();
       snapshotMetrics.download(
-          new CheckpointFetcher(peerClient::request, leader, others), files.newIncoming());
+          new CheckpointFetcher(
+              peerClient::request,
+              leader,
+              others,
+              () -> role().hasLeader() && role().leader() != leader),
+          files.newIncoming());
       return files.incomingPosition();
     });
   }

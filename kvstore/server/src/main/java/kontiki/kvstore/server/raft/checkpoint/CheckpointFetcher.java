@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.server.raft.PeerMessage;
 
@@ -39,17 +40,21 @@ public final class CheckpointFetcher {
   private final PeerRequester peers;
   private final long leader;
   private final List<Long> others;
+  private final BooleanSupplier hasNewLeader;
   private long lastNotifiedNanos;
   private long syncNanos;
 
   /**
    * @param leader the member to fetch from
    * @param others the members that may be the leader when this member resumes log replication
+   * @param hasNewLeader whether another member has become the leader
    */
-  public CheckpointFetcher(PeerRequester peers, long leader, List<Long> others) {
+  public CheckpointFetcher(
+      PeerRequester peers, long leader, List<Long> others, BooleanSupplier hasNewLeader) {
     this.peers = peers;
     this.leader = leader;
     this.others = others;
+    this.hasNewLeader = hasNewLeader;
   }
 
   /** Downloads the checkpoint into the empty {@code directory}. */
@@ -108,9 +113,10 @@ public final class CheckpointFetcher {
       try {
         return peers.request(leader, message).get(CHUNK_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       } catch (ExecutionException e) {
+        // Ratis rejects entries during a fetch, and a new leader may need this member for a quorum.
         boolean lost =
             e.getCause() instanceof ClosedChannelException
-                || e.getCause() instanceof ConnectException;
+                || (e.getCause() instanceof ConnectException && !hasNewLeader.getAsBoolean());
         if (!lost || System.nanoTime() - startNanos > RETRY_TIMEOUT_NANOS) {
           throw new IOException("the checkpoint request to the leader failed", e.getCause());
         }

@@ -39,7 +39,8 @@ public final class LogWatermark implements AutoCloseable {
       return NONE;
     }
     String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
-    if (!text.matches("\\d{" + NUMBER_CHARS + "} [0-9a-f]{8}\n")) {
+    // The leading zeros keep a damaged number from overflowing.
+    if (!text.matches("00\\d{" + (NUMBER_CHARS - 2) + "} [0-9a-f]{8}\n")) {
       return NONE;
     }
     long index = Long.parseLong(text.substring(0, NUMBER_CHARS));

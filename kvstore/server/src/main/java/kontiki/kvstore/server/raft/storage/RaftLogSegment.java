@@ -92,6 +92,27 @@ record RaftLogSegment(Path path, long first, long last) {
     return entries;
   }
 
+  /**
+   * Writes the entries after an index again, in place, and syncs them. A sync alone is not enough,
+   * because Linux marks pages as clean when it has failed to write them.
+   */
+  void rewriteAfter(long index) throws IOException {
+    ByteBuffer file = content();
+    file.limit(Math.toIntExact(read(file).bytes()));
+    for (long next = first;
+        next <= index && file.limit() > Math.max(file.position(), HEADER.length);
+        next++) {
+      int start = Math.max(file.position(), HEADER.length);
+      file.position(start + length(file, start));
+    }
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+      while (file.hasRemaining()) {
+        var _ = channel.write(file, file.position());
+      }
+      channel.force(false);
+    }
+  }
+
   private ByteBuffer content() throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(channel.size()));

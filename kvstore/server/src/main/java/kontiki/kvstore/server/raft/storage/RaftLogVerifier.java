@@ -2,6 +2,7 @@ package kontiki.kvstore.server.raft.storage;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -10,6 +11,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.server.EtcdMemberStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +66,30 @@ public final class RaftLogVerifier {
       // The member crashed after installing a snapshot but before purging the log. Ratis would keep
       // the open segment and could never append the entries after the snapshot.
       delete(files);
+    }
+    // The previous process may have exited, or its fsync may have failed, with entries that are
+    // only in the page cache. Ratis takes everything that it loads as synced.
+    for (RaftLogSegment file : files(directory)) {
+      if (file.isOpen()) {
+        file.rewriteAfter(reached);
+      }
+    }
+    DurableFiles.sync(directory);
+  }
+
+  /**
+   * Verifies the syntax of the file with the term and the vote, which has no checksum.
+   *
+   * @throws EtcdMemberStartException if the directory has a log, and that file is missing or
+   *     invalid
+   */
+  public static void verifyVote(Path directory) throws IOException {
+    Path file = directory.resolve("raft-meta");
+    String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    if (!text.matches("(#.*\\R)*term=\\d+\\RvotedFor=[0-9a-f]*\\R")
+        && Files.exists(directory)
+        && !files(directory).isEmpty()) {
+      throw CorruptionErrors.of(file + " is damaged or missing, so this member's votes are lost");
     }
   }
 

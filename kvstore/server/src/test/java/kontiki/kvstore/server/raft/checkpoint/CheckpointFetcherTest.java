@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
@@ -72,10 +73,24 @@ class CheckpointFetcherTest {
                       return CompletableFuture.failedFuture(new IOException("no space"));
                     },
                     LEADER,
-                    List.of())
+                    List.of(),
+                    () -> false)
                 .fetchInto(incoming))
         .hasRootCauseMessage("no space");
     assertThat(requests).isOne();
+  }
+
+  @Test
+  void retriesUnreachableMemberOnlyUntilThereIsANewLeader() {
+    CheckpointFetcher.PeerRequester unreachable =
+        (_, _) -> {
+          requests++;
+          return CompletableFuture.failedFuture(new ConnectException());
+        };
+    var fetcher = new CheckpointFetcher(unreachable, LEADER, List.of(), () -> requests >= 2);
+    assertThatThrownBy(() -> fetcher.fetchInto(incoming))
+        .hasCauseInstanceOf(ConnectException.class);
+    assertThat(requests).isEqualTo(2);
   }
 
   @Test
@@ -109,7 +124,8 @@ class CheckpointFetcherTest {
                   : CompletableFuture.completedFuture(response);
             },
             LEADER,
-            List.of(OTHER));
+            List.of(OTHER),
+            () -> true);
     metrics.download(fetcher, incoming);
   }
 
