@@ -104,6 +104,18 @@ final class GuestMember {
     clusterState = "existing";
   }
 
+  /** Returns at once. The member is paused when RocksDB writes a large SST file. */
+  void pauseAtNextLargeTable() {
+    String script =
+        """
+        touch /run/since
+        until file=$(find %s -name '*.sst' -newer /run/since -size +100k | grep .); do
+          sleep 0.02
+        done && kill -STOP $(</run/pid) && echo "paused at $file" >>%s &
+        """;
+    host.shell(script.formatted(DATA_DIR, logFile())).succeeds();
+  }
+
   void setFailpoints(String failpoints) {
     host.write(FAILPOINTS, failpoints);
     if (!failpoints.isEmpty()) {

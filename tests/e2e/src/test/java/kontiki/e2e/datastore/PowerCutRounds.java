@@ -8,7 +8,6 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Testbed;
@@ -176,16 +175,17 @@ public final class PowerCutRounds {
   }
 
   private void cutDuringDefragmentation(List<GuestMember> targets) {
-    String line = "defrag" + shortTimeout();
-    List<GuestMember> finished = new CopyOnWriteArrayList<>();
+    // The response does not matter: a paused member sends none.
     GuestDatastore.concurrently(
         targets,
         member -> {
-          if (datastore.etcdctl(member, line).exitCode() == 0) {
-            finished.add(member);
-          }
+          member.pauseAtNextLargeTable();
+          datastore.await(() -> {
+            var result = datastore.etcdctl(member, "defrag --command-timeout=2s");
+            return assertThat(member.log()).as("the log after %s", result).contains("paused at");
+          });
         });
-    cut(targets, "after " + line + ", finished by " + finished);
+    cut(targets, "while the data is rewritten");
   }
 
   /** Makes etcdctl return in the middle of its request, or just after the response. */
