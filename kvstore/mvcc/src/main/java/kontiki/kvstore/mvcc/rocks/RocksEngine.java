@@ -1,6 +1,7 @@
 package kontiki.kvstore.mvcc.rocks;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -49,6 +50,9 @@ public final class RocksEngine implements Engine {
   private static final double BLOOM_BITS = 10;
   private static final long LOG_FILE_BYTES = 4 << 20;
   private static final int LOG_FILES = 2;
+  private static final int MANIFEST_BLOCK_BYTES = 32 << 10;
+  private static final int RECORD_HEADER_BYTES = 7;
+  private static final int MAX_RECORD_TYPE = 4;
 
   /**
    * Each shard has its share of a cache's capacity. The default of 64 shards makes it too small.
@@ -176,7 +180,10 @@ public final class RocksEngine implements Engine {
       long sequence = db.getLatestSequenceNumber();
       flush();
       checkpoint.createCheckpoint(directory.toString());
+      verifyCurrent(directory);
       verifyManifest(directory, sequence);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     } catch (RocksDBException e) {
       throw failure("cannot write a checkpoint to " + directory, e);
     } finally {
@@ -204,6 +211,22 @@ public final class RocksEngine implements Engine {
       String name = Files.readString(current, StandardCharsets.ISO_8859_1).strip();
       if (!name.matches("MANIFEST-\\d+") || Files.notExists(directory.resolve(name))) {
         throw corruption(current + " does not name an existing MANIFEST file");
+      }
+      verifyRecordTypes(directory.resolve(name));
+    }
+  }
+
+  /** RocksDB never returns from opening a MANIFEST in which a record has certain invalid types. */
+  private static void verifyRecordTypes(Path manifest) throws IOException, RocksDBException {
+    try (InputStream in = Files.newInputStream(manifest)) {
+      for (byte[] block; (block = in.readNBytes(MANIFEST_BLOCK_BYTES)).length > 0; ) {
+        // A header has a checksum of 4 bytes, a little-endian length of 2 bytes, and the type.
+        for (int at = 0; at + RECORD_HEADER_BYTES <= block.length; ) {
+          if ((block[at + 6] & 0xff) > MAX_RECORD_TYPE) {
+            throw corruption(manifest + " has an invalid record");
+          }
+          at += RECORD_HEADER_BYTES + (block[at + 4] & 0xff) + ((block[at + 5] & 0xff) << 8);
+        }
       }
     }
   }

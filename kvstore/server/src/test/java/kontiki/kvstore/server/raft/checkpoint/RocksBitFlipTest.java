@@ -1,6 +1,7 @@
 package kontiki.kvstore.server.raft.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,7 @@ import kontiki.kvstore.mvcc.rocks.RocksSettings;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.storage.CorruptionErrors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,12 +97,21 @@ class RocksBitFlipTest {
     assertThat(detected > 0).isEqualTo(isRead);
   }
 
+  @Test
+  void rejectsManifestRecordOfAnInvalidType() throws IOException {
+    create().close();
+    Path db = directory.resolve("db");
+    Path manifest = db.resolve(Files.readString(db.resolve("CURRENT")).strip());
+    byte[] bytes = Files.readAllBytes(manifest);
+    int secondRecord = 7 + (bytes[4] & 0xff);
+    bytes[secondRecord + 6] ^= 4;
+    Files.write(manifest, bytes);
+    assertThatThrownBy(() -> open("db")).hasMessageContaining("has an invalid record");
+  }
+
   private MvccStore create() throws IOException {
     DurableFiles.deleteTree(directory.resolve("db"));
-    var store =
-        new MvccStore(
-            RocksEngine.open(directory.resolve("db"), RocksSettings.TINY, faults::add),
-            new HeaderIds(1, 2));
+    MvccStore store = openStore();
     flushed.clear();
     flushed.add(List.of());
     for (byte index = 0; index < 2; index++) {
@@ -115,11 +126,20 @@ class RocksBitFlipTest {
       store.engine().flush();
       flushed.add(content(store.engine()));
     }
-    return store;
+    // Leaves no background compaction that could replace the damaged file.
+    store.reclaim();
+    store.close();
+    return openStore();
+  }
+
+  private MvccStore openStore() {
+    return new MvccStore(
+        RocksEngine.open(directory.resolve("db"), RocksSettings.DEFAULT, faults::add),
+        new HeaderIds(1, 2));
   }
 
   private Engine open(String name) {
-    return RocksEngine.open(directory.resolve(name), RocksSettings.TINY);
+    return RocksEngine.open(directory.resolve(name), RocksSettings.DEFAULT);
   }
 
   private void copy(CheckpointProvider provider, CheckpointManifest offer) throws IOException {
