@@ -51,7 +51,7 @@ final class RaftLogDirectory {
     }
   }
 
-  /** Tells this class's links from one that an operator has made. */
+  /** Returns whether this class created the link, and not an operator. */
   private static boolean isOwn(Path target) {
     return String.valueOf(target.getFileName()).matches("raft-[0-9a-f-]{36}");
   }

@@ -213,6 +213,7 @@ class ComponentFlagsTest {
     }
     assertThat(replaceable)
         .containsOnly(
+            "peer-skip-client-san-verification",
             "etcd-compaction-interval",
             "service-account-issuer",
             "service-node-port-range",
