@@ -110,9 +110,12 @@ final class RatisLeaderFailureActions
     if (member == self) {
       return System.nanoTime() - startNanos < MemberProgress.WARM_UP.toNanos();
     }
+    // Without a response, neither member may assume that it goes first.
+    boolean same = isCold(self);
     return link.request(member, new PeerMessage.GetAppliedIndex())
-        .handle((response, failure) -> failure != null || MemberProgress.decode(response).isCold())
-        .completeOnTimeout(true, PROBE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+        .handle((response, failure) ->
+            failure != null ? same : MemberProgress.decode(response).isCold())
+        .completeOnTimeout(same, PROBE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         .join();
   }
 
