@@ -12,7 +12,7 @@ final class FailpointOptions {
       names = "--failpoints",
       paramLabel = "NAME=ACTION",
       description =
-          "For tests: inject a failure at this point; see docs/etcd/failpoints.md. Not an etcd"
+          "For tests: inject a failure at this point; see docs/development/failpoints.md. Not an etcd"
               + " flag.")
   @Nullable String failpoints;
 

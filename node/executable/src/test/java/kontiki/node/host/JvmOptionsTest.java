@@ -186,6 +186,6 @@ class JvmOptionsTest {
             .forEach(names::add);
       }
     }
-    assertThat(Files.readString(ROOT.resolve("docs/jvm-settings.md"))).contains(names);
+    assertThat(Files.readString(ROOT.resolve("docs/development/jvm-settings.md"))).contains(names);
   }
 }

@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the tests named in docs/advisories.md exist, and that its totals match its tables.
+ * Checks that the tests named in docs/development/advisories.md exist, and that its totals match its tables.
  */
 class AdvisoriesTest {
-  private static final Path PAGE = ModuleGraph.ROOT.resolve("docs/advisories.md");
+  private static final Path PAGE = ModuleGraph.ROOT.resolve("docs/development/advisories.md");
   private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|Contract))(?:\\.(\\w+))?`");
   private static final Pattern ID = Pattern.compile("CVE-\\d+-\\d+|GHSA(-\\w{4}){3}");
 

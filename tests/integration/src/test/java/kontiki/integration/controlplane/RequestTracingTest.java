@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Verifies docs/journey.md: traces one request by its audit ID, and its effects by revision,
+ * Verifies docs/development/journey.md: traces one request by its audit ID, and its effects by revision,
  * through the responses and logs of all components.
  */
 @ExtendWith(SharedControlPlaneExtension.class)

@@ -39,7 +39,7 @@ class FailpointsTest {
 
   @Test
   void documentedTableMatchesFailpoints() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/etcd/failpoints.md"));
+    String page = Files.readString(ROOT.resolve("docs/development/failpoints.md"));
     for (Failpoint point : Failpoint.values()) {
       assertThat(page).contains("| `" + point.label() + "` | " + point.description() + " |");
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * responses.
  */
 class ParityTest {
-  private static final Path LIST = ParityChecklist.ROOT.resolve("docs/etcd/checklist.md");
+  private static final Path LIST = ParityChecklist.ROOT.resolve("docs/development/etcd-checklist.md");
   private static final Path PAGE = ParityChecklist.ROOT.resolve("docs/compatibility.md");
   private static final Pattern SUMS =
       Pattern.compile("Of \\d+ requests, \\d+ get the same response and \\d+ differ");

@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** See docs/testing-simulation.md. */
+/** See docs/development/testing-simulation.md. */
 class ReplicationSimulationTest {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int SCHEDULES = Integer.getInteger("simulation.schedules", 1_000);
