@@ -5,6 +5,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import kontiki.base.Internal;
 import kontiki.base.KubernetesVersion;
 import kontiki.base.metrics.BuildInfoMetrics;
 import kontiki.base.metrics.HealthCheckMetrics;
@@ -19,6 +20,7 @@ import kontiki.pki.transport.HttpHandler;
  * The metrics of one component. Its registry starts with the series that all components export:
  * those of the process, the version, and the requests to the API server. Thread-safe.
  */
+@Internal
 public final class ComponentMetrics {
   private final RestClientMetrics requests = new RestClientMetrics();
   private final MetricsRegistry registry =

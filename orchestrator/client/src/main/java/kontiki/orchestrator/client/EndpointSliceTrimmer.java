@@ -8,12 +8,14 @@ import io.fabric8.kubernetes.api.model.discovery.v1.EndpointHints;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import java.util.List;
 import java.util.Map;
+import kontiki.base.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Shrinks EndpointSlices to what is needed to route traffic, since every node caches all of them.
  * It drops each endpoint's target and zone, and shares equal values. Thread-safe.
  */
+@Internal
 public final class EndpointSliceTrimmer {
   private static final Interner<EndpointConditions> CONDITIONS = Interners.newWeakInterner();
   private static final Interner<EndpointHints> HINTS = Interners.newWeakInterner();

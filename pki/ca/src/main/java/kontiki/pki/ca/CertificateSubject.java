@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
+import kontiki.base.Internal;
 import kontiki.base.tls.Der;
 
 /**
@@ -21,6 +22,7 @@ import kontiki.base.tls.Der;
  * @param organizations the groups, in encoding order
  * @param hasOtherAttributes whether the subject has attributes other than CN and O
  */
+@Internal
 public record CertificateSubject(
     List<String> commonNames, List<String> organizations, boolean hasOtherAttributes) {
   private static final ByteBuffer COMMON_NAME = ByteBuffer.wrap(new byte[] {0x55, 4, 3});

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.Internal;
 
 /** Inspects X.509 certificates. Stateless. */
+@Internal
 public final class Certificates {
   private static final int KEY_CERT_SIGN = 5;
 

@@ -2,8 +2,10 @@ package kontiki.pki.ca;
 
 import java.io.IOException;
 import java.util.Optional;
+import kontiki.base.Internal;
 
 /** The Kubernetes cluster to which a PKI directory belongs, for commands that write kubeconfigs. */
+@Internal
 public interface ClusterAccess {
   /** For directories that belong to no cluster. */
   ClusterAccess NONE = new ClusterAccess() {};

@@ -1,10 +1,12 @@
 package kontiki.pki.transport;
 
 import java.io.IOException;
+import kontiki.base.Internal;
 import kontiki.pki.transport.internal.proxy.Tunnel;
 import org.jspecify.annotations.Nullable;
 
 /** How HTTP clients reach their servers. Clients can share a route, and do not close it. */
+@Internal
 public final class EgressRoute implements AutoCloseable {
   public static final EgressRoute DIRECT = new EgressRoute(null);
 

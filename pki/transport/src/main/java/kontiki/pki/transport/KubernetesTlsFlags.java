@@ -2,11 +2,13 @@ package kontiki.pki.transport;
 
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.Internal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /** Kubernetes' {@code --tls-min-version} and {@code --tls-cipher-suites}, as a picocli mixin. */
+@Internal
 public final class KubernetesTlsFlags {
   private static final Logger LOG = LoggerFactory.getLogger(KubernetesTlsFlags.class);
 

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.api.apply;
 
 import java.nio.charset.StandardCharsets;
+import kontiki.base.Internal;
 import kontiki.orchestrator.api.schema.Canonical;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * server treats its fields as owned by kubectl and keeps it up to date, so that users can switch
  * between client-side and server-side apply.
  */
+@Internal
 public final class LastAppliedAnnotation {
   public static final String KEY = "kubectl.kubernetes.io/last-applied-configuration";
   private static final String KUBECTL = "kubectl";

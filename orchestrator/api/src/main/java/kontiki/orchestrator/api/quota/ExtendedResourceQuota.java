@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import kontiki.base.Internal;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Charges ResourceClaims to the extended resources that their DeviceClasses provide, so that one
  * limit covers both ways to request a device. This is in addition to {@link QuotaUsage#of}. Pure.
  */
+@Internal
 public final class ExtendedResourceQuota {
   /** Followed by its name, this is the extended resource that every DeviceClass provides. */
   static final String DEVICE_CLASS_PREFIX = "deviceclass.resource.kubernetes.io/";

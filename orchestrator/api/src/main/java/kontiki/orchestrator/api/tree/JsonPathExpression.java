@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.base.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * unions and filters. A missing field gives no result; an index out of bounds is an error.
  * Immutable.
  */
+@Internal
 public final class JsonPathExpression {
   private static final int MAX_NESTING = 32;
   private static final String FIELD_END = " \t\r\n.,[]$@{}";

@@ -3,12 +3,14 @@ package kontiki.orchestrator.api.value;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.util.Optional;
+import kontiki.base.Internal;
 
 /**
  * A CIDR without host bits. An IPv4-mapped CIDR is an IPv6 CIDR. Immutable.
  *
  * @param first the first address, as a number; the constructor clears its host bits
  */
+@Internal
 public record Cidr(IpFamily family, BigInteger first, int prefixLength) {
   public Cidr {
     int hostBits = family.bits() - prefixLength;

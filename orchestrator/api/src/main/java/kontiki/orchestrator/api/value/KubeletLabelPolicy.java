@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import kontiki.base.Internal;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -11,6 +12,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * pod placement
  * (https://kubernetes.io/docs/reference/access-authn-authz/admission-controllers/#noderestriction).
  */
+@Internal
 public final class KubeletLabelPolicy {
   private static final Set<String> KUBELET_LABELS =
       Set.of(

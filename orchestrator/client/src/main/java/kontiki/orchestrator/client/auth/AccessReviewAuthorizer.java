@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import kontiki.base.Internal;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
@@ -14,6 +15,7 @@ import kontiki.orchestrator.client.Json;
  * Authorizes requests with a SubjectAccessReview. Decisions are cached as long as in the kubelet of
  * Kubernetes. Thread-safe; blocks during a review, and throws {@link ApiException} if it fails.
  */
+@Internal
 public final class AccessReviewAuthorizer {
   private static final Duration AUTHORIZED_TTL = Duration.ofMinutes(5);
   private static final Duration UNAUTHORIZED_TTL = Duration.ofSeconds(30);

@@ -4,6 +4,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import kontiki.base.Internal;
 import kontiki.pki.ca.CertificateSubject;
 
 /**
@@ -12,6 +13,7 @@ import kontiki.pki.ca.CertificateSubject;
  * @param uid empty if the user has none
  * @param extra additional attributes from the authenticator
  */
+@Internal
 public record RequestUser(
     String user, String uid, List<String> groups, Map<String, List<String>> extra) {
   /**

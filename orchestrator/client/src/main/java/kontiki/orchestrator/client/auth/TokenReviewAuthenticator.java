@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import kontiki.base.Internal;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -23,6 +24,7 @@ import tools.jackson.databind.JsonNode;
  * Successful results are cached as long as in Kubernetes, keyed by the token's hash; the token is
  * not stored. Thread-safe; blocks during a review.
  */
+@Internal
 public final class TokenReviewAuthenticator {
   private static final Duration CACHE_TTL = Duration.ofMinutes(2);
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.base.Internal;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Resource;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * version, and fails with a conflict unless the given version is still the current one.
  * Thread-safe.
  */
+@Internal
 public final class ResourceClaimWriter {
   private final Resource<ResourceClaim> claims;
 

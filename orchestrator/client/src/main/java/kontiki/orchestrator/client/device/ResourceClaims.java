@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kontiki.base.Internal;
 import kontiki.orchestrator.client.Store;
 
 /** Reads ResourceClaims, and the references of pods to them. Pure. */
+@Internal
 public final class ResourceClaims {
   /** Keeps a claim that the scheduler has allocated until it is deallocated. */
   public static final String FINALIZER = "resource.kubernetes.io/delete-protection";

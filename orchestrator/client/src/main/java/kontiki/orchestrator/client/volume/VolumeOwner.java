@@ -1,5 +1,6 @@
 package kontiki.orchestrator.client.volume;
 
+import kontiki.base.Internal;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
@@ -10,6 +11,7 @@ import kontiki.orchestrator.api.value.Quantity;
  * @param namespaceUid the only namespace that may restore the data
  * @param pvc the UID of the PVC, and the fields that are needed to recreate it
  */
+@Internal
 public record VolumeOwner(String namespaceUid, JsonObject pvc) {
   /** A field that is missing is empty. */
   public static VolumeOwner of(JsonObject json) {
