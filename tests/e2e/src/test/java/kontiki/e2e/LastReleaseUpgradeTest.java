@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("cluster")
 class LastReleaseUpgradeTest {
   static final String LAST_RELEASE = "3c69692d";
-  private static final String OBJECTS =
+  static final String OBJECTS =
       """
       apiVersion: v1
       kind: PersistentVolumeClaim
@@ -68,14 +68,14 @@ class LastReleaseUpgradeTest {
     cluster.apply(OBJECTS);
     cluster.awaitReadyPods(1, "app=kept");
     inApp("echo kept >/data/file; echo kept >/memory/file");
-    List<String> containers = containers();
+    List<String> containers = containers(cluster);
 
     testbed.step("the upgrade restarts no container, and the new kubelet updates the volumes");
     host.kontiki("upgrade apply --yes").succeeds("This host runs");
     cluster.kubectl("patch secret password -p", "stringData: {value: new}").succeeds();
     Poll.within(120, () -> assertThat(inApp("cat /secret/value")).isEqualTo("new"));
     cluster.awaitReadyPods(1, "app=kept");
-    assertThat(containers()).isEqualTo(containers);
+    assertThat(containers(cluster)).isEqualTo(containers);
     assertThat(inApp("cat /data/file /memory/file")).isEqualTo("kept\nkept");
     host.curl("http://" + host.address() + ":8080").succeeds("You've hit");
 
@@ -92,11 +92,11 @@ class LastReleaseUpgradeTest {
     assertThat(inApp("cat /data/file")).isEqualTo("kept");
 
     testbed.step("a rollback restarts no container either, and keeps the built-in pod network");
-    containers = containers();
+    containers = containers(cluster);
     host.run(release, "upgrade", "apply", "--yes").succeeds("This host runs");
     cluster.kubectl("patch secret password -p", "stringData: {value: newer}").succeeds();
     Poll.within(120, () -> assertThat(inApp("cat /secret/value")).isEqualTo("newer"));
-    assertThat(containers()).isEqualTo(containers);
+    assertThat(containers(cluster)).isEqualTo(containers);
     assertThat(host.read(Host.DATA_DIR + "/log/alpha-node.log"))
         .doesNotContain("another CNI plugin");
     cluster.reset(host);
@@ -106,7 +106,7 @@ class LastReleaseUpgradeTest {
     return cluster.kubectl("exec app -c main -- sh -c", script).output();
   }
 
-  private List<String> containers() {
+  static List<String> containers(Cluster cluster) {
     var status = cluster.get(Pod.class, "app").getStatus();
     return List.of(status.getInitContainerStatuses(), status.getContainerStatuses()).stream()
         .flatMap(List::stream)

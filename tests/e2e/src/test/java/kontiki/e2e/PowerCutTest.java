@@ -93,7 +93,7 @@ class PowerCutTest {
     awaitRecovery(writes);
   }
 
-  private static Path debianPackage() {
+  static Path debianPackage() {
     String given = System.getenv("PACKAGE");
     assertThat(given).as("the variable PACKAGE, a file from .ci/package").endsWith(".deb");
     return LocalCommands.ROOT.resolve(given);
