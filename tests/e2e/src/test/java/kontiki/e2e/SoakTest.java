@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.Documents;
@@ -35,6 +37,9 @@ class SoakTest {
       Duration.ofMinutes(Long.parseLong(System.getenv().getOrDefault("MINUTES", "120")));
   private static final int ROUNDS_PER_FAULT = 6;
 
+  /** A fixed rate, because what is kept for a time grows with the rate. */
+  private static final int SECONDS_PER_ROUND = 20;
+
   @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
 
   private final SoakSamples samples = new SoakSamples();
@@ -44,7 +49,7 @@ class SoakTest {
 
   @Test
   @Timeout(value = 25, unit = TimeUnit.HOURS)
-  void usageLevelsOff() throws IOException {
+  void usageLevelsOff() throws IOException, InterruptedException {
     host = testbed.addHost("soak");
     cluster = new Cluster(host);
     // What is kept for hours or days by default must start to expire during the test.
@@ -56,7 +61,13 @@ class SoakTest {
         "--kubelet-arg=deleted-volume-max-age=" + age);
     List<String> warnings = new ArrayList<>();
     Instant end = Instant.now().plus(LENGTH);
+    Semaphore dueRounds = new Semaphore(0);
+    var _ =
+        testbed
+            .closeAfterTest(Executors.newSingleThreadScheduledExecutor())
+            .scheduleAtFixedRate(dueRounds::release, 0, SECONDS_PER_ROUND, TimeUnit.SECONDS);
     for (int round = 0; Instant.now().isBefore(end) || round < ROUNDS_PER_FAULT; round++) {
+      dueRounds.acquire();
       testbed.step("round " + round);
       String namespace = "soak-" + round;
       cluster.apply(Documents.resource("soak.yaml").replace("NAMESPACE", namespace));
@@ -66,7 +77,7 @@ class SoakTest {
       } else if (roundsSinceFault == 2) {
         host.kontiki("backup create --snapshot").succeeds();
       }
-      useAndDelete(namespace);
+      useAndDelete(namespace, roundsSinceFault == 0);
       sample();
       List<String> logged = newWarnings();
       if (roundsSinceFault > 1) {
@@ -93,9 +104,11 @@ class SoakTest {
     }
   }
 
-  private void useAndDelete(String namespace) {
+  private void useAndDelete(String namespace, boolean hadFault) {
     await("wait --for=condition=Complete job/fetch --timeout=30s", namespace, "condition met");
-    await("logs job/fetch", namespace, "You've hit web-");
+    if (!hadFault) { // containerd loses the output of a container that exits while it is down.
+      await("logs job/fetch", namespace, "You've hit web-");
+    }
     await("exec deployment/web -- hostname", namespace, "web-");
     await("rollout restart deployment/web", namespace, "restarted");
     await("rollout status deployment/web --timeout=30s", namespace, "successfully");
@@ -143,10 +156,12 @@ class SoakTest {
     samples.write(LocalCommands.ROOT.resolve("target/e2e"));
   }
 
+  /** Leaves out slow requests: a busy host causes them, as do the full GCs of the samples. */
   private List<String> newWarnings() {
     return host.shell("awk '$2 == \"WARN\" || $2 == \"ERROR\"' /var/lib/kontiki/log/*.log")
         .output()
         .lines()
+        .filter(line -> !line.contains("request took too long"))
         .filter(seenWarnings::add)
         .toList();
   }
