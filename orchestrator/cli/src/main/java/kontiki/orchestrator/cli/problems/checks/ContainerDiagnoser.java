@@ -126,6 +126,8 @@ record ContainerDiagnoser(SnapshotIndex index, DependencyDiagnoser dependencies)
     String prefix = container.title() + " cannot start: ";
     return new MountDiagnoser(index, container)
         .explain(message)
+        .or(() ->
+            ResourceDiagnoser.memoryVolume(container).filter(_ -> message.contains("OOM-killed")))
         .map(one -> one.withText(prefix + one.summary(), one.nextStep()))
         .or(() -> MessageRule.apply(START_RULES, prefix, message))
         .orElseGet(() ->

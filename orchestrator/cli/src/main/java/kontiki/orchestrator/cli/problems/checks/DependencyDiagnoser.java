@@ -167,6 +167,15 @@ final class DependencyDiagnoser {
   /** Looks for a ready pod of a Service that has no server on the targetPort. */
   private Optional<Diagnosis> wrongBackend(Upstream upstream) {
     ObjectView service = index.find(upstream.service());
+    if (!service.at("spec", "selector").exists() && !ServiceChecks.isBuiltIn(service)) {
+      return Optional.of(
+          new Diagnosis(
+              "it cannot connect to "
+                  + upstream.service().title()
+                  + ", which has no selector and depends on its EndpointSlices",
+              "check that they have the port names of the Service, and the server's address and"
+                  + " port"));
+    }
     String port = targetPort(upstream);
     Map<Boolean, List<ObjectView>> declaring =
         labels

@@ -68,6 +68,11 @@ record LogLineDiagnoser(
           new Rule(
               "(?i)authentication failed|access denied for user|WRONGPASS|invalid password",
               (self, _) -> self.credentials()),
+          new Rule("(?i)\\b(?:listening|serving) on\\b", (self, _) -> self.serverAsInitContainer()),
+          new Rule(
+              "403 Forbidden",
+              (self, _) ->
+                  new PermissionDiagnoser(self.index, self.account()).explainUnknownRequest()),
           new Rule(
               "lost\\+found",
               (_, _) ->
@@ -88,6 +93,18 @@ record LogLineDiagnoser(
 
   private ObjectView pod() {
     return container.pod();
+  }
+
+  private ObjectName account() {
+    return pod().sibling("ServiceAccount", pod().text("spec", "serviceAccountName"));
+  }
+
+  private Optional<Diagnosis> serverAsInitContainer() {
+    return found(
+            "it runs a server, and the other containers wait for it to exit",
+            "if it is a sidecar, set its restartPolicy to Always")
+        .filter(
+            _ -> container.init() && !container.isSidecar() && container.state("running").exists());
   }
 
   private Optional<ObjectView> serviceAt(String address) {
@@ -138,6 +155,10 @@ record LogLineDiagnoser(
     String name = match.group(1);
     String prefix = "it needs the variable " + name + ", but ";
     boolean defined = defines(name);
+    if (name.equals("JOB_COMPLETION_INDEX") && !defined) {
+      return found(
+          prefix + "only an Indexed Job sets it", "recreate the Job with completionMode: Indexed");
+    }
     for (ObjectView source : container.spec().list("envFrom")) {
       if (!name.startsWith(source.text("prefix")) && defined) {
         return found(
@@ -229,6 +250,14 @@ record LogLineDiagnoser(
 
   private Optional<Diagnosis> unreachable(MatchResult match) {
     String port = match.group(2) == null ? "" : match.group(2);
+    for (ObjectView alias : pod().list("spec", "hostAliases")) {
+      if (alias.text("ip").equals(match.group(1))) {
+        return found(
+            "it cannot connect to %s, which hostAliases sets as the address of %s"
+                .formatted(match.group(1), String.join(", ", alias.json().strings("hostnames"))),
+            "correct or remove that entry, which takes precedence over DNS");
+      }
+    }
     if (!Set.of("localhost", "127.0.0.1").contains(match.group(1))) {
       return serviceAt(match.group(1))
           .flatMap(one ->

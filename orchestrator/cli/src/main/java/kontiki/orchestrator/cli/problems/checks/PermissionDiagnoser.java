@@ -25,20 +25,56 @@ record PermissionDiagnoser(SnapshotIndex index, ObjectName account) {
                 one.nextStep()));
   }
 
+  /**
+   * Describes the namespace's grants, for a log that says neither what was forbidden nor by whom.
+   */
+  Optional<Diagnosis> explainUnknownRequest() {
+    return index.inNamespace("RoleBinding", account.namespace()).stream()
+        .limit(MAX_BINDINGS)
+        .filter(one ->
+            subjects(one).stream().anyMatch(subject -> subject.type().equals(account.type())))
+        .max(Comparator.comparing(one -> subjects(one).contains(account)))
+        .map(binding -> {
+          String prefix = "it gets 403 Forbidden; if that is from the API server, ";
+          String grants = binding.reference().title() + " grants " + role(binding).title();
+          return subjects(binding).contains(account)
+              ? new Diagnosis(
+                  prefix
+                      + account.title()
+                      + " needs more than "
+                      + role(binding).title()
+                      + " allows",
+                  "add the verb, the resource or a subresource such as pods/log to the role")
+              : new Diagnosis(
+                  prefix
+                      + "the pod runs as "
+                      + account.title()
+                      + ", but "
+                      + grants
+                      + " to "
+                      + subjects(binding).getFirst().title(),
+                  "correct the pod's serviceAccountName, or the binding's subjects");
+        });
+  }
+
+  private static ObjectName role(ObjectView binding) {
+    return binding.sibling(binding.text("roleRef", "kind"), binding.text("roleRef", "name"));
+  }
+
+  private static List<ObjectName> subjects(ObjectView binding) {
+    return binding.list("subjects").stream()
+        .map(one ->
+            new ObjectName(
+                one.text("kind"), one.textOr("namespace", binding.namespace()), one.text("name")))
+        .toList();
+  }
+
   private record Candidate(int distance, String summary, String nextStep) {}
 
   private Stream<Candidate> compare(
       ObjectView binding, Map<String, String> request, String namespace) {
-    ObjectName role =
-        binding.sibling(binding.text("roleRef", "kind"), binding.text("roleRef", "name"));
-    List<ObjectName> subjects =
-        binding.list("subjects").stream()
-            .map(one ->
-                new ObjectName(
-                    one.text("kind"),
-                    one.textOr("namespace", binding.namespace()),
-                    one.text("name")))
-            .toList();
+    ObjectName role = role(binding);
+    List<ObjectName> subjects = subjects(binding);
     boolean bound = subjects.contains(account);
     String grants = binding.reference().title() + " grants " + role.title();
     if (bound && !binding.namespace().equals(namespace)) {

@@ -7,6 +7,8 @@ import kontiki.orchestrator.api.value.Quantity;
 /** Finds where the requests and limits of a failing pod come from, and mistakes in them. */
 record ResourceDiagnoser(SnapshotIndex index) {
   private static final Quantity MIN_MEMORY = Quantity.parse("1Mi");
+  private static final String USE_UNIT =
+      "use Mi or Gi: a plain number is in bytes, and m is a thousandth of a byte";
 
   /** Names the LimitRange that sets a request or limit which the template leaves out. */
   Optional<Diagnosis> defaulted(
@@ -50,6 +52,17 @@ record ResourceDiagnoser(SnapshotIndex index) {
               "lower the heap size, or raise the limit"));
     }
     ObjectView workload = index.find(index.topOwner(container.pod()));
+    return memoryVolume(container)
+        .or(() ->
+            defaulted(
+                workload,
+                workload.containers().stream()
+                    .filter(one -> one.text("name").equals(container.name())),
+                "limits",
+                "memory"));
+  }
+
+  static Optional<Diagnosis> memoryVolume(ContainerView container) {
     return container
         .mounts()
         .filter(one -> container.volume(one).text("emptyDir", "medium").equals("Memory"))
@@ -58,15 +71,8 @@ record ResourceDiagnoser(SnapshotIndex index) {
             new Diagnosis(
                 "the files in emptyDir "
                     + one.text("name")
-                    + " count toward the limit, because its medium is Memory",
-                "raise the memory limit, or keep the files on disk"))
-        .or(() ->
-            defaulted(
-                workload,
-                workload.containers().stream()
-                    .filter(one -> one.text("name").equals(container.name())),
-                "limits",
-                "memory"));
+                    + " count toward the memory limit, because its medium is Memory",
+                "raise the memory limit, or keep the files on disk"));
   }
 
   Optional<Diagnosis> insufficient(ObjectView pod, String resource) {
@@ -90,19 +96,34 @@ record ResourceDiagnoser(SnapshotIndex index) {
         : defaulted(workload, workload.containers().stream(), "requests", resource);
   }
 
+  private static boolean isTooLittleMemory(String amount) {
+    return !amount.isEmpty()
+        && !amount.equals("0")
+        && Quantity.parse(amount).compareTo(MIN_MEMORY) < 0;
+  }
+
+  static Optional<Diagnosis> wrongTargetUnit(ObjectView autoscaler) {
+    return autoscaler.list("spec", "metrics").stream()
+        .flatMap(one -> Stream.of(one.at("resource"), one.at("containerResource")))
+        .filter(one -> one.text("name").equals("memory"))
+        .map(one -> one.text("target", "averageValue"))
+        .filter(ResourceDiagnoser::isTooLittleMemory)
+        .findFirst()
+        .map(target ->
+            new Diagnosis(
+                "the HPA's memory target " + target + " probably has the wrong unit", USE_UNIT));
+  }
+
   static Optional<Diagnosis> wrongUnit(ObjectView pod) {
     return pod.containers().stream()
         .map(one -> one.text("resources", "limits", "memory"))
-        .filter(limit ->
-            !limit.isEmpty()
-                && !limit.equals("0")
-                && Quantity.parse(limit).compareTo(MIN_MEMORY) < 0)
+        .filter(ResourceDiagnoser::isTooLittleMemory)
         .findFirst()
         .map(limit ->
             new Diagnosis(
                 "the memory limit "
                     + limit
                     + " is too low to start a container, and probably has the wrong unit",
-                "use Mi or Gi: a plain number is in bytes, and m is a thousandth of a byte"));
+                USE_UNIT));
   }
 }

@@ -37,7 +37,7 @@ final class RolloutDiagnoser {
             .or(() ->
                 waitsForOldPod(pod, problem.cause())
                     .or(() -> oldConfiguration(pod))
-                    .map(diagnosis::withDetail))
+                    .map(one -> diagnosis.withDetail(one).withLogRule(_ -> Optional.empty())))
             .orElse(diagnosis);
   }
 

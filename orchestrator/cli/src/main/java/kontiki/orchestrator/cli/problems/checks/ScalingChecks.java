@@ -50,9 +50,11 @@ record ScalingChecks(SnapshotIndex index, LabelIndex labels, Findings found) {
               "KubeHpaMaxedOut",
               autoscaler,
               limited,
-              new Diagnosis(
-                  "the load needs more than the HPA's maxReplicas of " + max,
-                  "raise maxReplicas, or the pods' requests")));
+              ResourceDiagnoser.wrongTargetUnit(autoscaler)
+                  .orElseGet(() ->
+                      new Diagnosis(
+                          "the load needs more than the HPA's maxReplicas of " + max,
+                          "raise maxReplicas, or the pods' requests"))));
     }
   }
 

@@ -32,7 +32,8 @@ final class SchedulingDiagnoser {
           new MessageRule(
               "pod affinity rules",
               "no node runs the pods that the pod's affinity requires",
-              "start those pods, or correct the rule's selector and topologyKey"),
+              "if those pods are in another namespace, set the rule's namespaces; otherwise start"
+                  + " them, or correct its selector and topologyKey"),
           new MessageRule(
               "topology spread constraints(?! \\()",
               "the topologySpreadConstraints exclude every node that would fit",
@@ -80,11 +81,28 @@ final class SchedulingDiagnoser {
             .filter(index::isMissing)
             .findFirst()
             .map(pvc -> index.missing(pod, pvc, "so the pod cannot be scheduled"))
-            .or(() -> placement(pod))
+            .or(() -> placement(pod).map(one -> withSelectorSource(pod, one)))
             .or(() -> MessageRule.apply(LATE_FILTERS, "", message))
             .or(() -> resources(pod, message))
             .orElseGet(() -> other(pod, message));
     return VolumeChecks.causedByPvcs(diagnosis.withEvidence(message), pod);
+  }
+
+  /** Admission can add to the nodeSelector of the template. */
+  private Diagnosis withSelectorSource(ObjectView pod, Diagnosis diagnosis) {
+    ObjectView template = index.find(index.topOwner(pod)).template().at("spec");
+    if (!template.exists()
+        || template.at("nodeSelector").equals(pod.at("spec", "nodeSelector"))
+        || !diagnosis.summary().contains("nodeSelector")) {
+      return diagnosis;
+    }
+    String runtimeClass = pod.text("spec", "runtimeClassName");
+    return runtimeClass.isEmpty()
+        ? diagnosis
+        : diagnosis.withDetail(
+            new Diagnosis(
+                "RuntimeClass " + runtimeClass + " probably adds it to the pod",
+                "label a node, or change runtimeClassName or the RuntimeClass"));
   }
 
   private Optional<Diagnosis> resources(ObjectView pod, String message) {

@@ -49,7 +49,7 @@ record ServiceChecks(SnapshotIndex index, LabelIndex labels, Findings found) {
         });
   }
 
-  private static boolean isBuiltIn(ObjectView service) {
+  static boolean isBuiltIn(ObjectView service) {
     return service.reference().equals(CLUSTER_DNS)
         || service.reference().equals(new ObjectName("Service", "default", "kubernetes"));
   }

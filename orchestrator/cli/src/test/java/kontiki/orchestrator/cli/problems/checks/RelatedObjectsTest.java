@@ -203,6 +203,55 @@ class RelatedObjectsTest {
     assertThat(causes(deployment.formatted(message))).contains(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          the address of api | 127.0.0.1: refused | hostAliases: [{ip: 127.0.0.1, hostnames: [api]}]
+          only an Indexed Job | JOB_COMPLETION_INDEX: parameter not set | hostname: a
+          its EndpointSlices | 10.0.0.9:6379: connection refused | hostname: a
+          needs more than Role r | 403 Forbidden | serviceAccountName: web
+          grants Role r to ServiceAccount web | 403 Forbidden | serviceAccountName: default
+          """)
+  void comparesALogWithThePodsSpec(String expected, String log, String field) {
+    assertThat(
+            causes(CRASHING.formatted("image: a").replace("nodeName", field + ", nodeName"), log))
+        .contains(expected);
+  }
+
+  @Test
+  void doesNotBlameAServiceForALogOfAnOldConfiguration() {
+    String pod =
+        """
+        - {kind: Pod, metadata: {name: p}, spec: {nodeName: node, containers: [{name: a, envFrom: [{configMapRef: {name: cfg}}]}]},
+           status: {containerStatuses: [{name: a, state: {running: {startedAt: @900}}}]}}
+        """;
+    assertThat(causes(pod, "10.0.0.9:81: refused")).endsWith("keep the old values");
+  }
+
+  @Test
+  void findsCausesOutsideTheFailingField() {
+    String objects =
+        """
+        - {kind: HorizontalPodAutoscaler, spec: {maxReplicas: 3, metrics: [{resource: {name: memory, target: {averageValue: 500m}}}]},
+           status: {conditions: [{type: ScalingLimited, status: 'True', reason: TooManyReplicas, lastTransitionTime: @900}]}}
+        - {kind: Pod, metadata: {name: i}, spec: {nodeName: node, initContainers: [{name: a}]},
+           status: {phase: Pending, conditions: [{type: Ready, status: 'False', lastTransitionTime: @900}],
+             initContainerStatuses: [{name: a, state: {running: {startedAt: @900}}}]}}
+        - {kind: Node, metadata: {name: other}}
+        - {kind: Job, metadata: {name: j}, spec: {template: {spec: {runtimeClassName: vm}}}}
+        - {kind: Pod, metadata: {name: j, ownerReferences: [{kind: Job, name: j, controller: true}]}, spec: {runtimeClassName: vm, nodeSelector: {a: b}},
+           status: {phase: Pending, conditions: [{type: PodScheduled, status: 'False', reason: Unschedulable, lastTransitionTime: @900}]}}
+        """
+            + CRASHING
+                .formatted("volumeMounts: [{name: d, mountPath: /a}]")
+                .replace("{name: d}", "{name: d, emptyDir: {medium: Memory}}")
+                .replace("exitCode: 1", "exitCode: 128, reason: StartError, message: OOM-killed");
+    assertThat(causes(objects, "listening on 9000"))
+        .contains("memory target 500m", "wait for it to exit", "RuntimeClass vm", "emptyDir d");
+  }
+
   @Test
   void findsAServiceThatSelectsAnotherWorkload() {
     String objects =
