@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Runs the same generated pods on Kontiki's kubelet and on Kubernetes', and compares what they do.
- * docs/kubelet-differences.md describes its variables.
+ * docs/development/testing-e2e.md describes its variables.
  */
 @Tag("cluster")
 class KubeletDifferentialTest {

@@ -74,7 +74,7 @@ class FlagsTest {
 
   @Test
   void documentedFlagTableIsUpToDate() throws IOException {
-    Path document = ROOT.resolve("docs/etcd/flags.md");
+    Path document = ROOT.resolve("docs/reference/etcd-flags.md");
     String intro = Files.readString(document).replaceFirst("(?s)\\| Flag.*", "");
     String table =
         EtcdFlags.all().values().stream()

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the tests named in docs/development/advisories.md exist, and that its totals match its tables.
+ * Checks that the tests named in docs/development/advisories.md exist, and that its totals match
+ * its tables.
  */
 class AdvisoriesTest {
   private static final Path PAGE = ModuleGraph.ROOT.resolve("docs/development/advisories.md");
@@ -49,12 +50,9 @@ class AdvisoriesTest {
   void totalsMatchTables() throws IOException {
     List<String> all = advisories(_ -> true);
     int apply = advisories(result -> !result.startsWith("n/a")).size();
-    int failed = advisories(result -> result.contains("†")).size();
     assertThat(all).doesNotHaveDuplicates();
     assertThat(Files.readAllLines(PAGE))
-        .contains(
-            "Of %d advisories, %d apply to Kontiki, and %d of those failed at first."
-                .formatted(all.size(), apply, failed));
+        .contains("Of %d advisories, %d apply to Kontiki.".formatted(all.size(), apply));
   }
 
   /** Returns the advisory IDs of the rows with this result. */

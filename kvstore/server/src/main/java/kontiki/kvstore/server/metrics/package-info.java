@@ -1,3 +1,3 @@
-/** A member's Prometheus metrics, under etcd's names. They are listed in docs/etcd/metrics.md. */
+/** A member's Prometheus metrics, under etcd's names. See docs/etcd/metrics.md. */
 @org.jspecify.annotations.NullMarked
 package kontiki.kvstore.server.metrics;

@@ -137,12 +137,6 @@ final class ParityReport {
     return uncoveredErrors;
   }
 
-  /** Returns the summary sentence of docs/compatibility.md. */
-  String totals() {
-    return "Of %d requests, %d get the same response and %d differ"
-        .formatted(sum(Line::operations), sum(Line::equal), sum(Line::explained));
-  }
-
   private int sum(ToIntFunction<Line> count) {
     return lines.stream().mapToInt(count).sum();
   }

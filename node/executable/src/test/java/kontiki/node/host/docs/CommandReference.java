@@ -57,6 +57,9 @@ final class CommandReference {
             Every command accepts `--help`, and `--verbose`, which shows the stack trace of an error.
             `kontiki --version` prints the version. A command exits with 0 on success, 1 on failure
             and 2 on a usage error, unless its page says otherwise.
+
+            Three more pages say which upstream flags are implemented, ignored or refused: those of the
+            [control plane](kubernetes-flags.md), the [kubelet](kubelet-flags.md) and [etcd](etcd-flags.md).
             """
                 .formatted(GENERATED));
     CommandModel.visibleCommands()

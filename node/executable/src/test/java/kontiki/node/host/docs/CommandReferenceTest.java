@@ -25,6 +25,8 @@ class CommandReferenceTest {
       assertThat(file).as("run this test with -Dgolden.rewrite=true").hasContent(page.getValue());
     }
     assertThat(DIRECTORY.toFile().list())
+        // Other tests generate the tables of upstream flags.
+        .filteredOn(name -> !name.endsWith("-flags.md"))
         .as("delete the pages of removed commands")
         .containsExactlyInAnyOrderElementsOf(PAGES.keySet());
   }

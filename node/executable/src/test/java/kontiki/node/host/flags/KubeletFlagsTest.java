@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 class KubeletFlagsTest {
   private static final Path PAGE =
-      Path.of(System.getProperty("kontiki.root"), "docs", "kubelet-flags.md");
+      Path.of(System.getProperty("kontiki.root"), "docs", "reference", "kubelet-flags.md");
   private static final String MARKER =
       "<!-- KubeletFlagsTest generates the rest. To update, run it with -Dgolden.rewrite=true."
           + " -->\n";
@@ -91,9 +91,7 @@ class KubeletFlagsTest {
                   .map(row -> code(row.flag()))
                   .collect(Collectors.joining(", "));
           text.append(
-              plain.isEmpty()
-                  ? ""
-                  : "See the [reference](reference/kubelet.md) for " + plain + ".\n\n");
+              plain.isEmpty() ? "" : "See the [reference](kubelet.md) for " + plain + ".\n\n");
           text.append("| Flag | Field | Default | Meaning |\n|---|---|---|---|\n");
           for (KubeletSetting row : rows) {
             if (!row.description().isEmpty()) {

@@ -22,7 +22,7 @@ import picocli.CommandLine.ParseResult;
 
 class KubernetesFlagsTest {
   private static final Path PAGE =
-      Path.of(System.getProperty("kontiki.root"), "docs", "kubernetes-flags.md");
+      Path.of(System.getProperty("kontiki.root"), "docs", "reference", "kubernetes-flags.md");
   private static final String MARKER =
       "<!-- KubernetesFlagsTest generates the rest. To update, run it with -Dgolden.rewrite=true."
           + " -->\n";

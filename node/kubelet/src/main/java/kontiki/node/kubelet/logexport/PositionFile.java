@@ -15,8 +15,9 @@ import kontiki.base.files.DurableFiles;
 import kontiki.node.kubelet.logs.LogPosition;
 
 /**
- * The delivered position of each log, in a file that is replaced atomically. The format is in
- * docs/log-export.md.
+ * The delivered position of each log, in a file that is replaced atomically. After the header, each
+ * line is {@code POD_UID/CONTAINER/RESTART_COUNT}, the segment and offset of stdout, those of
+ * stderr, and {@code open} or {@code finished}.
  */
 record PositionFile(Path file) {
   private static final String HEADER = "kontiki-log-export 1";
