@@ -12,7 +12,7 @@ part_compose_docker() {
   check 'the projects run under Kontiki' observe_side kontiki
   mapfile -t names < <(behaviours | cut -d '|' -f 1)
   for name in "${names[@]}"; do check "Compose: $name" compare_behaviour "$name"; done
-  check 'the manual has these results' diff <(grep '^| [a-z]' "$root/docs/compose-docker.md") <(behaviour_table)
+  check 'the manual has these results' diff <(grep '^| [a-z]' "$root/docs/development/compose-docker.md") <(behaviour_table)
   stop_cluster
 }
 

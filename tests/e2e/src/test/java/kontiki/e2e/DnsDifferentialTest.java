@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Sends generated queries to cluster DNS and to CoreDNS. docs/dns.md describes its variables. */
+/**
+ * Sends generated queries to cluster DNS and to CoreDNS. docs/development/test-methods.md describes
+ * its variables.
+ */
 @Tag("cluster")
 class DnsDifferentialTest {
   private static final String CLUSTER_DNS = "10.96.0.10";

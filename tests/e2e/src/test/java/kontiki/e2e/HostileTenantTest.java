@@ -22,7 +22,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * An editor of one namespace creates and deletes the largest objects that the API server accepts,
- * while another tenant and an administrator work. docs/tenants.md describes its variables.
+ * while another tenant and an administrator work. docs/development/test-methods.md describes its
+ * variables.
  */
 @Tag("cluster")
 class HostileTenantTest {
