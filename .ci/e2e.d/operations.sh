@@ -20,7 +20,7 @@ s.bind(('127.0.0.1', $1)); s.listen(); time.sleep(60)" &
 disk_too_small() {
   local code
   mkdir "$work/small" && mount -t tmpfs -o size=64m tmpfs "$work/small" &&
-    fails_cleanly 'only [0-9]+ MB are free for .*--data-dir' "$kontiki" up --isolated --yes --data-dir "$work/small/data"
+    fails_cleanly 'only [0-9]+ MiB are free for .*--data-dir' "$kontiki" up --isolated --yes --data-dir "$work/small/data"
   code=$?
   umount "$work/small"
   return $code

@@ -79,7 +79,7 @@ public final class DoctorCommand extends HostCommand {
       paramLabel = "FILE",
       description =
           "Also write an archive for a bug report, with the results, settings, logs and lists of"
-              + " objects, but without secrets (default: ${FALLBACK-VALUE}).")
+              + " objects, but without secrets (default: kontiki-bundle.zip).")
   private @Nullable Path bundle;
 
   @Override

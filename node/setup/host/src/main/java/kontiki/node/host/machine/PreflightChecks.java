@@ -252,11 +252,11 @@ public final class PreflightChecks {
       problems.add(
           "only "
               + (store.getUsableSpace() >> 20)
-              + " MB are free for "
+              + " MiB are free for "
               + spec.dataDirectory()
               + ": at least "
               + (DISK_BYTES >> 20)
-              + " MB are required; free some space, or choose another --data-dir");
+              + " MiB are required; free some space, or choose another --data-dir");
     }
   }
 
@@ -268,11 +268,11 @@ public final class PreflightChecks {
           problems.add(
               "only "
                   + (available >> 20)
-                  + " MB of memory are available and "
+                  + " MiB of memory are available and "
                   + subject
                   + " about "
                   + (needed >> 20)
-                  + " MB: stop other programs, or use fewer --nodes or --members");
+                  + " MiB: stop other programs, or use fewer --nodes or --members");
         }
       }
     }
