@@ -160,7 +160,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter {
   }
 
   private void startReadTimer(Duration timeout) {
-    if (readTimer == null) {
+    if (readTimer == null && context().channel().isOpen()) {
       readTimer =
           context().executor().schedule(this::closeNow, timeout.toMillis(), TimeUnit.MILLISECONDS);
     }

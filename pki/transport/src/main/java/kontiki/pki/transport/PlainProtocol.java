@@ -33,7 +33,7 @@ public final class PlainProtocol extends ByteToMessageDecoder {
 
   @Override
   public void channelActive(ChannelHandlerContext ctx) throws Exception {
-    var _ =
+    var timer =
         ctx.executor()
             .schedule(
                 () -> {
@@ -43,6 +43,7 @@ public final class PlainProtocol extends ByteToMessageDecoder {
                 },
                 timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
+    var _ = ctx.channel().closeFuture().addListener(_ -> timer.cancel(false));
     super.channelActive(ctx);
   }
 

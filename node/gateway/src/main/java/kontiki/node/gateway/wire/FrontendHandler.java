@@ -111,8 +111,10 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
 
   private void closeAfter(Duration timeout) {
     cancelCloseTimer();
-    closeTimer =
-        context().executor().schedule(this::close, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    if (context().channel().isOpen()) {
+      closeTimer =
+          context().executor().schedule(this::close, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
   }
 
   private void cancelCloseTimer() {

@@ -26,6 +26,7 @@ import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import kontiki.pki.transport.TransportLimits;
 import kontiki.pki.transport.internal.netty.ConnectionWriteQueue;
@@ -46,6 +47,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
   private final TransportLimits limits;
   private @Nullable ChannelHandlerContext context;
   private @Nullable ConnectionWriteQueue queue;
+  private @Nullable Future<?> idleCheck;
   private boolean pingOutstanding;
   private long lastStreamNanos;
 
@@ -129,6 +131,11 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
     super.handlerAdded(ctx);
     lastStreamNanos = System.nanoTime();
     scheduleIdleCheck(ctx, limits.idle().toNanos());
+    // The timer would keep a closed connection in memory, outside the limit on connections.
+    var _ =
+        ctx.channel()
+            .closeFuture()
+            .addListener(_ -> Objects.requireNonNull(idleCheck).cancel(false));
     int increment = limits.connectionWindow() - Http2CodecUtil.DEFAULT_WINDOW_SIZE;
     if (increment > 0) {
       connection()
@@ -140,7 +147,7 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
 
   /** Schedules a check that closes the connection if it has had no stream for the idle timeout. */
   private void scheduleIdleCheck(ChannelHandlerContext ctx, long delayNanos) {
-    var check =
+    idleCheck =
         ctx.executor()
             .schedule(
                 () -> {
@@ -159,7 +166,6 @@ public final class Http2ServerConnection extends Http2ConnectionHandler {
                 },
                 delayNanos,
                 TimeUnit.NANOSECONDS);
-    assert !check.isCancelled();
   }
 
   /** Writes a HEADERS frame that data or trailers will follow. Called on the event loop. */
