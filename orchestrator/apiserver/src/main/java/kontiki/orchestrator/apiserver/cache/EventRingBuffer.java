@@ -57,6 +57,13 @@ final class EventRingBuffer {
     }
   }
 
+  /** Drops the changes before a revision. */
+  void dropBefore(long revision) {
+    while (first < next && at(first).revision() < revision) {
+      dropFirst();
+    }
+  }
+
   long bytes() {
     return bytes;
   }

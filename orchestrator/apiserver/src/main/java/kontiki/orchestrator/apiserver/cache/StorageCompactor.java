@@ -9,12 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts datastore history older than the retention time, once per retention interval, so that it
- * does not grow forever. Safe to run in several API servers at once. Runs on its own virtual
- * thread.
+ * Compacts the history of the datastore and the watch caches that is older than the retention time,
+ * once per retention interval, so that it does not grow forever. Safe to run in several API servers
+ * at once. Runs on its own virtual thread.
  */
 public final class StorageCompactor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StorageCompactor.class);
+  private static final long SYNC_TIMEOUT_MILLIS = 60_000;
 
   private final Storage storage;
   private final WatchCacheUpdater feed;
@@ -39,9 +40,10 @@ public final class StorageCompactor implements AutoCloseable {
   }
 
   private void run() {
-    long compactTo = 0;
+    long compactTo = startRevision();
     while (awaitNextRun()) {
       if (compactTo > 0) {
+        feed.compactHistory(compactTo);
         try {
           storage.compact(compactTo);
           LOG.debug("compacted revision={}", compactTo);
@@ -50,6 +52,16 @@ public final class StorageCompactor implements AutoCloseable {
         }
       }
       compactTo = feed.revision();
+    }
+  }
+
+  /** Returns the revision at which the caches have synced, or 0 if they have not in time. */
+  private long startRevision() {
+    try {
+      return feed.await(0, SYNC_TIMEOUT_MILLIS) ? feed.revision() : 0;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return 0;
     }
   }
 

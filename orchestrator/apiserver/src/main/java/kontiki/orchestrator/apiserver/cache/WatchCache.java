@@ -190,6 +190,15 @@ public final class WatchCache {
     }
   }
 
+  void compactHistory(long oldestRevision) {
+    lock.lock();
+    try {
+      history.dropBefore(oldestRevision);
+    } finally {
+      lock.unlock();
+    }
+  }
+
   void trimHistory(long maxBytes) {
     lock.lock();
     try {

@@ -105,6 +105,13 @@ public final class WatchCacheUpdater implements AutoCloseable {
         });
   }
 
+  /** Drops the changes before a revision from the history of every cache. */
+  void compactHistory(long oldestRevision) {
+    cachesByPrefix.values().stream()
+        .flatMap(List::stream)
+        .forEach(cache -> cache.compactHistory(oldestRevision));
+  }
+
   /** Returns whether all caches have synced. */
   public boolean hasSynced() {
     return synced;
