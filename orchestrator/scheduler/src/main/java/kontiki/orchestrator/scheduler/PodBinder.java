@@ -96,7 +96,7 @@ final class PodBinder {
       ClaimBinder.Reservation devices,
       SchedulerMetrics.Attempt attempt)
       throws InterruptedException {
-    informers.cache().nominate(pod, node.name());
+    informers.cache().reserve(pod, node.name());
     submit(() -> {
       boolean written =
           tryWrite(pod, DynamicResources.NAME, devices.write())

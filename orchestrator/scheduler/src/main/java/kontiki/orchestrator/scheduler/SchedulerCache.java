@@ -113,6 +113,11 @@ final class SchedulerCache {
     nominations.put(pod.key(), new ClusterSnapshot.Nomination(pod, node));
   }
 
+  /** Nominates a node on which the pod fits, while its volumes or devices are prepared. */
+  synchronized void reserve(PodInfo pod, String node) {
+    nominations.put(pod.key(), new ClusterSnapshot.Nomination(pod, node, true));
+  }
+
   /** Returns whether the pod had a nomination. */
   synchronized boolean clearNomination(String key) {
     return nominations.remove(key) != null;

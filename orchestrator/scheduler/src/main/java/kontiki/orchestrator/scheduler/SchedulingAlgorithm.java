@@ -182,7 +182,7 @@ public final class SchedulingAlgorithm {
       return new ScheduleResult.Unschedulable(violation.get(), Set.of());
     }
     try {
-      return findNode(pod, snapshot, random);
+      return findNode(pod, snapshot.withReservedPods(pod), random);
     } catch (ExtenderException e) {
       return new ScheduleResult.Failed(String.valueOf(e.getMessage()));
     }

@@ -36,6 +36,7 @@ import kontiki.orchestrator.scheduler.profile.SchedulerConfiguration;
 import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which pods the scheduler queues, and which events make it retry them. */
@@ -161,17 +162,7 @@ class RequeueTest {
 
   @Test
   void metricsCountVolumeReservations() throws InterruptedException {
-    nodes.create(StorageFixtures.labelled(node("a", "", "")));
-    client.resource(StorageClass.class).create(StorageFixtures.waitForFirstConsumerClass("local"));
-    client.resource(PersistentVolume.class).create(StorageFixtures.volume("disk", "local", "a"));
-    client
-        .resource(PersistentVolumeClaim.class)
-        .inNamespace("default")
-        .create(StorageFixtures.claim("data", "local"));
-    pods.create(StorageFixtures.with(pod("p", ""), "data"));
-    assertThat(decide()).isOne();
-    bindings.removeFirst().run();
-    assertThat(pods.get("p").getStatus().getNominatedNodeName()).isEqualTo("a");
+    waitForVolumeOnNodeA();
     assertThat(metrics())
         .contains("scheduler_volume_scheduling_duration_seconds_count{operation=\"bind\"} 1");
   }
@@ -369,5 +360,54 @@ class RequeueTest {
     pods.create(pod("p", "'cpu':'1'"));
     pods.create(pod("q", "'cpu':'1m'"));
     assertThat(List.of(assignedNode("p"), assignedNode("q"))).containsExactly("a", "");
+  }
+
+  /** Without the first pod, the second would prefer the empty node in the wrong zone. */
+  @ParameterizedTest
+  @CsvSource({
+    "podAntiAffinity, required, c",
+    "podAntiAffinity, preferred, c",
+    "podAffinity, required, b"
+  })
+  void affinityIncludesAPodThatWaitsForItsVolume(String kind, String strength, String expected)
+      throws InterruptedException {
+    waitForVolumeOnNodeA();
+    nodes.create(node("b", "'zone':'1'", ""));
+    nodes.create(node("c", "'zone':'2'", ""));
+    pods.create(pod("other", "'cpu':'1'", "'nodeName':'" + expected + "'"));
+    String term = "{'topologyKey':'zone','labelSelector':{'matchLabels':{'name':'first'}}}";
+    String entry =
+        strength.equals("required") ? term : "{'weight':1,'podAffinityTerm':" + term + "}";
+    pods.create(
+        pod(
+            "second",
+            "'cpu':'100m'",
+            "'affinity':{'%s':{'%sDuringSchedulingIgnoredDuringExecution':[%s]}}"
+                .formatted(kind, strength, entry)));
+
+    assertThat(assignedNode("second")).isEqualTo(expected);
+  }
+
+  @Test
+  void higherPriorityTakesTheNodeOfAWaitingPodWithoutDeletingIt() throws InterruptedException {
+    waitForVolumeOnNodeA();
+    pods.create(pod("vip", ALL_CPU, "'priority':9"));
+
+    assertThat(assignedNode("vip")).isEqualTo("a");
+    assertThat(Pods.isActive(pods.get("first"))).isTrue();
+  }
+
+  private void waitForVolumeOnNodeA() throws InterruptedException {
+    nodes.create(StorageFixtures.labelled(node("a", "'zone':'1'", "")));
+    client.resource(StorageClass.class).create(StorageFixtures.waitForFirstConsumerClass("local"));
+    client.resource(PersistentVolume.class).create(StorageFixtures.volume("disk", "local", "a"));
+    client
+        .resource(PersistentVolumeClaim.class)
+        .inNamespace("default")
+        .create(StorageFixtures.claim("data", "local"));
+    pods.create(StorageFixtures.with(pod("first", ALL_CPU), "data"));
+    assertThat(decide()).isOne();
+    bindings.removeFirst().run();
+    assertThat(pods.get("first").getStatus().getNominatedNodeName()).isEqualTo("a");
   }
 }

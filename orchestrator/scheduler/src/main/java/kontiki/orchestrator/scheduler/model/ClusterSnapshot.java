@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,8 +134,16 @@ public record ClusterSnapshot(
         nodes, namespaceLabels, owners, budgets, nominations, storage, filter, hypothetical);
   }
 
-  /** A pod and its {@code nominatedNodeName}. */
-  public record Nomination(PodInfo pod, String node) {}
+  /**
+   * A pod and its {@code nominatedNodeName}.
+   *
+   * @param reserved whether the pod already fits, and waits only for its volumes or devices
+   */
+  public record Nomination(PodInfo pod, String node, boolean reserved) {
+    public Nomination(PodInfo pod, String node) {
+      this(pod, node, false);
+    }
+  }
 
   public Map<String, String> labelsOfNamespace(String name) {
     return namespaceLabels.getOrDefault(name, Map.of());
@@ -155,11 +164,29 @@ public record ClusterSnapshot(
 
   /** Returns a copy in which nominated pods of equal or higher priority are on their nodes. */
   public ClusterSnapshot withNominatedPods(PodInfo incoming) {
+    return withPodsOnNodes(incoming, _ -> true, true);
+  }
+
+  /**
+   * Like {@link #withNominatedPods}, but only for reserved pods. All filters and scores must see
+   * them, because a volume that is provisioned in the wrong place ties its pod to that place.
+   */
+  public ClusterSnapshot withReservedPods(PodInfo incoming) {
+    return withPodsOnNodes(incoming, Nomination::reserved, hypothetical);
+  }
+
+  private ClusterSnapshot withPodsOnNodes(
+      PodInfo incoming, Predicate<Nomination> filter, boolean isHypothetical) {
+    List<Nomination> remaining = new ArrayList<>();
     Map<String, List<PodInfo>> byNode = new HashMap<>();
     for (Nomination nomination : nominations) {
       PodInfo pod = nomination.pod();
-      if (!pod.key().equals(incoming.key()) && pod.priority() >= incoming.priority()) {
+      if (filter.test(nomination)
+          && !pod.key().equals(incoming.key())
+          && pod.priority() >= incoming.priority()) {
         byNode.computeIfAbsent(nomination.node(), _ -> new ArrayList<>()).add(pod);
+      } else {
+        remaining.add(nomination);
       }
     }
     if (byNode.isEmpty()) {
@@ -175,7 +202,7 @@ public record ClusterSnapshot(
       }
     }
     return new ClusterSnapshot(
-        changed, namespaceLabels, owners, budgets, nominations, storage, devices, true);
+        changed, namespaceLabels, owners, budgets, remaining, storage, devices, isHypothetical);
   }
 
   /** Returns the pod's nominated node, or an empty string. */
