@@ -222,16 +222,11 @@ public final class ApiServerCommand implements Callable<Integer> {
         serving.nodeCaFiles(),
         accounts.accounts(),
         services,
-        ApiServerFlagParser.parseOrFail(
-            "--service-node-port-range", nodePortRange, PortRange::parse),
+        nodePortRange(),
         kubelets.kubelets(clientCaFiles.getFirst()),
         frontProxy.configuration(settings.proxy(), clientCaFiles.getFirst()),
         authorization.authorizers(),
-        new AuthnAuditLimitSettings(
-            concurrencyLimit,
-            GoDurationParser.parseUnsigned("--request-timeout", requestTimeout),
-            settings,
-            audit.audit()),
+        new AuthnAuditLimitSettings(concurrencyLimit, requestTimeout(), settings, audit.audit()),
         admission.settings(),
         runtimeConfig.served(),
         eventArchive.settings(),
@@ -239,6 +234,23 @@ public final class ApiServerCommand implements Callable<Integer> {
         traces,
         egress.open(traces),
         spec);
+  }
+
+  /** Checks the limits and ranges without starting anything, or throws IllegalArgumentException. */
+  public void checkLimits() {
+    var _ = concurrencyLimit();
+    var _ = nodePortRange();
+    var _ = requestTimeout();
+    var _ = eventArchive.settings();
+  }
+
+  private PortRange nodePortRange() {
+    return ApiServerFlagParser.parseOrFail(
+        "--service-node-port-range", nodePortRange, PortRange::parse);
+  }
+
+  private Duration requestTimeout() {
+    return GoDurationParser.parseUnsigned("--request-timeout", requestTimeout);
   }
 
   private int concurrencyLimit() {

@@ -16,6 +16,7 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.flags.KubernetesFlagPreprocessor;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
 import kontiki.node.proxy.ProxyCommand;
+import kontiki.orchestrator.apiserver.ApiServerCommand;
 import kontiki.orchestrator.apiserver.audit.AuditPolicy;
 import kontiki.orchestrator.apiserver.options.AdmissionOptions;
 import kontiki.orchestrator.apiserver.options.AuditOptions;
@@ -89,6 +90,9 @@ public final class ComponentFlagValidator {
       }
       if (component == ConfigurableComponent.SCHEDULER && parsed.hasMatchedOption("--config")) {
         var _ = SchedulerConfiguration.load(parsed.matchedOption("--config").getValue());
+      }
+      if (parser.getCommand() instanceof ApiServerCommand server) {
+        server.checkLimits();
       }
       if (parser.getCommand() instanceof ProxyCommand proxy) {
         var _ = proxy.ipvsScheduler();

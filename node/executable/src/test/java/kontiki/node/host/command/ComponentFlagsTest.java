@@ -64,6 +64,10 @@ class ComponentFlagsTest {
   @CsvSource({
     "--apiserver-arg=max-connection-bytes-per-sec=1, is not supported",
     "--apiserver-arg=enable-admission-plugins=PodNodeSelector, is not implemented",
+    "--apiserver-arg=event-archive-max-age=5m, must be at least 1h",
+    "--apiserver-arg=service-node-port-range=many, --service-node-port-range",
+    "--apiserver-arg=request-timeout=soon, --request-timeout",
+    "--apiserver-arg=max-requests-inflight=-1, must not be negative",
     "--kubelet-arg=cloud-provider=aws, use --cloud-provider=external",
     "--kubelet-arg=provider-id=a b, must not contain spaces",
     "--controllers-arg=cloud-provider=aws, no in-tree cloud providers",
