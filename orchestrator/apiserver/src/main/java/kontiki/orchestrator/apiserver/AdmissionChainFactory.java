@@ -92,7 +92,8 @@ final class AdmissionChainFactory {
             new ExtendedResourceUsage(
                     resources.resourceNamed(QuotaUsage.DEVICE_CLAIMS),
                     lookup("pods"),
-                    resources.resourceNamed("deviceclasses.resource.k8s.io"))
+                    resources.resourceNamed("deviceclasses.resource.k8s.io"),
+                    authorizer)
                 ::of,
             settings.configuration().limitedResources()));
     return new AdmissionChain(plugins);

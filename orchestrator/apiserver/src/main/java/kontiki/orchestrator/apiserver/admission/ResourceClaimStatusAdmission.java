@@ -66,6 +66,12 @@ public record ResourceClaimStatusAdmission(Authorizer authorizer) implements Adm
     }
   }
 
+  /** Returns whether the caller may allocate devices to claims, as a scheduler does. */
+  public boolean mayAllocate(ResourceCall call) {
+    return Stream.of("update", "patch")
+        .anyMatch(verb -> authorizer.allows(attributes(call, verb, "binding", "", "")));
+  }
+
   private static List<String> changedDrivers(List<JsonObject> after, List<JsonObject> before) {
     return Stream.concat(after.stream(), before.stream())
         .filter(device -> !after.contains(device) || !before.contains(device))

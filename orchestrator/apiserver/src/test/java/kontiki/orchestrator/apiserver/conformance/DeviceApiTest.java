@@ -25,13 +25,17 @@ class DeviceApiTest {
 
   private static TestClient.Response claim(ApiFixture api, String metadata, String request)
       throws Exception {
+    return claim(api, api.client(), metadata, request);
+  }
+
+  private static TestClient.Response claim(
+      ApiFixture api, TestClient user, String metadata, String request) throws Exception {
     api.client().awaitCaches();
-    return api.client()
-        .post(
-            api.namespacedPath(GROUP + "resourceclaims"),
-            ("{'metadata':{%s},'spec':{'devices':{'requests':"
-                    + "[{'name':'r','exactly':{'deviceClassName':'%s',%s}}]}}}")
-                .formatted(metadata, api.namespace(), request));
+    return user.post(
+        api.namespacedPath(GROUP + "resourceclaims"),
+        ("{'metadata':{%s},'spec':{'devices':{'requests':"
+                + "[{'name':'r','exactly':{'deviceClassName':'%s',%s}}]}}}")
+            .formatted(metadata, api.namespace(), request));
   }
 
   /** Returns a service account that may write the status of claims, and has one more permission. */
@@ -117,7 +121,13 @@ class DeviceApiTest {
             + "'ownerReferences':[{'apiVersion':'v1','kind':'Pod','name':'p','controller':true,'uid':'"
             + gpuPod(api).stringAt("metadata", "uid")
             + "'}]";
-    claim(api, owned, "'count':2").ok();
+    api.create(
+        api.namespacedPath("rbac.authorization.k8s.io/v1/rolebindings"),
+        "'metadata':{'name':'t'},'roleRef':{'kind':'ClusterRole','name':'system:aggregate-to-edit'},"
+            + "'subjects':[{'kind':'User','name':'tenant'}]");
+    assertThat(claim(api, api.client().as("tenant"), owned, "'count':2").rejected(403))
+        .contains("requested: requests.a.test/gpu=2");
+    claim(api, api.client().as("system:kube-scheduler"), owned, "'count':2").ok();
     assertThat(claim(api, owned, "'count':2").rejected(403))
         .contains("requested: requests.a.test/gpu=2");
     claim(api, "'name':'other'", "'count':1").ok();

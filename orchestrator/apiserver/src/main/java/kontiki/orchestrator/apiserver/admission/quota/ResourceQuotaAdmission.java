@@ -4,7 +4,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.quota.QuotaUsage;
@@ -37,14 +37,14 @@ public final class ResourceQuotaAdmission implements AdmissionPlugin {
   private final QuotaEvaluator evaluator;
   private final ObjectMemoryQuota memory;
   private final List<LimitedResource> limitedResources;
-  private final Function<JsonObject, Amounts> extendedUsageOfClaim;
+  private final BiFunction<ResourceCall, JsonObject, Amounts> extendedUsageOfClaim;
 
   public ResourceQuotaAdmission(
       StoredResource quotas,
       Storage storage,
       InstantSource clock,
       ToLongFunction<String> memoryBytes,
-      Function<JsonObject, Amounts> extendedUsageOfClaim,
+      BiFunction<ResourceCall, JsonObject, Amounts> extendedUsageOfClaim,
       List<LimitedResource> limitedResources) {
     this.limitedResources = limitedResources;
     this.extendedUsageOfClaim = extendedUsageOfClaim;
@@ -79,8 +79,8 @@ public final class ResourceQuotaAdmission implements AdmissionPlugin {
     QuotaCharge charge =
         new QuotaCharge(
             resource,
-            usageOf(resource, object),
-            old == null ? null : usageOf(resource, old),
+            usageOf(call, resource, object),
+            old == null ? null : usageOf(call, resource, old),
             call.options().dryRun());
     String denial =
         limited.stream()
@@ -93,12 +93,12 @@ public final class ResourceQuotaAdmission implements AdmissionPlugin {
     }
   }
 
-  private ObjectUsage usageOf(String resource, JsonObject object) {
+  private ObjectUsage usageOf(ResourceCall call, String resource, JsonObject object) {
     Amounts usage = QuotaUsage.of(resource, object, clock.instant());
     return new ObjectUsage(
         object,
         resource.equals(QuotaUsage.DEVICE_CLAIMS)
-            ? usage.plus(extendedUsageOfClaim.apply(object))
+            ? usage.plus(extendedUsageOfClaim.apply(call, object))
             : usage);
   }
 

@@ -80,7 +80,7 @@ class ResourceQuotaAdmissionTest {
             new AdmissionChain(
                 List.of(
                     new ResourceQuotaAdmission(
-                        quotas, storage, clock, memory, _ -> Amounts.NONE, List.of())))));
+                        quotas, storage, clock, memory, (_, _) -> Amounts.NONE, List.of())))));
   }
 
   private ObjectWriter writer(AdmissionChain admission) {
