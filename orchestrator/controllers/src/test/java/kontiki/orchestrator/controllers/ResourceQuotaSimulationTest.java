@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.fabric8.kubernetes.api.model.ResourceQuotaBuilder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import kontiki.orchestrator.client.DeleteOptions;
@@ -90,5 +93,44 @@ class ResourceQuotaSimulationTest {
         used(simulation).contains("configmaps=2")
             || !simulation.clock.instant().isBefore(charged.plus(Duration.ofSeconds(2))));
     simulation.settle(() -> used(simulation).equals("{count/configmaps=1, pods=0}"));
+  }
+
+  @Test
+  void releasesQuotaSoonAfterAResize() {
+    ControllerSimulation simulation = new ControllerSimulation(5);
+    Resource<Pod> pods = simulation.client.resource(Pod.class).inNamespace("default");
+    pods.create(
+        new PodBuilder()
+            .withNewMetadata()
+            .withName("p")
+            .withNamespace("default")
+            .endMetadata()
+            .withNewSpec()
+            .endSpec()
+            .build());
+    pods.mergePatch("p", Map.of("spec", Map.of("containers", requesting("3"))));
+    createQuota(simulation);
+    quotas(simulation).mergePatch("q", Map.of("spec", Map.of("hard", Map.of("cpu", "9"))));
+    awaitUsage(simulation, "cpu=3");
+
+    pods.mergePatch("p", Map.of("spec", Map.of("containers", requesting("2"))));
+    awaitUsage(simulation, "cpu=2");
+
+    pods.mergePatchStatus("p", Map.of("status", Map.of("containerStatuses", requesting("2"))));
+    pods.mergePatch("p", Map.of("spec", Map.of("containers", requesting("1"))));
+    awaitUsage(simulation, "cpu=2");
+    pods.mergePatchStatus("p", Map.of("status", Map.of("containerStatuses", requesting("1"))));
+    awaitUsage(simulation, "cpu=1");
+  }
+
+  private static List<Object> requesting(String cpu) {
+    return List.of(Map.of("name", "c", "resources", Map.of("requests", Map.of("cpu", cpu))));
+  }
+
+  /** Waits for the recounts that follow a change, but not for the periodic one. */
+  private static void awaitUsage(ControllerSimulation simulation, String usage) {
+    Instant until = simulation.clock.instant().plusSeconds(20);
+    simulation.settle(() -> simulation.clock.instant().isAfter(until));
+    assertThat(used(simulation)).contains(usage);
   }
 }

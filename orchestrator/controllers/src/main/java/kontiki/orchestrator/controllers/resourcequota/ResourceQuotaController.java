@@ -3,6 +3,7 @@ package kontiki.orchestrator.controllers.resourcequota;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
+import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.Service;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
@@ -106,13 +108,45 @@ public final class ResourceQuotaController extends Controller {
     };
   }
 
-  private static boolean reducesUsage(HasMetadata old, HasMetadata object) {
+  private boolean reducesUsage(HasMetadata old, HasMetadata object) {
     if (old instanceof Pod before && object instanceof Pod pod) {
-      return !Pods.isFinished(before) && Pods.isFinished(pod);
+      return (!Pods.isFinished(before) && Pods.isFinished(pod))
+          || (!store.inNamespace(pod.getMetadata().getNamespace()).isEmpty()
+              && isResized(before, pod));
     }
     return old instanceof Service before
         && object instanceof Service service
         && !Objects.equals(before.getSpec(), service.getSpec());
+  }
+
+  /**
+   * A pod is charged for its spec or its status, whichever is larger. Its first status is no
+   * resize.
+   */
+  private static boolean isResized(Pod before, Pod pod) {
+    Map<String, ResourceRequirements> now = resourcesOf(pod);
+    return resourcesOf(before).entrySet().stream()
+        .anyMatch(
+            old -> now.containsKey(old.getKey()) && !old.getValue().equals(now.get(old.getKey())));
+  }
+
+  private static Map<String, ResourceRequirements> resourcesOf(Pod pod) {
+    Map<String, ResourceRequirements> all = new HashMap<>();
+    var spec = pod.getSpec();
+    if (spec != null) {
+      all.put("spec", spec.getResources());
+      Stream.concat(spec.getInitContainers().stream(), spec.getContainers().stream())
+          .forEach(each -> all.put("spec/" + each.getName(), each.getResources()));
+    }
+    var status = pod.getStatus();
+    if (status != null) {
+      all.put("status", status.getResources());
+      Stream.concat(
+              status.getInitContainerStatuses().stream(), status.getContainerStatuses().stream())
+          .forEach(each -> all.put("status/" + each.getName(), each.getResources()));
+    }
+    all.values().removeIf(Objects::isNull);
+    return all;
   }
 
   private @Nullable Duration reconcile(String namespace) {
