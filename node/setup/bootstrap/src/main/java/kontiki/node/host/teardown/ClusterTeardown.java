@@ -165,8 +165,7 @@ public final class ClusterTeardown {
   }
 
   /** Stops the pods of all nodes in parallel, and returns the IDs of their sandboxes. */
-  private TreeSet<String> stopPods(long graceLimitSeconds)
-      throws IOException, InterruptedException {
+  TreeSet<String> stopPods(long graceLimitSeconds) throws IOException, InterruptedException {
     TreeSet<String> sandboxes = new TreeSet<>();
     Map<String, Future<Set<String>>> stops = new TreeMap<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -178,6 +177,10 @@ public final class ClusterTeardown {
               node,
               threads.submit(
                   new TeardownPodStopper(layout.runtimeSocket(node), graceLimitSeconds, steps)));
+        } else if (graceLimitSeconds > 0 && hasShims(node)) {
+          progress.accept(
+              "warning: containerd is not running on %s, so its pods are killed without a grace period"
+                  .formatted(node));
         }
       }
     }
@@ -197,6 +200,13 @@ public final class ClusterTeardown {
       progress.accept("pods stopped");
     }
     return sandboxes;
+  }
+
+  /** Shims outlive containerd, and inherit its environment. */
+  private boolean hasShims(String node) {
+    return processes.all().stream()
+        .flatMap(process -> process.variable(ClusterSpec.COMPONENT_VARIABLE).stream())
+        .anyMatch(ContainerdSetup.componentName(node)::equals);
   }
 
   private void killRemaining() throws IOException {

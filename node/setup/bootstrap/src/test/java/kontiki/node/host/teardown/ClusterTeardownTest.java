@@ -2,7 +2,17 @@ package kontiki.node.host.teardown;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.ProcessMode;
+import kontiki.node.host.machine.ContainerdSetup;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -21,5 +31,36 @@ class ClusterTeardownTest {
   })
   void stopLeavesUserDisksMounted(String path, boolean isUnmounted) {
     assertThat(ClusterTeardown.isPodMount(Path.of(path))).isEqualTo(isUnmounted);
+  }
+
+  @Test
+  void warnsOfPodsWhoseRuntimeIsDown(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    ClusterSpec spec =
+        new ClusterSpec(
+            UUID.randomUUID().toString(),
+            "m",
+            directory,
+            1,
+            2,
+            ProcessMode.SEPARATE,
+            Optional.empty());
+    String node = spec.localNodes().getFirst().name();
+    ProcessBuilder builder = new ProcessBuilder("cat");
+    builder.environment().put(ClusterSpec.CLUSTER_VARIABLE, spec.id());
+    builder.environment().put(ClusterSpec.COMPONENT_VARIABLE, ContainerdSetup.componentName(node));
+    List<String> messages = new ArrayList<>();
+    Process shim = builder.start();
+    try {
+      // Its environment is visible once it runs.
+      shim.getOutputStream().write(1);
+      shim.getOutputStream().flush();
+      assertThat(shim.getInputStream().read()).isOne();
+      new ClusterTeardown(spec, messages::add).stopPods(30);
+    } finally {
+      shim.destroyForcibly();
+    }
+
+    assertThat(messages).singleElement().asString().contains(node, "without a grace period");
   }
 }
