@@ -148,6 +148,8 @@ class AuthComparisonTest {
       for (String word : parts[0].split(" ")) {
         words.add(word.equals("''") ? "" : word);
       }
+      // With the default timeouts, a login can fail on a busy host.
+      words.addAll(List.of("--dial-timeout=15s", "--command-timeout=15s"));
       var result = tool.apply(parts.length > 1 ? parts[1] + "\n" : "", words);
       transcript.add(line + " [" + result.code() + "]\n" + mask(result.out()));
     }

@@ -99,6 +99,7 @@ public final class EtcdProcess implements AutoCloseable {
                 "--name=m1",
                 "--data-dir=" + directory.resolve("data"),
                 "--unsafe-no-fsync",
+                "--bcrypt-cost=4",
                 "--listen-client-urls=https://127.0.0.1:" + port,
                 "--advertise-client-urls=https://127.0.0.1:" + port,
                 "--listen-peer-urls=https://127.0.0.1:" + peerPort,

@@ -173,6 +173,6 @@ final class RealEtcd implements AutoCloseable {
   @Override
   public void close() {
     channel.shutdownNow();
-    process.destroyForcibly();
+    kill();
   }
 }
