@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import kontiki.node.deviceplugin.pb.Empty;
@@ -79,6 +80,24 @@ class TopologyManagerTest {
       kubelet.run("next", GUARANTEED.formatted("next"));
       assertThat(node.created("next").getFirst().getLinux().getResources().getCpusetCpus())
           .isEqualTo(cpu);
+    }
+  }
+
+  @Test
+  void deletingThePodOfADamagedFileFreesItsCpu(@TempDir Path directory) throws IOException {
+    assumeTrue(Runtime.getRuntime().availableProcessors() > 1, "one CPU has to be reserved");
+    try (FakeNode node =
+        FakeNode.start(directory, "cpuManagerPolicy", "static", "reservedSystemCPUs", "0")) {
+      KubeletUnderTest kubelet = node.kubelet();
+      kubelet.run("pinned", GUARANTEED.formatted("pinned"));
+      kubelet.stop();
+      try (var files = Files.find(directory, 5, (file, _) -> file.endsWith("placement"))) {
+        Files.writeString(files.findFirst().orElseThrow(), "{");
+      }
+      kubelet.startAgain();
+      kubelet.delete("pinned");
+      kubelet.awaitGone("pinned");
+      kubelet.run("next", GUARANTEED.formatted("next"));
     }
   }
 }
