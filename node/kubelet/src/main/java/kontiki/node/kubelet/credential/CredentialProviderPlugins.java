@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import kontiki.base.limits.FairShare;
 import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.image.ImageNames;
@@ -80,7 +81,8 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
 
   private record Entry(RegistryPattern registry, AuthConfig auth) {}
 
-  private record CacheEntry(List<Entry> entries, Instant expiresAt) {}
+  /** A response, charged to the namespace of the pod for which the plugin ran. */
+  private record CacheEntry(List<Entry> entries, Instant expiresAt, String namespace) {}
 
   /** A provider, its cached responses by cache key, and the namespaces for which it is in use. */
   private record Plugin(
@@ -93,6 +95,19 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
       } catch (InterruptedException cancelled) {
         Thread.currentThread().interrupt();
         throw new IOException("interrupted", cancelled);
+      }
+    }
+
+    /** In a full cache, the namespace with the most responses loses the one that expires first. */
+    synchronized void put(String key, CacheEntry response) {
+      cache.put(key, response);
+      if (cache.size() > MAX_CACHED_RESPONSES) {
+        List<FairShare.Item<String>> items =
+            cache.entrySet().stream()
+                .sorted(Comparator.comparing(each -> each.getValue().expiresAt))
+                .map(each -> new FairShare.Item<>(each.getKey(), each.getValue().namespace, 1))
+                .toList();
+        FairShare.overBudget(items, MAX_CACHED_RESPONSES).forEach(cache::remove);
       }
     }
 
@@ -220,9 +235,10 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
                 throw new IllegalArgumentException(
                     "unknown cacheKeyType \"" + response.string("cacheKeyType", "") + "\"");
           };
-      if (cacheDuration.isPositive() && plugin.cache.size() < MAX_CACHED_RESPONSES) {
-        plugin.cache.put(
-            identity.cacheScope() + key, new CacheEntry(entries, now.plus(cacheDuration)));
+      if (cacheDuration.isPositive()) {
+        plugin.put(
+            identity.cacheScope() + key,
+            new CacheEntry(entries, now.plus(cacheDuration), pod.getMetadata().getNamespace()));
       }
       return entries;
     } finally {

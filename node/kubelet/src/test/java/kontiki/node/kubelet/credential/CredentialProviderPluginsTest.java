@@ -81,7 +81,7 @@ class CredentialProviderPluginsTest {
   }
 
   private static String of(CredentialProviderPlugins programs, String image) {
-    List<AuthConfig> found = programs.of(new Pod(), image);
+    List<AuthConfig> found = programs.of(podIn("default"), image);
     return found.isEmpty()
         ? "none"
         : found.getFirst().getUsername() + " " + found.getFirst().getPassword();
@@ -198,5 +198,29 @@ class CredentialProviderPluginsTest {
         .withServiceAccountName(namespace)
         .endSpec()
         .build();
+  }
+
+  @Test
+  void fullCacheDropsResponsesOfTheLargestNamespace() throws IOException {
+    Files.writeString(
+        directory.resolve("login"),
+        """
+        #!/bin/sh
+        printf '{"kind": "CredentialProviderResponse", "cacheKeyType": "Image",
+          "apiVersion": "credentialprovider.kubelet.k8s.io/v1",
+          "auth": {"*.registry.example": {"username": "pid", "password": "%s"}}}' $$
+        """);
+    CredentialProviderPlugins plugins = open(CONFIGURATION);
+    String early = of(plugins, "a.registry.example/early");
+    List<AuthConfig> oldest = plugins.of(podIn("busy"), "a.registry.example/0");
+    clock.advance(Duration.ofSeconds(1));
+    for (int i = 1; i < 512; i++) {
+      plugins.of(podIn("busy"), "a.registry.example/" + i);
+    }
+    String late = of(plugins, "a.registry.example/late");
+
+    assertThat(of(plugins, "a.registry.example/late")).isEqualTo(late);
+    assertThat(of(plugins, "a.registry.example/early")).isEqualTo(early);
+    assertThat(plugins.of(podIn("busy"), "a.registry.example/0")).isNotEqualTo(oldest);
   }
 }
