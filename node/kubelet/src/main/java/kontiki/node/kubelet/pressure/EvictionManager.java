@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,7 +16,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import kontiki.base.metrics.MetricsWriter;
@@ -73,6 +77,11 @@ public final class EvictionManager implements PodAdmitHandler {
   private final Set<String> evictedOverLimit = new LinkedHashSet<>();
 
   private final Map<String, Long> evictionsBySignal = new ConcurrentHashMap<>();
+
+  /** The deletions of volumes whose results have not been read yet. */
+  private final Map<EvictionSignal, CompletableFuture<Boolean>> deletions =
+      new EnumMap<>(EvictionSignal.class);
+
   private Instant lastEvictionAt = Instant.MIN;
   private @Nullable Instant countingSince;
   private volatile PressureState plan = PressureState.NONE;
@@ -161,9 +170,10 @@ public final class EvictionManager implements PodAdmitHandler {
         return SHORT_PERIOD;
       }
       countingSince = null;
+      deletions.values().removeIf(CompletableFuture::isDone);
       Instant now = clock.instant();
       return plan.nextDeadline(now).isBefore(now.plus(PERIOD)) ? SHORT_PERIOD : PERIOD;
-    } catch (CriException | UncheckedIOException failure) {
+    } catch (CriException | UncheckedIOException | CompletionException failure) {
       LOG.warn("event=reclaim-failed error={}", failure.toString());
       return PERIOD;
     }
@@ -194,12 +204,7 @@ public final class EvictionManager implements PodAdmitHandler {
       return true;
     }
     if (isDisk) {
-      while (reclaimer.freeDeletedVolume(breach.signal())) {
-        if (breach.isResolved(stats.observations())) {
-          return true;
-        }
-      }
-      if (reclaimer.freeFinishedPods()) {
+      if (freeDeletedVolumes(breach) || reclaimer.freeFinishedPods()) {
         return true;
       }
       while (content.contains(DiskContent.LOGS_AND_VOLUMES) && reclaimer.shrinkLogArchive()) {
@@ -233,6 +238,37 @@ public final class EvictionManager implements PodAdmitHandler {
     evicted.add(uid(victim.get()));
     lastEvictionAt = clock.instant();
     return true;
+  }
+
+  /** Returns whether deleted volumes have freed enough, or one is still being removed. */
+  private boolean freeDeletedVolumes(ThresholdBreach breach) {
+    do {
+      CompletableFuture<Boolean> deletion =
+          deletions.computeIfAbsent(breach.signal(), this::startDeletion);
+      if (!deletion.isDone()) {
+        return true;
+      }
+      deletions.remove(breach.signal(), deletion);
+      if (!deletion.join()) {
+        return false;
+      }
+    } while (!breach.isResolved(stats.observations()));
+    return true;
+  }
+
+  /** Waits only briefly: a large volume can take minutes, and memory may run out meanwhile. */
+  private CompletableFuture<Boolean> startDeletion(EvictionSignal signal) {
+    Instant deadline = clock.instant().plus(SHORT_PERIOD);
+    CompletableFuture<Boolean> deletion =
+        CompletableFuture.supplyAsync(
+            () -> reclaimer.freeDeletedVolume(signal), Thread::startVirtualThread);
+    while (!deletion.isDone() && clock.instant().isBefore(deadline)) {
+      deletion
+          .copy()
+          .completeOnTimeout(false, SHORT_PERIOD.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
+    return deletion;
   }
 
   /** With an incomplete count, a pod that uses less could be evicted first. */

@@ -11,7 +11,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import kontiki.base.metrics.MetricsRegistry;
 import kontiki.node.kubelet.pod.PodKillRequest;
 import org.junit.jupiter.api.Test;
@@ -19,12 +22,14 @@ import org.junit.jupiter.api.Test;
 /** Tests eviction while a pod's volume usage is still being measured. */
 class EvictionManagerTest {
   private final List<String> evicted = new ArrayList<>();
-  private Instant now = Instant.EPOCH;
+  private volatile Instant now = Instant.EPOCH;
   private boolean counting = true;
   private int deletedVolumes;
   private int archiveParts;
   private int finishedPods;
   private long freeDisk = 1;
+  private long freeMemory = 1;
+  private Runnable duringDeletion = () -> {};
   private boolean hasUnusedImages = true;
   private Set<DiskContent> content = EnumSet.allOf(DiskContent.class);
 
@@ -38,7 +43,7 @@ class EvictionManagerTest {
           EvictionSignal.IMAGE_DISK,
           new SignalObservation(freeDisk, 100),
           EvictionSignal.MEMORY,
-          new SignalObservation(1, 100));
+          new SignalObservation(freeMemory, 100));
     }
 
     @Override
@@ -64,6 +69,7 @@ class EvictionManagerTest {
       if (deletedVolumes == 0) {
         return false;
       }
+      duringDeletion.run();
       deletedVolumes--;
       freeDisk += 6;
       return true;
@@ -108,11 +114,14 @@ class EvictionManagerTest {
   }
 
   /** Returns an evictor that has synced once. */
-  private EvictionManager evictorUnderPressure(EvictionSignal signal) {
-    EvictionThreshold threshold =
-        new EvictionThreshold(
-            signal, ThresholdValue.parse("10%"), Duration.ZERO, ThresholdValue.parse("0"));
-    EvictionSettings settings = new EvictionSettings(List.of(threshold), Duration.ZERO, 0);
+  private EvictionManager evictorUnderPressure(EvictionSignal... signals) {
+    List<EvictionThreshold> thresholds =
+        Stream.of(signals)
+            .map(signal ->
+                new EvictionThreshold(
+                    signal, ThresholdValue.parse("10%"), Duration.ZERO, ThresholdValue.parse("0")))
+            .toList();
+    EvictionSettings settings = new EvictionSettings(thresholds, Duration.ZERO, 0);
     EvictionManager evictor =
         new EvictionManager(settings, new FakeNode(), new FakeNode(), () -> now);
     evictor.synchronize();
@@ -219,5 +228,26 @@ class EvictionManagerTest {
         .endToleration()
         .endSpec()
         .build();
+  }
+
+  @Test
+  void slowDeletionOfAVolumeDoesNotDelayEvictionForMemory() {
+    var finished = new CompletableFuture<Void>().orTimeout(30, TimeUnit.SECONDS);
+    duringDeletion =
+        () -> {
+          now = Instant.EPOCH.plusSeconds(60);
+          finished.join();
+        };
+    counting = false;
+    deletedVolumes = 1;
+    freeMemory = 50;
+    EvictionManager evictor = evictorUnderPressure(EvictionSignal.NODE_DISK, EvictionSignal.MEMORY);
+    evictor.synchronize();
+    assertThat(evicted).as("the deletion may free enough space").isEmpty();
+
+    freeMemory = 1;
+    evictor.synchronize();
+    assertThat(evicted).hasSize(1);
+    finished.complete(null);
   }
 }
