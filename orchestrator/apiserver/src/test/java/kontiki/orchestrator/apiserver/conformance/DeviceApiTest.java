@@ -127,6 +127,9 @@ class DeviceApiTest {
             + "'subjects':[{'kind':'User','name':'tenant'}]");
     assertThat(claim(api, api.client().as("tenant"), owned, "'count':2").rejected(403))
         .contains("requested: requests.a.test/gpu=2");
+    String fromTemplate =
+        owned.replace("'true'", "'true','resource.kubernetes.io/pod-claim-name':'x'");
+    claim(api, fromTemplate, "'count':2").rejected(403);
     claim(api, api.client().as("system:kube-scheduler"), owned, "'count':2").ok();
     assertThat(claim(api, owned, "'count':2").rejected(403))
         .contains("requested: requests.a.test/gpu=2");

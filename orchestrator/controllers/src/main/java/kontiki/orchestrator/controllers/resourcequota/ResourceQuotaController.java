@@ -120,8 +120,7 @@ public final class ResourceQuotaController extends Controller {
   }
 
   /**
-   * A pod is charged for its spec or its status, whichever is larger. Its first status is no
-   * resize.
+   * A pod is charged for its spec or its status, whichever is larger. The first status is ignored.
    */
   private static boolean isResized(Pod before, Pod pod) {
     Map<String, ResourceRequirements> now = resourcesOf(pod);

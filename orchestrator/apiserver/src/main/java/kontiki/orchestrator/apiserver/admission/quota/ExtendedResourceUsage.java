@@ -19,6 +19,11 @@ public record ExtendedResourceUsage(
     StoredResource deviceClasses,
     Authorizer authorizer) {
   /**
+   * Marks a claim that the controller, which may also allocate, has made from a user's template.
+   */
+  private static final String TEMPLATE_ENTRY = "resource.kubernetes.io/pod-claim-name";
+
+  /**
    * Deducts what the claim's pod is charged for, but only for a scheduler. Any other user could
    * create many claims for one pod before the cache shows the first.
    */
@@ -30,6 +35,7 @@ public record ExtendedResourceUsage(
     JsonObject pod = owner == null ? null : pods.find(namespace, owner.string("name", ""));
     List<JsonObject> deducted =
         pod == null
+                || claim.at("metadata", "annotations", TEMPLATE_ENTRY) != null
                 || !new ResourceClaimStatusAdmission(authorizer).mayAllocate(call)
                 || hasClaim(namespace, ObjectMetadataAccessor.uid(pod))
             ? List.of()
