@@ -11,8 +11,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -108,14 +109,13 @@ class GatewayTest {
   void gatewayMatchesEtcd() throws Exception {
     Assumptions.assumeTrue(RealEtcd.isInstalled(), "etcd is not installed (etcd-server)");
     try (RealEtcd etcd = RealEtcd.start(directory);
-        HttpClient plain = HttpClient.newHttpClient();
         TestCluster cluster = TestCluster.started(directory, 1);
         HttpsClient secure = HttpsClient.createHttp1(cluster.clientIdentity())) {
-      Sender theirs = request -> plain.send(request, BodyHandlers.ofInputStream());
+
       URI etcdUrl = URI.create("http://" + etcd.channel().authority());
       List<String> differences = new ArrayList<>();
       for (Step step : SCRIPT) {
-        List<String> expected = normalizedResponse(theirs, etcdUrl, step);
+        List<String> expected = responseOfEtcd(etcdUrl, step);
         List<String> ours = normalizedResponse(secure::send, cluster.endpoint(1), step);
         if (!ours.equals(expected)) {
           differences.add(step + ": etcd " + expected + ", ours " + ours);
@@ -276,11 +276,30 @@ class GatewayTest {
   private static List<String> normalizedResponse(Sender sender, URI server, Step step)
       throws IOException, InterruptedException {
     HttpResponse<InputStream> response = sender.send(request(server, step));
+    return normalize(response.statusCode(), response.body(), step);
+  }
+
+  /** etcd ends its errors with an HTTP trailer, which the JDK's HttpClient cannot parse. */
+  private static List<String> responseOfEtcd(URI server, Step step) throws IOException {
+    var connection =
+        (HttpURLConnection) request(server, step).uri().toURL().openConnection(Proxy.NO_PROXY);
+    connection.setDoOutput(true);
+    connection.setRequestProperty("Content-Type", "application/json");
+    connection
+        .getOutputStream()
+        .write(step.body.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    int status = connection.getResponseCode();
+    return normalize(
+        status, status < 400 ? connection.getInputStream() : connection.getErrorStream(), step);
+  }
+
+  private static List<String> normalize(int status, InputStream body, Step step)
+      throws IOException {
     List<String> result = new ArrayList<>();
     // For FailedPrecondition, etcd 3.4 returns 412 and later releases return 400.
-    result.add(response.statusCode() == 412 ? "400" : Integer.toString(response.statusCode()));
+    result.add(status == 412 ? "400" : Integer.toString(status));
     try (BufferedReader lines =
-        new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
+        new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
       String line = lines.readLine();
       while (line != null) {
         result.add(line.startsWith("{") ? withoutIds(JsonParser.parseString(line)) : line);
