@@ -195,7 +195,7 @@ public final class Supervisor {
       if (process != null) {
         entry.onStarted(process, clock.instant());
         if (!entry.processSpec.matchesReleaseOf(process)) {
-          entry.stopReason = "it was running " + ProcessSpec.releaseOf(process) + ", and exited";
+          entry.stopReason = "it was running " + ProcessSpec.releaseOf(process) + ", and another release is installed";
         } else if (entry.processSpec.hasNewerSettingsThan(process)) {
           entry.restartAfter = outdatedKubeletOf(entry, running);
           if (entry.restartAfter.isEmpty()) {
