@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.gateway.objects.IngressProblem;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Store;
@@ -32,7 +33,7 @@ final class IngressEventReporter {
 
   IngressEventReporter(Events events, InstantSource clock) {
     this.events = events;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
   }
 
   /**

@@ -3,6 +3,7 @@ package kontiki.node.kubelet;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.VersionResponse;
@@ -16,12 +17,12 @@ final class RuntimeStartup {
 
   /** Returns the runtime's version once it responds. */
   static VersionResponse await(CriRuntime runtime, InstantSource clock) throws IOException {
-    var deadline = clock.instant().plus(RUNTIME_STARTUP_TIMEOUT);
+    var deadline = MonotonicClock.of(clock).instant().plus(RUNTIME_STARTUP_TIMEOUT);
     while (true) {
       try {
         return runtime.version();
       } catch (CriException notReady) {
-        if (clock.instant().isAfter(deadline)) {
+        if (MonotonicClock.of(clock).instant().isAfter(deadline)) {
           throw new IOException(
               "the container runtime is not responding ("
                   + notReady.getMessage()

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.internal.flowcontrol.EventSpamFilter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,7 +98,7 @@ public final class EventRecorder implements Events, AutoCloseable {
     Instant now = clock.instant();
     // Filter before queueing, so that a flood for one object cannot crowd out other events.
     synchronized (spamFilter) {
-      if (!spamFilter.tryAcquire(key(involvedObject), now)) {
+      if (!spamFilter.tryAcquire(key(involvedObject), MonotonicClock.of(clock).instant())) {
         return;
       }
     }

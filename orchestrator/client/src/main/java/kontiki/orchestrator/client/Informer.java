@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import kontiki.base.time.MonotonicClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,7 @@ public final class Informer<T extends HasMetadata> implements AutoCloseable {
   public Informer(
       Resource<T> resource, ListOptions selectors, InstantSource clock, RandomGenerator random) {
     this.resource = resource;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
     this.store = new Store<>();
     String name = resource.ref().qualifiedName();
     this.core = new Reflector<>(name, selectors, store, random);

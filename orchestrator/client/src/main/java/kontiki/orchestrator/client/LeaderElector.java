@@ -12,6 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import kontiki.base.time.MonotonicClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +67,7 @@ public final class LeaderElector implements AutoCloseable {
   private final Timing timing;
   private final Listener listener;
   private final InstantSource clock;
+  private final InstantSource monotonic;
   private final RandomGenerator random;
   private @Nullable LeaseSpec observed;
   private Instant observedAt = Instant.MIN;
@@ -91,6 +93,7 @@ public final class LeaderElector implements AutoCloseable {
     this.timing = timing;
     this.listener = listener;
     this.clock = clock;
+    this.monotonic = MonotonicClock.of(clock);
     this.random = random;
   }
 
@@ -101,7 +104,7 @@ public final class LeaderElector implements AutoCloseable {
    */
   public synchronized Duration tick() {
     boolean held = tryAcquireOrRenew();
-    Instant now = clock.instant();
+    Instant now = monotonic.instant();
     if (held) {
       renewedAt = now;
       if (!leading) {
@@ -131,8 +134,13 @@ public final class LeaderElector implements AutoCloseable {
   Optional<String> problem() {
     Instant renewed = renewedAt;
     return leading
-            && clock.instant().isAfter(renewed.plus(timing.lease()).plus(HUNG_LEADER_TOLERANCE))
-        ? Optional.of("still leading, but the lease " + name + " was last renewed at " + renewed)
+            && monotonic.instant().isAfter(renewed.plus(timing.lease()).plus(HUNG_LEADER_TOLERANCE))
+        ? Optional.of(
+            "still leading, but the lease "
+                + name
+                + " was last renewed "
+                + Duration.between(renewed, monotonic.instant()).toSeconds()
+                + " s ago")
         : Optional.empty();
   }
 
@@ -156,7 +164,7 @@ public final class LeaderElector implements AutoCloseable {
     Duration timeout = timing.renewDeadline().dividedBy(2);
     if (leading) {
       Duration remaining =
-          Duration.between(clock.instant(), renewedAt.plus(timing.renewDeadline()));
+          Duration.between(monotonic.instant(), renewedAt.plus(timing.renewDeadline()));
       if (!remaining.isPositive()) {
         throw new ApiException(0, "Timeout", "the lease was not renewed in time");
       }
@@ -209,7 +217,7 @@ public final class LeaderElector implements AutoCloseable {
   private void observe(@Nullable LeaseSpec spec) {
     if (observed == null || !Objects.equals(observed, spec)) {
       observed = spec;
-      observedAt = clock.instant();
+      observedAt = monotonic.instant();
     }
   }
 
@@ -223,7 +231,7 @@ public final class LeaderElector implements AutoCloseable {
     }
     Integer seconds = spec.getLeaseDurationSeconds();
     Duration duration = seconds == null ? timing.lease() : Duration.ofSeconds(seconds);
-    return !clock.instant().isBefore(observedAt.plus(duration));
+    return !monotonic.instant().isBefore(observedAt.plus(duration));
   }
 
   private Lease buildLease(@Nullable Lease current) {

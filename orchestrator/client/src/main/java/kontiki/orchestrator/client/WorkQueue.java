@@ -15,6 +15,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.base.metrics.WorkQueueMetrics;
+import kontiki.base.time.ClockStepDetector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,9 +33,13 @@ public final class WorkQueue<K> implements AutoCloseable {
 
   private static final int MAX_DOUBLINGS = 20;
 
+  /** How soon a waiting worker notices that the clock was set. */
+  private static final long CLOCK_CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   private record Delayed<K>(K key, Instant at, long order) {}
 
   private final InstantSource clock;
+  private final ClockStepDetector clockSteps;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final WorkQueueMetrics metrics = new WorkQueueMetrics();
@@ -55,6 +60,7 @@ public final class WorkQueue<K> implements AutoCloseable {
 
   public WorkQueue(InstantSource clock) {
     this.clock = clock;
+    this.clockSteps = new ClockStepDetector(clock);
   }
 
   /** Adds a key, unless it is already queued. */
@@ -161,7 +167,7 @@ public final class WorkQueue<K> implements AutoCloseable {
           changed.await();
         } else {
           long nanos = Duration.between(clock.instant(), first.at()).toNanos();
-          if (!changed.await(Math.max(1, nanos), TimeUnit.NANOSECONDS)) {
+          if (!changed.await(Math.clamp(nanos, 1, CLOCK_CHECK_NANOS), TimeUnit.NANOSECONDS)) {
             continue;
           }
         }
@@ -184,7 +190,8 @@ public final class WorkQueue<K> implements AutoCloseable {
   }
 
   private @Nullable K takeReady() {
-    Instant now = clock.instant();
+    // After a step of the clock, all keys are due, so that their delays are computed again.
+    Instant now = clockSteps.poll() ? Instant.MAX : clock.instant();
     for (Delayed<K> first = delayed.peek();
         first != null && !first.at().isAfter(now);
         first = delayed.peek()) {

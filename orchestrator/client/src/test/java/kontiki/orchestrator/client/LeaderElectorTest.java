@@ -7,10 +7,12 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.random.RandomGenerator;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,9 @@ class LeaderElectorTest {
   private static final Duration STEP = Duration.ofMillis(50);
 
   private final SteppingClock clock = new SteppingClock();
+  private Duration clockStep = Duration.ZERO;
+  private final InstantSource wallClock =
+      new MonotonicClock.Pair(() -> clock.instant().plus(clockStep), clock);
   private final RandomGenerator random = new Random(7);
   private final MemoryApi api = new MemoryApi(clock, random);
   private final Resource<Lease> leases =
@@ -93,6 +98,24 @@ class LeaderElectorTest {
     transport.hangs = false;
     standby.tick();
     assertThat(standby.lastError()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-400, 400})
+  void clockStepNeitherCausesNorDelaysTakeover(int days) {
+    Candidate leader = new Candidate("a");
+    Candidate standby = new Candidate("b");
+    leader.elector.tick();
+    standby.elector.tick();
+
+    clockStep = Duration.ofDays(days);
+    standby.elector.tick();
+    assertThat(standby.leads).isFalse();
+    assertThat(leader.elector.problem()).isEmpty();
+
+    clock.advance(TIMING.lease());
+    standby.elector.tick();
+    assertThat(standby.leads).isTrue();
   }
 
   @Test
@@ -220,7 +243,7 @@ class LeaderElectorTest {
     Candidate(String name, ApiTransport way) {
       this.name = name;
       Resource<Lease> leases = new ApiClient(way).resource(Lease.class).inNamespace("kube-system");
-      this.elector = new LeaderElector(leases, "role", name, TIMING, this, clock, random);
+      this.elector = new LeaderElector(leases, "role", name, TIMING, this, wallClock, random);
     }
 
     void tickIfDue() {

@@ -9,12 +9,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import kontiki.base.metrics.MetricsRegistry;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
 
 class WorkQueueTest {
   private final SteppingClock clock = new SteppingClock();
-  private final WorkQueue<String> queue = new WorkQueue<>(clock);
+  private Duration clockStep = Duration.ZERO;
+  private final InstantSource wallClock =
+      new MonotonicClock.Pair(() -> clock.instant().plus(clockStep), clock);
+  private final WorkQueue<String> queue = new WorkQueue<>(wallClock);
 
   @Test
   void deduplicatesKeys() {
@@ -120,5 +124,17 @@ class WorkQueueTest {
     assertThat(worked.await(20, TimeUnit.SECONDS)).isTrue();
     loop.close();
     assertThat(most).hasValue(1);
+  }
+
+  @Test
+  void releasesDelayedKeysOnceWhenClockIsSetBack() {
+    queue.addAfter("a", Duration.ofSeconds(5));
+    clockStep = Duration.ofHours(-1);
+    assertThat(queue.poll()).contains("a");
+
+    queue.addAfter("b", Duration.ofSeconds(5));
+    assertThat(queue.poll()).isEmpty();
+    clock.advance(Duration.ofSeconds(5));
+    assertThat(queue.poll()).contains("b");
   }
 }

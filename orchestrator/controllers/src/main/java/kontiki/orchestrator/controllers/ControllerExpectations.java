@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import kontiki.base.time.MonotonicClock;
 
 /**
  * Tracks, per key, the creations and deletions that a controller has issued but its informer has
@@ -31,7 +32,7 @@ public final class ControllerExpectations {
   private final Map<String, Expectation> byKey = new HashMap<>();
 
   public ControllerExpectations(InstantSource clock) {
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
   }
 
   /** Records that the controller is about to create this many objects and delete these keys. */

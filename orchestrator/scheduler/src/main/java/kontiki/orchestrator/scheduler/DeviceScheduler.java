@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.device.ResourceClaims;
@@ -59,7 +60,9 @@ final class DeviceScheduler {
   /** Starts an attempt for a pod that needs devices, or requeues the pod and returns null. */
   @Nullable PodClaims begin(PodInfo pod, SchedulerProfile profile) {
     Duration delay =
-        binder.prepare() ? limiter.delay(pod.namespace(), clock.instant()) : SYNC_RETRY_DELAY;
+        binder.prepare()
+            ? limiter.delay(pod.namespace(), MonotonicClock.of(clock).instant())
+            : SYNC_RETRY_DELAY;
     if (delay.isPositive()) {
       queue.requeueAfter(pod.key(), delay);
       return null;

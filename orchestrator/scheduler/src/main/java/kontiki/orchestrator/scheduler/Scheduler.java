@@ -12,6 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
@@ -59,6 +60,7 @@ final class Scheduler {
   private final Events events;
   private final Executor binder;
   private final InstantSource clock;
+  private final InstantSource monotonic;
   private final RandomGenerator random;
   private final SchedulerPodStatusUpdater statusUpdater;
   private final PreemptionExecutor preemptionExecutor;
@@ -89,6 +91,7 @@ final class Scheduler {
     this.events = events;
     this.binder = binder;
     this.clock = clock;
+    this.monotonic = MonotonicClock.of(clock);
     this.random = random;
     this.statusUpdater = new SchedulerPodStatusUpdater(pods, clock);
     this.preemptionExecutor =
@@ -115,7 +118,7 @@ final class Scheduler {
     for (Optional<Pod> next = informers.queue().take();
         next.isPresent();
         next = informers.queue().take()) {
-      currentAttempt = new Attempt(Store.key(next.get()), clock.instant());
+      currentAttempt = new Attempt(Store.key(next.get()), monotonic.instant());
       scheduleSafely(next.get());
       currentAttempt = null;
     }
@@ -142,7 +145,7 @@ final class Scheduler {
   /** Returns why the loop is stuck, or empty if it is healthy. Thread-safe and non-blocking. */
   Optional<String> stuck() {
     Attempt attempt = currentAttempt;
-    return attempt != null && clock.instant().isAfter(attempt.startedAt().plus(STALL_TIMEOUT))
+    return attempt != null && monotonic.instant().isAfter(attempt.startedAt().plus(STALL_TIMEOUT))
         ? Optional.of(
             "the scheduler has been stuck on pod "
                 + attempt.pod()
@@ -198,7 +201,7 @@ final class Scheduler {
               new ScheduleResult.Failed("running \"DynamicResources\" filter plugin: " + error))
           .orElse(decision);
     } finally {
-      devices().limiter.charge(claims, clock.instant());
+      devices().limiter.charge(claims, monotonic.instant());
     }
   }
 

@@ -12,6 +12,7 @@ import kontiki.base.metrics.Histogram;
 import kontiki.base.metrics.LabeledMetric;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.base.metrics.MetricsWriter.Family;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.SchedulingQueue.State;
 import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
@@ -67,7 +68,7 @@ final class SchedulerMetrics {
     this.preemptingProfiles =
         profiles.stream().filter(SchedulerProfile::preempts).map(SchedulerProfile::name).toList();
     this.informers = informers;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
     for (SchedulerProfile profile : profiles) {
       for (Result result : Result.values()) {
         attempts.labels(profile.name(), result.label());

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.scheduler.plugin.ClusterEvent;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,7 @@ final class SchedulingQueue {
   private boolean closed;
 
   SchedulingQueue(InstantSource clock, Duration initialBackoff, Duration maxBackoff) {
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
     this.initialBackoff = initialBackoff;
     this.maxBackoff = maxBackoff;
   }

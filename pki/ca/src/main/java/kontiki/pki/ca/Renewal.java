@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import kontiki.base.files.FileErrors;
@@ -71,10 +70,10 @@ public final class Renewal {
   }
 
   /**
-   * Returns whether the certificate needs renewal: it is past two thirds of its validity, it was
-   * revoked, its CA was rotated, or its key is missing or does not match, as after an interrupted
-   * renewal. A certificate that expires with its CA is not due by age, since renewal cannot extend
-   * it.
+   * Returns whether the certificate needs renewal: it is past two thirds of its validity, it is not
+   * valid yet, it was revoked, its CA was rotated, or its key is missing or does not match, as
+   * after an interrupted renewal. A certificate that expires with its CA is not due by age, since
+   * renewal cannot extend it.
    *
    * @throws PkiException if a file cannot be parsed
    */
@@ -84,8 +83,9 @@ public final class Renewal {
       return !hasKey(leaf, certificate)
           || new CrlStore(directory).revocationTime(leaf.set, certificate).isPresent()
           || isOutdated(leaf.set, certificate)
+          || CertificateChecks.isPostdated(certificate, ca(leaf.set), clock.instant())
           || (!clock.instant().isBefore(CertificateChecks.renewalTime(certificate))
-              && certificate.getNotAfter().before(caExpiry(leaf.set)));
+              && certificate.getNotAfter().before(ca(leaf.set).getNotAfter()));
     } catch (IOException e) {
       throw new UncheckedIOException(FileErrors.message(e), e);
     }
@@ -143,8 +143,8 @@ public final class Renewal {
     return Files.exists(file) && Pem.matches(certificate, Pem.privateKey(file));
   }
 
-  private Date caExpiry(CertificateSet set) throws IOException {
-    return PkiFiles.certificate(directory.caCertificate(set)).getNotAfter();
+  private X509Certificate ca(CertificateSet set) throws IOException {
+    return PkiFiles.certificate(directory.caCertificate(set));
   }
 
   private X509Certificate certificate(Leaf leaf) throws IOException {

@@ -78,6 +78,15 @@ class RenewalTest {
     assertThat(PkiVerifier.verify(pki, BEGIN.plus(Duration.ofDays(600)))).isEmpty();
   }
 
+  @Test
+  void postdatedCertificateIsDueUnlessClockIsBeforeItsCa() {
+    Renewal.Leaf leaf = new Renewal.Leaf(CertificateSet.STORE_CLIENT, "kv");
+    after(Duration.ofDays(100)).renew(leaf);
+
+    assertThat(due(after(Duration.ofDays(1)))).containsExactly(leaf);
+    assertThat(due(after(Duration.ofDays(-1)))).isEmpty();
+  }
+
   /** Exact to the second, however often the certificate is renewed. */
   @Test
   void renewalKeepsValidityPeriod() {

@@ -62,6 +62,12 @@ class BackupScheduleTest {
         assertThat(claims(status, NOON.plus(Duration.ofDays(days)))).isEqualTo(1);
         assertThat(claims(status, NOON.plus(Duration.ofDays(days)))).isZero();
       }
+      Instant justBeforeLastRun = NOON.plus(Duration.ofDays(30)).minus(Duration.ofMinutes(541));
+      assertThat(claims(status, justBeforeLastRun)).as("a clock that is behind").isZero();
+      assertThat(claims(status, NOON.plus(Duration.ofDays(30)))).isZero();
+
+      assertThat(claims(status, NOON)).as("after the clock was set back").isZero();
+      assertThat(claims(status, NOON.plus(Duration.ofDays(1)))).isEqualTo(1);
     }
   }
 

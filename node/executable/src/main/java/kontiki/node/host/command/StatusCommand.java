@@ -26,6 +26,7 @@ import kontiki.node.host.network.ConnectivityCollector;
 import kontiki.node.host.network.ConnectivityReport;
 import kontiki.node.host.plane.EtcdMembership;
 import kontiki.node.host.plane.EtcdQuorumStatus;
+import kontiki.node.host.supervise.CertificateValidityCheck;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.ComponentLogFile;
 import kontiki.node.host.supervise.ComponentPhase;
@@ -139,6 +140,8 @@ public final class StatusCommand extends HostCommand {
         printEtcdStatus(cluster);
       }
       printDisks(cluster);
+      CertificateValidityCheck.problem(cluster, Instant.now())
+          .ifPresent(problem -> out().println("Warning: " + problem + "."));
       backupProblems(cluster, rows).forEach(cause -> out().println("Warning: " + cause));
       others.ifPresent(out()::println);
     }

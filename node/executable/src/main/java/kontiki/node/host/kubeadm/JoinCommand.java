@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,6 +40,7 @@ import kontiki.node.host.phase.CommandPhase;
 import kontiki.node.host.phase.PhaseFlags;
 import kontiki.node.host.phase.PhaseSubcommand;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
+import kontiki.node.host.supervise.CertificateValidityCheck;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -47,6 +49,7 @@ import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.KeyPin;
+import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -177,6 +180,7 @@ public final class JoinCommand extends HostCommand {
       Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
       if (existing.isPresent()) {
         checkMatchesExisting(existing.get());
+        replaceInvalidCertificates(existing.get(), printer);
       }
       return existing.isPresent() && ClusterLocator.hasJoined(existing.get())
           ? resume(cloud.applyTo(components.applyTo(proxyMode.applyTo(existing.get()))), starter)
@@ -205,6 +209,37 @@ public final class JoinCommand extends HostCommand {
               + ", which it must leave first: "
               + existing.teardownAdvice());
     }
+  }
+
+  /** A worker whose client certificate has expired authenticates with a token, like a new node. */
+  private void replaceInvalidCertificates(ClusterSpec existing, StepPrinter printer)
+      throws IOException, InterruptedException {
+    Optional<String> problem = CertificateValidityCheck.problem(existing, Instant.now());
+    if (problem.isEmpty()
+        || existing.hasControlPlane()
+        || !ClusterLocator.hasJoined(existing)
+        || !isSelected(CommandPhase.CERTS)) {
+      return;
+    }
+    if (token == null) {
+      throw new IOException(problem.get());
+    }
+    BootstrapToken secret = checkArguments();
+    String server = Objects.requireNonNull(endpoint);
+    DiscoveredCluster target = new TokenDiscovery(server, secret, caCertHashes).discover();
+    Path trusted =
+        PkiDirectory.open(existing.layout().pki()).caCertificate(CertificateSet.API_SERVER);
+    if (Pem.certificates(trusted).stream().map(KeyPin::of).noneMatch(target.pins()::contains)) {
+      throw new IOException(
+          "the cluster at "
+              + server
+              + " has another CA than the one that this host joined, which it must leave first: "
+              + existing.teardownAdvice());
+    }
+    try (ApiClient api = ApiClient.connect(target.bootstrapKubeconfig(secret, server))) {
+      requestCertificates(existing, target, KubeadmConfigMap.read(api), api, printer);
+    }
+    printer.step("replaced this node's certificates");
   }
 
   private int resume(ClusterSpec existing, ClusterStarter starter)

@@ -27,6 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import kontiki.base.limits.FairShare;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.image.ImageNames;
@@ -127,7 +128,7 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
             .map(each -> new Plugin(each, new ConcurrentHashMap<>(), new HashSet<>()))
             .toList();
     this.directory = directory;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
     this.accounts = accounts;
   }
 

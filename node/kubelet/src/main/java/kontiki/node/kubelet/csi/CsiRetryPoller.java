@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import kontiki.base.time.MonotonicClock;
 
 /** Polls briefly for an imminent condition before the pod worker fails the sync and backs off. */
 record CsiRetryPoller(InstantSource clock, Duration timeout) {
@@ -18,9 +19,10 @@ record CsiRetryPoller(InstantSource clock, Duration timeout) {
 
   /** Returns the condition's value, or empty on timeout. */
   <T> Optional<T> await(Condition<T> condition) throws IOException {
-    Instant deadline = clock.instant().plus(timeout);
+    InstantSource monotonic = MonotonicClock.of(clock);
+    Instant deadline = monotonic.instant().plus(timeout);
     Optional<T> found = condition.check();
-    while (found.isEmpty() && clock.instant().isBefore(deadline)) {
+    while (found.isEmpty() && monotonic.instant().isBefore(deadline)) {
       try {
         Thread.sleep(POLL_INTERVAL);
       } catch (InterruptedException interrupted) {

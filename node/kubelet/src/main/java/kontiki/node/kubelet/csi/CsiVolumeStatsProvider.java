@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.csi.pb.NodeGetVolumeStatsRequest;
 import kontiki.node.csi.pb.NodeGetVolumeStatsResponse;
 import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
@@ -41,14 +42,15 @@ public final class CsiVolumeStatsProvider {
 
   /** Returns the stats of a pod's volumes in the format of the Summary API v1alpha1. */
   public List<Map<String, Object>> of(Pod pod) {
-    Instant now = clock.instant();
+    Instant now = MonotonicClock.of(clock).instant();
     cache.values().removeIf(each -> !now.isBefore(each.expiresAt()));
     List<Map<String, Object>> all = new ArrayList<>();
     try {
       for (CsiDirectoryLayout.PodVolume podVolume : layout.podVolumes(pod.getMetadata().getUid())) {
         CacheEntry cached = cache.get(podVolume);
         if (cached == null) {
-          cached = new CacheEntry(fetchOrEmpty(podVolume, pod, now), now.plus(CACHE_TTL));
+          cached =
+              new CacheEntry(fetchOrEmpty(podVolume, pod, clock.instant()), now.plus(CACHE_TTL));
           cache.put(podVolume, cached);
         }
         cached.stats().ifPresent(all::add);

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.UnixSockets;
 import kontiki.node.deviceplugin.DraDriverClient;
 import kontiki.node.kubelet.csi.CsiManager;
@@ -57,7 +58,7 @@ public final class DraDriverRegistry implements CsiManager.DraHandler, AutoClose
       ApiClient client, String nodeName, InstantSource clock, Runnable onChange) {
     this.client = client;
     this.nodeName = nodeName;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
     this.onChange = onChange;
   }
 

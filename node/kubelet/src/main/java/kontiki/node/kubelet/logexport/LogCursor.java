@@ -59,7 +59,8 @@ final class LogCursor {
   }
 
   boolean isPostponed(Instant now) {
-    return now.isBefore(postponedUntil);
+    boolean clockWasSetBack = postponedUntil.isAfter(now.plus(LogCursors.POSTPONEMENT));
+    return now.isBefore(postponedUntil) && !clockWasSetBack;
   }
 
   /** Takes the log's latest metadata, and checks it for new lines. */

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -46,7 +47,7 @@ public final class NamespaceUidResolver {
     this.activePods = activePods;
     this.store = store;
     this.client = client;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
   }
 
   /** Resolves the pods that are due, then waits for a new pod or the next retry. */

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Image;
@@ -56,6 +57,7 @@ public final class NodeStatusReporter {
   private final EventRecorder events;
   private final Supplier<NodePressureState> pressureState;
   private final InstantSource clock;
+  private final InstantSource monotonic;
   private @Nullable RuntimeHealth reportedRuntimeHealth;
   private NodePressureState current = NodePressureState.HEALTHY;
   private NodePressureState reportedPressureState = NodePressureState.HEALTHY;
@@ -90,7 +92,8 @@ public final class NodeStatusReporter {
     this.events = events;
     this.pressureState = pressureState;
     this.clock = clock;
-    this.runtimeRespondedAt = clock.instant();
+    this.monotonic = MonotonicClock.of(clock);
+    this.runtimeRespondedAt = monotonic.instant();
   }
 
   /** Handles an update from the API server. If Ready is Unknown, the next sync reports again. */
@@ -135,7 +138,8 @@ public final class NodeStatusReporter {
           return settings.updateInterval();
         }
         register(found, health, images);
-      } else if (changed || reportedAt.plus(settings.reportInterval()).isBefore(clock.instant())) {
+      } else if (changed
+          || reportedAt.plus(settings.reportInterval()).isBefore(monotonic.instant())) {
         write(health, images);
       }
       Node observed = observedNode;
@@ -200,10 +204,10 @@ public final class NodeStatusReporter {
     }
     try {
       RuntimeHealth health = RuntimeHealth.of(runtime.status(false));
-      runtimeRespondedAt = clock.instant();
+      runtimeRespondedAt = monotonic.instant();
       return health;
     } catch (CriException down) {
-      if (clock.instant().isBefore(runtimeRespondedAt.plus(RUNTIME_GRACE_PERIOD))) {
+      if (monotonic.instant().isBefore(runtimeRespondedAt.plus(RUNTIME_GRACE_PERIOD))) {
         throw down;
       }
       return new RuntimeHealth("container runtime is down: " + down.getMessage());
@@ -288,7 +292,7 @@ public final class NodeStatusReporter {
     reportedRuntimeHealth = health;
     reportedPressureState = current;
     reportedImages = Set.copyOf(images);
-    reportedAt = clock.instant();
+    reportedAt = monotonic.instant();
     conditions = status.getConditions();
   }
 }

@@ -21,6 +21,11 @@ public record CrashLoopBackoff(Duration delay, Instant restartedAt) {
     return backoff == null || backoff.isExpired(endedAt) ? endedAt : endedAt.plus(backoff.delay);
   }
 
+  /** A restart that is further away than any backoff is due, because the clock was set back. */
+  static boolean mustWait(Instant restartAt, Instant now) {
+    return restartAt.isAfter(now) && restartAt.isBefore(now.plus(RESET_AFTER));
+  }
+
   /** Returns the backoff after restarting a container that exited at {@code endedAt}. */
   static CrashLoopBackoff next(@Nullable CrashLoopBackoff backoff, Instant endedAt, Instant now) {
     if (backoff == null || backoff.isExpired(endedAt)) {

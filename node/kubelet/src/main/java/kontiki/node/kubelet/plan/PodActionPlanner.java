@@ -259,7 +259,7 @@ public final class PodActionPlanner {
     } else if (previous != null && previous.exited()) {
       CrashLoopBackoff backoff = crashLoops.get(name);
       Instant restartAt = CrashLoopBackoff.earliestRestart(backoff, previous.exitTime());
-      if (backoff != null && restartAt.isAfter(input.now)) {
+      if (backoff != null && CrashLoopBackoff.mustWait(restartAt, input.now)) {
         backingOff.put(name, backoff.delay());
         if (requeueAt == null || restartAt.isBefore(requeueAt)) {
           requeueAt = restartAt;

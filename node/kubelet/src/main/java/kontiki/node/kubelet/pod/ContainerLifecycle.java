@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodActions;
@@ -49,7 +50,7 @@ final class ContainerLifecycle {
     this.runtime = runtime;
     this.handlers = handlers;
     this.events = events;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
   }
 
   /** Returns the deletion's grace period in seconds if it is set, otherwise the spec's. */

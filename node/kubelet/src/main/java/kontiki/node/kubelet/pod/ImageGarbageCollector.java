@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
@@ -76,7 +77,7 @@ public final class ImageGarbageCollector {
     this.pods = pods;
     this.runtime = runtime;
     this.pauseImage = pauseImage;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
   }
 
   /** Collects images once and returns the delay before the next run. */

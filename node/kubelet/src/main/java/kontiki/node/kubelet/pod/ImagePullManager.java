@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.cri.pb.Image;
@@ -88,6 +89,7 @@ public final class ImagePullManager {
   private final PodEventSink events;
   private final Credentials credentials;
   private final InstantSource clock;
+  private final InstantSource wallClock;
   private final ParallelImagePuller shared;
   private final ImagePullRecords records;
 
@@ -108,7 +110,8 @@ public final class ImagePullManager {
     this.runtime = runtime;
     this.events = events;
     this.credentials = credentials;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
+    this.wallClock = clock;
     this.shared = new ParallelImagePuller(runtime, clock, limits);
   }
 
@@ -199,8 +202,9 @@ public final class ImagePullManager {
         .map(entry -> entry.getValue())
         .map(failure ->
             failure.reported() && failure.until().isAfter(now)
-                ? failure.until()
-                : now.plusSeconds(1))
+                ? Duration.between(now, failure.until())
+                : Duration.ofSeconds(1))
+        .map(wallClock.instant()::plus)
         .min(Comparator.naturalOrder())
         .orElse(Instant.MAX);
   }

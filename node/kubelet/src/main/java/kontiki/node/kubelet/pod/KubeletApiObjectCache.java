@@ -18,11 +18,14 @@ import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.time.ClockStepDetector;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.orchestrator.client.ApiClient;
@@ -51,6 +54,7 @@ public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
   private final ApiClient client;
   private final Informer<Service> services;
   private final InstantSource clock;
+  private final ClockStepDetector clockSteps;
   private final CheckpointedObjectCache<ConfigMap> configMaps;
   private final CheckpointedObjectCache<Secret> secrets;
   private final CheckpointedObjectCache<PersistentVolumeClaim> claims;
@@ -69,6 +73,7 @@ public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
     this.client = client;
     this.services = services;
     this.clock = clock;
+    this.clockSteps = new ClockStepDetector(clock);
     this.configMaps = new CheckpointedObjectCache<>("configmaps", ConfigMap.class, checkpoints);
     this.secrets = new CheckpointedObjectCache<>("secrets", Secret.class, checkpoints);
     this.claims =
@@ -173,6 +178,10 @@ public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
     long seconds = Objects.requireNonNullElse(expirationSeconds, DEFAULT_TOKEN_SECONDS);
     String key = pod.getMetadata().getUid() + "/" + serviceAccount + "/" + audience + "/" + seconds;
     Instant now = clock.instant();
+    if (clockSteps.poll()) {
+      // A token from before the clock was set back is not valid yet.
+      tokens.invalidate(_ -> true);
+    }
     CheckpointedObjectCache.CachedValue<String> cached = tokens.get(key);
     if (cached != null && now.isBefore(cached.expiresAt())) {
       return cached.value();
@@ -206,14 +215,17 @@ public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
     TokenRequest response = Json.read(responseBody, TokenRequest.class);
     String token = response.getStatus().getToken();
     Instant expires = Instant.parse(response.getStatus().getExpirationTimestamp());
-    tokens.put(key, token, now.plus(Duration.between(now, expires).multipliedBy(4).dividedBy(5)));
+    // The API server's clock may be ahead.
+    Duration lifetime =
+        Collections.min(List.of(Duration.between(now, expires), Duration.ofSeconds(seconds)));
+    tokens.put(key, token, now.plus(lifetime.multipliedBy(4).dividedBy(5)));
     return token;
   }
 
   private <T extends HasMetadata> Optional<T> find(
       CheckpointedObjectCache<T> cached, Class<T> type, String namespace, String name) {
     String key = Store.key(namespace, name);
-    Instant now = clock.instant();
+    Instant now = MonotonicClock.of(clock).instant();
     if (!cached.isFresh(key, now) && awaitRequestSlot(cached.has(key))) {
       try {
         Optional<T> fetched = client.resource(type).inNamespace(namespace).find(name);

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.AuthConfig;
@@ -54,7 +55,7 @@ final class ParallelImagePuller {
 
   ParallelImagePuller(CriRuntime runtime, InstantSource clock, ImagePullSettings limits) {
     this.runtime = runtime;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
     this.slots = new Semaphore(limits.maxParallel(), true);
     this.slotsPerNamespace = Math.max(ImagePullManager.MAX_PARALLEL, limits.maxParallel() / 2);
     // Only pulls that hold a slot wait for the rate limiter, so it never has to reject one.

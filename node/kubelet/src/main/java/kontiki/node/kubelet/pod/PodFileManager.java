@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.files.PathHandle;
 import kontiki.node.kubelet.plan.PodSpecContainers;
@@ -42,7 +43,8 @@ final class PodFileManager {
   /**
    * Refreshes the volumes periodically, and at once after a change to the pod's spec or metadata.
    */
-  void refreshIfDue(Pod pod, @Nullable SandboxInstance sandbox, Instant now) {
+  void refreshIfDue(Pod pod, @Nullable SandboxInstance sandbox) {
+    Instant now = MonotonicClock.of(services.clock()).instant();
     boolean changed = !preparedInputs.equals(inputs(pod));
     // A pod that changes all the time must not multiply the requests to the API server.
     if (changed
@@ -75,7 +77,7 @@ final class PodFileManager {
               "FailedMount",
               outdated.getMessage() + "; the volume keeps its last content");
     }
-    preparedAt = services.clock().instant();
+    preparedAt = MonotonicClock.of(services.clock()).instant();
     preparedInputs = inputs(pod);
     preparedForSandbox = sandbox == null;
   }

@@ -75,7 +75,8 @@ final class PodSyncBackoff {
       reset();
     }
     spec = currentSpec;
-    if (!now.isBefore(until)) {
+    boolean clockWasSetBack = until.isAfter(now.plus(MAX_DELAY));
+    if (!now.isBefore(until) || clockWasSetBack) {
       held.clear();
     }
     if (held.isEmpty()) {

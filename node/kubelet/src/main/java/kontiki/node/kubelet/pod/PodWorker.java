@@ -322,7 +322,7 @@ final class PodWorker implements AutoCloseable {
                             uid)));
     services.executor().removeOldInstances(pod, runs);
     if (runs.anyRunning()) {
-      files.refreshIfDue(pod, runs.newestSandbox(), now);
+      files.refreshIfDue(pod, runs.newestSandbox());
     }
     return earliest(actions.requeueAt(), now.plus(KubeletConfig.RESYNC_PERIOD));
   }

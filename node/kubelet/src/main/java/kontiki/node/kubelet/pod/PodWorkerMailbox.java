@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +90,8 @@ final class PodWorkerMailbox {
     try {
       while (!woken && !closed) {
         long nanos = TimeUnit.NANOSECONDS.convert(Duration.between(clock.instant(), time));
-        if (nanos <= 0) {
+        // No sync is planned further ahead than the resync, unless the clock was set back.
+        if (nanos <= 0 || nanos > KubeletConfig.RESYNC_PERIOD.toNanos()) {
           break;
         }
         TimeUnit.NANOSECONDS.timedWait(this, nanos);

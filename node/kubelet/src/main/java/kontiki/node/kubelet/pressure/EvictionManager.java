@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import kontiki.base.metrics.MetricsWriter;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
@@ -125,7 +126,7 @@ public final class EvictionManager implements PodAdmitHandler {
     this.settings = settings;
     this.stats = stats;
     this.reclaimer = reclaimer;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
     Arrays.stream(EvictionSignal.values())
         .forEach(signal -> evictionsBySignal.put(signal.apiName(), 0L));
     EphemeralStorageLimits.SIGNALS.forEach(signal -> evictionsBySignal.put(signal, 0L));

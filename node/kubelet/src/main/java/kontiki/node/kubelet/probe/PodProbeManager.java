@@ -10,8 +10,10 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Probe;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -188,7 +190,10 @@ public final class PodProbeManager implements AutoCloseable {
     Instant startedAt = run.startedAt() == null ? run.createdAt() : run.startedAt();
     Duration period =
         Duration.ofSeconds(Math.max(1, requireNonNullElse(probe.getPeriodSeconds(), 10)));
-    Instant first = startedAt.plusSeconds(requireNonNullElse(probe.getInitialDelaySeconds(), 0));
+    // The start is in the future if the clock was set back.
+    Instant first =
+        Collections.min(List.of(startedAt, Instant.now()))
+            .plusSeconds(requireNonNullElse(probe.getInitialDelaySeconds(), 0));
     int failureThreshold = Math.max(1, requireNonNullElse(probe.getFailureThreshold(), 3));
     int successThreshold = Math.max(1, requireNonNullElse(probe.getSuccessThreshold(), 1));
     long streak = 0;

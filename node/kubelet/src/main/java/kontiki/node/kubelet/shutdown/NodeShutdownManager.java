@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
@@ -38,7 +39,7 @@ public final class NodeShutdownManager implements PodAdmitHandler {
   public NodeShutdownManager(ShutdownSettings settings, PodWorkers pods, InstantSource clock) {
     this.settings = settings;
     this.pods = pods;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
   }
 
   /** Returns why the node rejects pods, or an empty string if it is not shutting down. */

@@ -27,6 +27,10 @@ final class CpuRateTracker {
       return OptionalLong.empty();
     }
     Duration elapsed = Duration.between(before.usage.at(), usage.at());
+    if (elapsed.plus(MIN_INTERVAL).isNegative()) {
+      // The clock was set back, so the next interval starts here.
+      samples.put(id, new Sample(usage, before.nanoCores));
+    }
     if (elapsed.compareTo(MIN_INTERVAL) < 0) {
       return before.nanoCores;
     }

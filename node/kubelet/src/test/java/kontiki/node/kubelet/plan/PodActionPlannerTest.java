@@ -212,6 +212,12 @@ class PodActionPlannerTest {
   }
 
   @Test
+  void backoffDoesNotOutlastClockThatWasSetBack() {
+    assertThat(CrashLoopBackoff.mustWait(NOW.plusSeconds(300), NOW)).isTrue();
+    assertThat(CrashLoopBackoff.mustWait(NOW.plusSeconds(300), NOW.minusSeconds(3600))).isFalse();
+  }
+
+  @Test
   void imageChangeResetsBackoff() {
     sandbox("s", 0, true);
     run("s", "a", 3, ContainerInstance.State.EXITED, 1);

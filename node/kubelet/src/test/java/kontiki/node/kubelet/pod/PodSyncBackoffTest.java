@@ -47,4 +47,13 @@ class PodSyncBackoffTest {
     assertThat(PodRuntimeManager.withoutId(output))
         .isEqualTo("failed to generate container spec: no command specified");
   }
+
+  @Test
+  void retriesWhenClockIsSetBack() {
+    Instant failed = Instant.ofEpochSecond(3600);
+    assertThat(retries.dueActions(SPEC, SANDBOX, failed)).isEqualTo(SANDBOX);
+    retries.hold(PodSyncBackoff.startsOf(SANDBOX));
+    retries.recordFailure(failed);
+    assertThat(retries.dueActions(SPEC, SANDBOX, Instant.EPOCH)).isEqualTo(SANDBOX);
+  }
 }

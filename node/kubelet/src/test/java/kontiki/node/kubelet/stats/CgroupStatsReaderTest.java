@@ -194,4 +194,16 @@ class CgroupStatsReaderTest {
             new PressureStall(
                 new PressureStall.Line(42, 1.5, 0.25, 0), new PressureStall.Line(0, 0, 0, 0)));
   }
+
+  @Test
+  void cpuRateFollowsClockThatWasSetBack() {
+    CpuRateTracker rates = new CpuRateTracker();
+    assertThat(rates.nanoCores("a", cpuAt(3600, 0))).isEmpty();
+    assertThat(rates.nanoCores("a", cpuAt(0, 100))).isEmpty();
+    assertThat(rates.nanoCores("a", cpuAt(10, 600))).hasValue(50);
+  }
+
+  private static CpuMemoryUsage cpuAt(long second, long cpuNanos) {
+    return new CpuMemoryUsage(Instant.ofEpochSecond(second), cpuNanos, 0, 0, 0, 0, 0);
+  }
 }

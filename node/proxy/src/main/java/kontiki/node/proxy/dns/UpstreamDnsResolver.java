@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.proxy.dns.DnsQuery.Edns;
 import kontiki.node.proxy.dns.DnsResponse.Code;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,7 @@ final class UpstreamDnsResolver {
   UpstreamDnsResolver(
       Supplier<List<InetSocketAddress>> servers, InstantSource clock, RandomGenerator random) {
     this.servers = servers;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
     this.random = random;
   }
 

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Store;
 import org.slf4j.Logger;
@@ -26,7 +27,7 @@ public final class ProxyWarningEventRecorder {
 
   public ProxyWarningEventRecorder(Events events, InstantSource clock) {
     this.events = events;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
   }
 
   /** Takes all current problems, and reports the first one for each object and reason. */

@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.Collection;
 import kontiki.base.limits.FairShare;
 import kontiki.base.process.CommandRunner;
+import kontiki.base.time.MonotonicClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +36,7 @@ public final class NodeRuleLimit {
 
   public NodeRuleLimit(long max, InstantSource clock) {
     this.max = max;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
     this.limit = max;
   }
 

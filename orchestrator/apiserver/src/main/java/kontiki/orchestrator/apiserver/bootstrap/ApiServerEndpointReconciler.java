@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -211,7 +212,7 @@ public final class ApiServerEndpointReconciler implements AutoCloseable {
   /** Returns the listed addresses that are still alive, plus this server's. */
   private List<String> liveAddresses(JsonObject object) {
     TreeSet<String> live = new TreeSet<>(addresses(object));
-    Instant now = clock.instant();
+    Instant now = MonotonicClock.of(clock).instant();
     live.removeIf(address -> !leaseTracker.observe(address, leaseRevision(address), now));
     live.add(self.address());
     return List.copyOf(live);

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Supplier;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 
 /**
@@ -55,7 +56,7 @@ public final class HeapGuard {
   HeapGuard(Supplier<HeapUsage> usage, Runnable gc, InstantSource clock) {
     this.usage = usage;
     this.gc = gc;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
   }
 
   /** Returns a guard for the heap of this JVM. */

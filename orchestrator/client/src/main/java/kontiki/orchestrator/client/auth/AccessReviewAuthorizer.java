@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import kontiki.base.Internal;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
@@ -35,7 +36,7 @@ public final class AccessReviewAuthorizer {
 
   public AccessReviewAuthorizer(ApiClient client, InstantSource clock) {
     this.client = client;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
   }
 
   /**

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import kontiki.base.Internal;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -48,7 +49,7 @@ public final class TokenReviewAuthenticator {
 
   public TokenReviewAuthenticator(ApiClient client, InstantSource clock) {
     this.client = client;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
   }
 
   /**

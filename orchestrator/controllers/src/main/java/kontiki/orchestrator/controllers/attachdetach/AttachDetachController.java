@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Indexes;
@@ -105,7 +106,7 @@ public final class AttachDetachController extends Controller {
     Map<String, List<Pod>> podsByNode = podsByNode(volume.get());
     AttachPlan plan = plan(volume.get(), podsByNode.keySet(), existing);
     Duration requeueAfter = null;
-    for (AttachStep step : plan.decide(clock.instant())) {
+    for (AttachStep step : plan.decide(MonotonicClock.of(clock).instant())) {
       Duration wait = execute(volume.get(), plan, step, podsByNode);
       requeueAfter =
           wait != null && (requeueAfter == null || wait.compareTo(requeueAfter) < 0)
@@ -187,7 +188,7 @@ public final class AttachDetachController extends Controller {
       if (needed.contains(node)) {
         idleSince.remove(each.getMetadata().getName());
       } else {
-        idleSince.putIfAbsent(each.getMetadata().getName(), clock.instant());
+        idleSince.putIfAbsent(each.getMetadata().getName(), MonotonicClock.of(clock).instant());
       }
     }
     var csi = volume.getSpec().getCsi();

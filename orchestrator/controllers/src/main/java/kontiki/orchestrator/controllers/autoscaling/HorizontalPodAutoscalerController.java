@@ -72,7 +72,8 @@ public final class HorizontalPodAutoscalerController extends Controller {
 
   private Outcome reconcileAutoscaler(String key, HorizontalPodAutoscaler autoscaler) {
     String namespace = autoscaler.getMetadata().getNamespace();
-    ScalingHistory history = histories.getOrDefault(key, ScalingHistory.NONE);
+    ScalingHistory history =
+        histories.getOrDefault(key, ScalingHistory.NONE).notAfter(clock.instant());
     ScaleClient.TargetScale scale;
     try {
       scale = scales.find(namespace, autoscaler.getSpec().getScaleTargetRef());

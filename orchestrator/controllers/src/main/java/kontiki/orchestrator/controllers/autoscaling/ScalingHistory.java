@@ -64,4 +64,16 @@ record ScalingHistory(List<Entry> recommendations, List<Entry> scaleUps, List<En
         .mapToInt(Entry::replicas)
         .sum();
   }
+
+  /** Moves entries from before the clock was set back to now, so that they expire in time. */
+  ScalingHistory notAfter(Instant now) {
+    return new ScalingHistory(
+        notAfter(recommendations, now), notAfter(scaleUps, now), notAfter(scaleDowns, now));
+  }
+
+  private static List<Entry> notAfter(List<Entry> entries, Instant now) {
+    return entries.stream()
+        .map(each -> each.at().isAfter(now) ? new Entry(each.replicas(), now) : each)
+        .toList();
+  }
 }

@@ -24,6 +24,7 @@ import kontiki.orchestrator.controllers.PendingEvent;
 record CronJobStartDecision(
     Optional<Job> start, List<PendingEvent> events, Optional<Duration> requeueAfter) {
   private static final int MAX_MISSED_SCHEDULES = 100;
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
   /** Go's RFC1123Z. */
   private static final DateTimeFormatter RFC1123Z =
@@ -45,6 +46,15 @@ record CronJobStartDecision(
             .or(() -> Timestamps.parse(cronJob.getMetadata().getCreationTimestamp()))
             .orElse(now);
     List<PendingEvent> events = new ArrayList<>();
+    if (last.isAfter(now.plus(MAX_CLOCK_SKEW))) {
+      events.add(
+          PendingEvent.warning(
+              "ClockSetBack",
+              "No job starts until "
+                  + RFC1123Z.format(last)
+                  + ", when this CronJob was created or last scheduled. If the clock is right,"
+                  + " recreate the CronJob"));
+    }
     Optional<Instant> due = schedule.latest(last, now);
     if (due.isPresent()) {
       Optional<PendingEvent> skipReason = skipReason(spec, status, due.get(), now);

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Taint;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Indexes;
@@ -46,6 +48,7 @@ public final class NodeLifecycleController extends Controller {
   private final Store<Lease> leaseStore = cluster.leases.store();
   private final Store<Pod> podStore = cluster.pods.store();
   private final Events events = eventRecorder("node-controller");
+  private final InstantSource monotonic = MonotonicClock.of(clock);
   private final Duration gracePeriod;
   private final NodeEvictionRateLimiter rateLimiter;
   private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
@@ -81,7 +84,7 @@ public final class NodeLifecycleController extends Controller {
           "Node %1$s event: Registered Node %1$s in Controller".formatted(name));
     }
     Instant now = clock.instant();
-    boolean unreachable = isUnreachable(node, now);
+    boolean unreachable = isUnreachable(node, monotonic.instant());
     if (unreachable && !NodeHealth.readyStatus(node).equals("Unknown")) {
       events.normal(node, "NodeNotReady", "Node " + name + " status is now: NodeNotReady");
     }
@@ -130,8 +133,8 @@ public final class NodeLifecycleController extends Controller {
     boolean evict =
         !NodeHealth.readyStatus(node).equals("True")
             && (NodeHealth.hasEvictionTaint(node)
-                ? !rateLimiter.shouldCancelEviction(node, now)
-                : rateLimiter.tryAcquire(node, now));
+                ? !rateLimiter.shouldCancelEviction(node, monotonic.instant())
+                : rateLimiter.tryAcquire(node, monotonic.instant()));
     List<Taint> desired = NodeHealth.desiredTaints(node, evict, now);
     Set<Taint> current = new HashSet<>(NodeHealth.taints(node));
     if (current.equals(new HashSet<>(desired))) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
@@ -67,7 +68,7 @@ public final class PodGcController extends Controller {
       orphans.computeIfAbsent(Pods.nodeName(pod), _ -> new ArrayList<>()).add(pod);
     }
     missingSince.keySet().retainAll(orphans.keySet());
-    Instant now = clock.instant();
+    Instant now = MonotonicClock.of(clock).instant();
     orphans.keySet().forEach(node -> missingSince.putIfAbsent(node, now));
     orphans.forEach((node, nodePods) -> {
       if (!now.isBefore(missingSince.getOrDefault(node, now).plus(QUARANTINE))) {

@@ -130,4 +130,15 @@ class HpaLimitedReplicaCountTest {
     assertThat(List.of(history.recommendations().size(), history.scaleUps().size()))
         .containsOnly(21);
   }
+
+  @Test
+  void scaleEventExpiresAfterClockWasSetBack() {
+    Instant setBackTo = Instant.EPOCH;
+    ScalingHistory moved =
+        ScalingHistory.NONE
+            .withScaleEvent(1, 3, setBackTo.plusSeconds(3600), Duration.ofMinutes(1))
+            .notAfter(setBackTo);
+    assertThat(moved.changeSince(setBackTo.minusSeconds(1))).isEqualTo(2);
+    assertThat(moved.changeSince(setBackTo.plusSeconds(1))).isZero();
+  }
 }

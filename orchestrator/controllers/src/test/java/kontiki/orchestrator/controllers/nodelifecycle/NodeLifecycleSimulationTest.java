@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Taint;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.InformerSet;
@@ -53,6 +55,9 @@ class NodeLifecycleSimulationTest {
   private static final int SLACK_SECONDS = 30;
 
   private final SteppingClock clock = new SteppingClock();
+  private Duration clockStep = Duration.ZERO;
+  private final InstantSource wallClock =
+      new MonotonicClock.Pair(() -> clock.instant().plus(clockStep), clock);
   private final Random random = new Random();
   private final MemoryApi api = new MemoryApi(clock, random);
   private final ApiClient client = new ApiClient(api);
@@ -72,7 +77,7 @@ class NodeLifecycleSimulationTest {
             client,
             cluster,
             component -> new NoOpEvents(),
-            clock,
+            wallClock,
             random,
             ControllerApiCallBatch.SEQUENTIAL);
     Duration grace =
@@ -283,5 +288,18 @@ class NodeLifecycleSimulationTest {
     assertThat(podsMatching(Pods::isActive)).containsExactly("a1");
     advance(SLACK_SECONDS);
     assertThat(podsMatching(Pods::isActive)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-400, 400})
+  void clockStepDoesNotChangeGracePeriod(int days) throws Exception {
+    setUp(1, "a1", "a2", "a3");
+    stopHeartbeats("a1");
+    advance(5);
+    clockStep = Duration.ofDays(days);
+    advance(GRACE_SECONDS - 5);
+    assertThat(podsMatching(Pods::isReady)).containsExactly("a1", "a2", "a3");
+    advance(SLACK_SECONDS);
+    assertThat(podsMatching(Pods::isReady)).containsExactly("a2", "a3");
   }
 }

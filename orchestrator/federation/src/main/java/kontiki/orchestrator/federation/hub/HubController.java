@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
@@ -52,13 +53,15 @@ public final class HubController implements PeriodicController {
         new MemberRegistry(hub).profiles().stream().filter(MemberRegistry::hasJoined).toList();
     List<MemberCluster> members =
         heartbeats.observe(
-            profiles, hub.list(ApiKind.LEASE, "", FederationNames.CLUSTER_LABEL), clock.instant());
+            profiles,
+            hub.list(ApiKind.LEASE, "", FederationNames.CLUSTER_LABEL),
+            MonotonicClock.of(clock).instant());
     forEach(
         profiles,
         profile -> updateConditions(profile, members.get(profiles.indexOf(profile)), profiles));
 
     forEach(
-        services.changedReports(hub, profiles, clock.instant()),
+        services.changedReports(hub, profiles, MonotonicClock.of(clock).instant()),
         report -> hub.save(ApiKind.SERVICE_REPORT, report));
 
     // Read the Works first. If another process updates one from a newer spec, our write conflicts.

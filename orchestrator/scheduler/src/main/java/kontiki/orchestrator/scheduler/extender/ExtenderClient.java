@@ -20,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.profile.ExtenderConfig;
@@ -57,7 +58,7 @@ final class ExtenderClient {
 
   ExtenderClient(ExtenderConfig config, InstantSource clock) {
     this.config = config;
-    this.clock = clock;
+    this.clock = MonotonicClock.of(clock);
     try {
       this.http =
           config.urlPrefix().startsWith("https:")

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -37,6 +38,7 @@ import kontiki.node.host.machine.NodeBridgeNetwork;
 import kontiki.node.host.machine.StandardPaths;
 import kontiki.node.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.host.outbound.NodeResolvConf;
+import kontiki.node.host.supervise.CertificateValidityCheck;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.node.host.supervise.SupervisorProcess;
 import kontiki.node.host.teardown.ClusterTeardown;
@@ -201,6 +203,14 @@ public final class ClusterUpSequence {
   }
 
   private PkiDirectory createCertificates() throws IOException {
+    Optional<String> problem = CertificateValidityCheck.problem(spec, Instant.now());
+    if (problem.isPresent()) {
+      printer.step("warning: " + problem.get());
+    } else {
+      for (LocalNode localNode : spec.localNodes()) {
+        ContainerdSetup.deletePostdatedStreamingCertificate(layout, localNode.name());
+      }
+    }
     PkiDirectory pki = prepareCredentials();
     printer.step("certificates and kubeconfigs are in " + layout.pki());
     if (spec.hasControlPlane() && SecretEncryptionKeys.isEncryptionOff(layout.pki())) {

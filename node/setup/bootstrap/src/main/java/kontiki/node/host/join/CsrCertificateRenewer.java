@@ -9,8 +9,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import kontiki.base.time.ClockStepDetector;
 import kontiki.node.host.cluster.KubeadmConfigMap;
 import kontiki.node.host.supervise.CertificateRenewer;
+import kontiki.node.host.supervise.CertificateValidityCheck;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
@@ -31,6 +33,9 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
 
   static final Duration CHECK_INTERVAL = Duration.ofHours(1);
 
+  /** The API server may still be starting, or its clock may not have been corrected yet. */
+  private static final Duration RETRY_INTERVAL = Duration.ofMinutes(1);
+
   /**
    * Delays the first check, because the node has just received its certificates or is still
    * starting.
@@ -42,6 +47,8 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
   private final String node;
   private final List<String> addresses;
   private final Renewal renewal;
+  private final InstantSource clock;
+  private final ClockStepDetector clockSteps;
   private final AtomicBoolean isRenewing = new AtomicBoolean();
   private volatile Instant nextCheck;
 
@@ -58,6 +65,8 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
     this.node = node;
     this.addresses = List.copyOf(addresses);
     this.renewal = new Renewal(pki, clock);
+    this.clock = clock;
+    this.clockSteps = new ClockStepDetector(clock);
     this.nextCheck = clock.instant().plus(INITIAL_DELAY);
   }
 
@@ -68,6 +77,9 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
 
   @Override
   public void tick(Instant now) {
+    if (clockSteps.poll()) {
+      requestCheck();
+    }
     if (!now.isBefore(nextCheck) && isRenewing.compareAndSet(false, true)) {
       nextCheck = now.plus(CHECK_INTERVAL);
       Thread.ofVirtual().name("certificates").start(this::renew);
@@ -80,6 +92,7 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
   }
 
   private void renew() {
+    Duration maxDelay = CHECK_INTERVAL;
     try {
       if (isDue(JoinCertificateRequester.clientCertificateName(node))
           || isDue(node)
@@ -92,10 +105,12 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
         | PkiException
         | IllegalArgumentException failed) {
       LOG.error("cannot renew certificates: node={} reason={}", node, failed.getMessage());
+      CertificateValidityCheck.workerProblem(pki, node, clock.instant()).ifPresent(LOG::error);
+      maxDelay = failed instanceof ApiException ? RETRY_INTERVAL : CHECK_INTERVAL;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } finally {
-      scheduleNextCheck();
+      scheduleNextCheck(maxDelay);
       isRenewing.set(false);
     }
   }
@@ -118,10 +133,10 @@ public final class CsrCertificateRenewer implements CertificateRenewer {
   }
 
   /** Schedules the next check, unless an immediate check was requested in the meantime. */
-  private void scheduleNextCheck() {
+  private void scheduleNextCheck(Duration maxDelay) {
     try {
       if (!nextCheck.equals(Instant.EPOCH)) {
-        nextCheck = renewal.next(CHECK_INTERVAL);
+        nextCheck = renewal.next(maxDelay);
       }
     } catch (PkiException | UncheckedIOException unreadable) {
       LOG.warn("cannot read the certificates: reason={}", unreadable.getMessage());

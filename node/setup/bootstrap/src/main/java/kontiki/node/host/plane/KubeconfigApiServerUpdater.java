@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.host.cluster.CertificatePlanner;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
@@ -60,6 +61,7 @@ public final class KubeconfigApiServerUpdater {
   private final ClusterDataDirLayout layout;
   private final PkiDirectory pki;
   private final InstantSource clock;
+  private final InstantSource monotonic;
   private final Consumer<ClusterSpec> onSpecChange;
   private final ApiServerRedirect redirect;
   private ClusterSpec spec;
@@ -75,6 +77,7 @@ public final class KubeconfigApiServerUpdater {
     this.layout = spec.layout();
     this.pki = pki;
     this.clock = clock;
+    this.monotonic = MonotonicClock.of(clock);
     this.onSpecChange = onSpecChange;
     this.redirect = new ApiServerRedirect(spec.network().address(), spec.network().serverPort());
   }
@@ -108,8 +111,8 @@ public final class KubeconfigApiServerUpdater {
         updateRedirect(api, local);
         switchToLocalMember();
       }
-      if (!clock.instant().isBefore(nextRefresh)) {
-        nextRefresh = clock.instant().plus(REFRESH_INTERVAL);
+      if (!monotonic.instant().isBefore(nextRefresh)) {
+        nextRefresh = monotonic.instant().plus(REFRESH_INTERVAL);
         refresh(api);
       }
     } catch (IOException

@@ -81,7 +81,10 @@ final class ClusterChecks {
     String renew = ProgramName.NAME + " pki renew --dir " + pki;
     if (verify.execute("verify", "--dir", pki.toString()) != 0) {
       String fix =
-          "correct these files; on a control plane, '" + renew + " --all' reissues certificates";
+          "correct these files; on a control plane, '"
+              + renew
+              + " --all' reissues certificates; on a worker, 'join' with a new token replaces"
+              + " expired ones";
       return CheckResult.of(
           defects.toString().lines().map(one -> CheckResult.fail(one, fix)).toList(), "");
     }

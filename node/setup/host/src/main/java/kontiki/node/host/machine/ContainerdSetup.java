@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import kontiki.node.proxy.network.CniPluginDetector;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.SelfSignedCertificates;
 
 /** Prepares a node's containerd: its configuration and the images needed at startup. */
@@ -62,6 +64,19 @@ public final class ContainerdSetup {
         layout.runtimeKey(node),
         List.of("127.0.0.1"),
         InstantSource.system().instant());
+  }
+
+  /**
+   * Deletes a streaming certificate from before the clock was set back. Call it before containerd
+   * starts, and only if the cluster's certificates agree with the clock.
+   */
+  public static void deletePostdatedStreamingCertificate(ClusterDataDirLayout layout, String node)
+      throws IOException {
+    Path file = layout.runtimeCertificate(node);
+    if (Files.exists(file)
+        && Pem.certificates(file).getFirst().getNotBefore().toInstant().isAfter(Instant.now())) {
+      Files.delete(file);
+    }
   }
 
   /**

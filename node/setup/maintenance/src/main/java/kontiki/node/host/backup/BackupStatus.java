@@ -81,7 +81,10 @@ public record BackupStatus(ApiClient api) {
     }
     JsonObject status = SystemObjects.find(api, COLLECTION, NAME).orElseGet(JsonObject::new);
     String due = status.stringOrEmpty("data", NEXT_RUN);
-    if (!due.matches("\\d{1,12}")) {
+    // A run that is further away was planned before the clock was set back.
+    // The margin is for control planes whose clocks differ.
+    Instant latest = settings.nextBackup(now.plus(GRACE_PERIOD)).orElse(Instant.MAX);
+    if (!due.matches("\\d{1,12}") || Long.parseLong(due) > latest.getEpochSecond()) {
       schedule(settings, now);
       return false;
     }

@@ -9,7 +9,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  * The supervisor's status report for one component.
  *
  * @param processName the name of the process that runs the component, and of its log
- * @param since when the component entered its phase
+ * @param since when the component entered its phase, by the supervisor's monotonic clock
  * @param problem why it is unhealthy; empty if it is healthy
  * @param lastExitReason why its process last exited; empty if it never has
  */

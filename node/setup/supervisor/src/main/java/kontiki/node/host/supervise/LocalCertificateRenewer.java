@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.time.ClockStepDetector;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
@@ -45,6 +46,7 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
   private final ClusterDataDirLayout layout;
   private final PkiDirectory pki;
   private final Renewal renewal;
+  private final ClockStepDetector clockSteps;
   private volatile Instant nextCheck;
   private List<FileTime> lastDirectoryTimes = List.of();
   private List<FileTime> lastEmbeddedTimes;
@@ -56,6 +58,7 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
     this.layout = layout;
     this.pki = pki;
     this.renewal = new Renewal(pki, clock);
+    this.clockSteps = new ClockStepDetector(clock);
     this.nextCheck = clock.instant().plus(INITIAL_DELAY);
     this.lastEmbeddedTimes = embeddedFileTimes();
   }
@@ -67,9 +70,15 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
 
   @Override
   public void tick(Instant now) {
+    if (clockSteps.poll()) {
+      LOG.info("the clock was set: checking the certificates");
+      requestCheck();
+      nextKubeconfigAttempt = Instant.EPOCH;
+    }
     try {
       if (!now.isBefore(nextCheck)) {
         nextCheck = now.plus(CHECK_INTERVAL);
+        CertificateValidityCheck.caProblem(pki, now).ifPresent(LOG::error);
         renewal.all().forEach(this::renewIfDue);
         lastDirectoryTimes = List.of();
       }

@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import kontiki.base.files.FileWatcher;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.machine.ClusterProcessFinder;
 import kontiki.node.host.machine.ProcessIdentity;
@@ -62,6 +63,7 @@ public final class Supervisor {
   private final ClusterSpec spec;
   private final CertificateRenewer renewer;
   private final InstantSource clock;
+  private final InstantSource monotonic;
   private final ProcessIdentity self = ProcessIdentity.current();
   private final List<ManagedProcess> managed = new ArrayList<>();
   private final Map<String, ComponentStateMachine> trackers = new LinkedHashMap<>();
@@ -80,9 +82,10 @@ public final class Supervisor {
     this.spec = spec;
     this.renewer = renewer;
     this.clock = clock;
+    this.monotonic = MonotonicClock.of(clock);
     this.wakeUps = new FileWatcher(List.of(spec.layout().spec()));
     for (ProcessSpec processSpec : processes) {
-      ManagedProcess entry = new ManagedProcess(processSpec, clock.instant());
+      ManagedProcess entry = new ManagedProcess(processSpec, monotonic.instant());
       managed.add(entry);
       entry.monitored.forEach(monitor -> trackers.put(monitor.component.name(), monitor.tracker));
     }
@@ -120,7 +123,7 @@ public final class Supervisor {
 
   private void reconcileLoop() throws InterruptedException {
     while (Files.exists(spec.layout().spec())) {
-      Instant now = clock.instant();
+      Instant now = monotonic.instant();
       pendingSpecs.getAndSet(List.of()).forEach(this::applySpec);
       for (ManagedProcess entry : managed) {
         if (entry.restartAfter.filter(other -> !other.isAlive()).isPresent()) {
@@ -193,9 +196,12 @@ public final class Supervisor {
     for (ManagedProcess entry : managed) {
       ProcessIdentity process = running.get(entry.processSpec.name());
       if (process != null) {
-        entry.onStarted(process, clock.instant());
+        entry.onStarted(process, monotonic.instant());
         if (!entry.processSpec.matchesReleaseOf(process)) {
-          entry.stopReason = "it was running " + ProcessSpec.releaseOf(process) + ", and another release is installed";
+          entry.stopReason =
+              "it was running "
+                  + ProcessSpec.releaseOf(process)
+                  + ", and another release is installed";
         } else if (entry.processSpec.hasNewerSettingsThan(process)) {
           entry.restartAfter = outdatedKubeletOf(entry, running);
           if (entry.restartAfter.isEmpty()) {
@@ -326,7 +332,7 @@ public final class Supervisor {
   }
 
   private void handleProbeResponse(ProbeResponse response) {
-    Instant now = clock.instant();
+    Instant now = monotonic.instant();
     boolean progressing = response.managed().checkStartupProgress(now);
     response
         .monitored()

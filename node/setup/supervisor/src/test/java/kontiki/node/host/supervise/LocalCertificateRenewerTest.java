@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.base.time.MonotonicClock;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.NetworkSpec;
@@ -141,5 +142,24 @@ class LocalCertificateRenewerTest {
   private Instant expiry(Renewal.Leaf leaf) throws IOException {
     String text = Files.readString(pki.certificate(leaf.set(), leaf.name()));
     return Pem.certificates(text, leaf.toString()).getFirst().getNotAfter().toInstant();
+  }
+
+  @Test
+  void reissuesCertificatesWhenClockIsSetBack() throws IOException {
+    var renewer =
+        new LocalCertificateRenewer(
+            spec.layout(), pki, new MonotonicClock.Pair(clock, new SteppingClock()));
+    for (int days : new int[] {400, -300}) {
+      clock.advance(Duration.ofDays(days));
+      renewer.tick(clock.instant());
+      assertThat(expiry(new Renewal.Leaf(CertificateSet.API_SERVER, "admin")))
+          .isEqualTo(clock.instant().plus(Duration.ofDays(365)));
+      assertKubeconfigUpdated();
+    }
+    assertThat(CertificateValidityCheck.problem(spec, clock.instant())).isEmpty();
+    assertThat(CertificateValidityCheck.problem(spec, Instant.EPOCH))
+        .get()
+        .asString()
+        .contains("correct this host's clock");
   }
 }

@@ -100,7 +100,7 @@ public final class CaStore {
           certificateFile
               + ": the CA expired on "
               + certificate.getNotAfter().toInstant()
-              + ": move "
+              + ": check this host's clock; if it is right, move "
               + certificateFile.getParent()
               + " away to recreate the set");
     }

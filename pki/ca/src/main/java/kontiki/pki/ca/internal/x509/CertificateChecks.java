@@ -38,6 +38,9 @@ public final class CertificateChecks {
     if (!Certificates.isSignedBy(certificate, ca)) {
       return Optional.of("not signed by the current CA");
     }
+    if (isPostdated(certificate, ca, now)) {
+      return Optional.of("not valid yet");
+    }
     return SubjectIdentity.of(certificate).hasExtraAttributes()
         ? Optional.of("wrong subject")
         : mismatchReason(certificate, key, leaf, now);
@@ -117,5 +120,15 @@ public final class CertificateChecks {
     Instant notBefore = certificate.getNotBefore().toInstant();
     Duration validity = Duration.between(notBefore, certificate.getNotAfter().toInstant());
     return notBefore.plus(validity.multipliedBy(2).dividedBy(3));
+  }
+
+  /**
+   * Returns whether a certificate is not valid yet although its CA is, as after the clock was set
+   * back. A time before the CA's suggests that the clock is wrong now, and a new leaf would not
+   * help.
+   */
+  public static boolean isPostdated(X509Certificate certificate, X509Certificate ca, Instant now) {
+    return now.isBefore(certificate.getNotBefore().toInstant())
+        && !now.isBefore(ca.getNotBefore().toInstant());
   }
 }

@@ -1,0 +1,5 @@
+/** Keeps timers correct when the host's clock is set. */
+@NullMarked
+package kontiki.base.time;
+
+import org.jspecify.annotations.NullMarked;
