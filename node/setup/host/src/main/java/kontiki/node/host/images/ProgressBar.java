@@ -78,6 +78,9 @@ public final class ProgressBar implements AutoCloseable {
 
   /** Formats a size, such as {@code 12.5 MiB}. */
   public static String formatSize(long bytes) {
+    if (bytes < 1024) {
+      return bytes + " B";
+    }
     int unit = Math.clamp((63 - Long.numberOfLeadingZeros(bytes)) / 10, 1, 3);
     double amount = (double) bytes / (1L << (10 * unit));
     return String.format(Locale.ROOT, "%.1f %siB", amount, "KMG".charAt(unit - 1));
