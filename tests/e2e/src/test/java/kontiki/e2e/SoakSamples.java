@@ -24,14 +24,16 @@ final class SoakSamples {
   }
 
   /**
-   * Describes the series whose median in the last quarter is over 5% and 3 above the one before.
+   * Describes the series whose median rises in the third quarter, and by over 5% and 3 in the last.
+   * A single step, such as a new label value of a metric, is no leak.
    */
   List<String> growing() {
     List<String> growing = new ArrayList<>();
     series.forEach((name, values) -> {
+      long earlier = median(values.subList(values.size() / 4, values.size() / 2));
       long before = median(values.subList(values.size() / 2, values.size() * 3 / 4));
       long last = median(values.subList(values.size() * 3 / 4, values.size()));
-      if (last - before > Math.max(before / 20, 3)) {
+      if (before > earlier && last - before > Math.max(before / 20, 3)) {
         growing.add("%s from %d to %d".formatted(name, before, last));
       }
     });

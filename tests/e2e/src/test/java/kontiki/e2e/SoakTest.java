@@ -53,8 +53,10 @@ class SoakTest {
     host = testbed.addHost("soak");
     cluster = new Cluster(host);
     // What is kept for hours or days by default must start to expire during the test.
-    String age = LENGTH.dividedBy(8).toSeconds() + "s";
+    String age = LENGTH.dividedBy(24).toSeconds() + "s";
     cluster.init(
+        "--etcd-arg=snapshot-count=1000",
+        "--etcd-arg=snapshot-catchup-entries=500",
         "--apiserver-arg=etcd-compaction-interval=" + age,
         "--apiserver-arg=event-archive-max-age=1h",
         "--kubelet-arg=container-log-archive-max-age=" + age,
@@ -135,11 +137,15 @@ class SoakTest {
                 LocalCommands.resource("soak-sample").toString(),
                 System.getProperty("java.home") + "/bin/jcmd"));
     names.forEach((pid, name) -> command.add(name + "=" + pid));
-    host.run(command.toArray(String[]::new))
-        .output()
-        .lines()
-        .map(line -> line.split(" ", 2))
-        .forEach(pair -> samples.add(pair[0], Long.parseLong(pair[1])));
+    // The script fails, and adds nothing, if a file disappears while it counts.
+    Poll.within(
+        120,
+        () ->
+            host.run(command)
+                .output()
+                .lines()
+                .map(line -> line.split(" ", 2))
+                .forEach(pair -> samples.add(pair[0], Long.parseLong(pair[1]))));
     for (var target : Documents.json(cluster.kubectl("get --raw /metrics/targets").output())) {
       String path = target.at("/labels/__metrics_path__").asString();
       if (!path.endsWith("/slis")) {
