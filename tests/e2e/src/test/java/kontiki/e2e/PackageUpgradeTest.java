@@ -60,11 +60,15 @@ class PackageUpgradeTest {
     cluster.awaitReadyPods(2, "app=kept");
 
     testbed.step("purging leaves nothing");
+    String foreign = "/opt/cni/bin/portmap";
+    host.write(foreign, "replaced by another program");
     host.run("dpkg", "--purge", "kontiki").succeeds();
     cluster.assertClean(host);
     assertThat(
             host.shell("find /etc /opt /usr /var -xdev -name '*kontiki*' -o -lname '*kontiki*'")
                 .output())
         .isEmpty();
+    assertThat(host.shell("find /opt/cni /var/log/pods /var/log/containers ! -type d").output())
+        .isEqualTo(foreign);
   }
 }
