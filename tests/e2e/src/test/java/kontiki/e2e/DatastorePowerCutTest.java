@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three datastore members in guests lose power {@code CUTS} times: see docs/development/testing-guests.md. */
+/**
+ * Three datastore members in guests lose power {@code CUTS} times: see
+ * docs/development/testing-guests.md.
+ */
 @Tag("cluster")
 class DatastorePowerCutTest {
   @RegisterExtension final Testbed testbed = new Testbed(GuestHost::withoutSystemd);

@@ -12,8 +12,8 @@ final class FailpointOptions {
       names = "--failpoints",
       paramLabel = "NAME=ACTION",
       description =
-          "For tests: inject a failure at this point; see docs/development/failpoints.md. Not an etcd"
-              + " flag.")
+          "For tests: inject a failure at this point; see docs/development/failpoints.md. Not an"
+              + " etcd flag.")
   @Nullable String failpoints;
 
   @Option(

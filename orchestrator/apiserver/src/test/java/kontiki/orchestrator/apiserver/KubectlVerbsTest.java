@@ -41,7 +41,8 @@ class KubectlVerbsTest {
   void docsListCurrentCounts() throws IOException {
     List<String> commands = KubectlScript.commands();
     long verbs = commands.stream().map(each -> each.split(" ")[0]).distinct().count();
-    assertThat(Path.of(System.getProperty("kontiki.root"), "docs/development/conformance/README.md"))
+    assertThat(
+            Path.of(System.getProperty("kontiki.root"), "docs/development/conformance/README.md"))
         .content()
         .contains(commands.size() + " commands with " + verbs + " verbs");
   }

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Verifies docs/development/journey.md: traces one request by its audit ID, and its effects by revision,
- * through the responses and logs of all components.
+ * Verifies docs/development/journey.md: traces one request by its audit ID, and its effects by
+ * revision, through the responses and logs of all components.
  */
 @ExtendWith(SharedControlPlaneExtension.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)

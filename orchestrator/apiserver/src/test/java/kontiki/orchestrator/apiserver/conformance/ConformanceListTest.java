@@ -17,11 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Keeps docs/development/conformance/api.md up to date. The page lists which API-server-only Kubernetes
- * conformance tests are covered here, and by which test. A test covers a row by using its name.
+ * Keeps docs/development/conformance/api.md up to date. The page lists which API-server-only
+ * Kubernetes conformance tests are covered here, and by which test. A test covers a row by using
+ * its name.
  */
 class ConformanceListTest {
-  private static final Path DOCS = Path.of(System.getProperty("kontiki.root"), "docs/development/conformance");
+  private static final Path DOCS =
+      Path.of(System.getProperty("kontiki.root"), "docs/development/conformance");
   private static final String HEADER =
       """
       # Conformance tests that need only an API server

@@ -17,11 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
- * Checks the pages in docs/development/conformance that map the conformance tests which need nodes to the tests
- * in this package. A test covers a row by using its name as the display name.
+ * Checks the pages in docs/development/conformance that map the conformance tests which need nodes
+ * to the tests in this package. A test covers a row by using its name as the display name.
  */
 class NodeConformanceListTest {
-  private static final Path DOCS = Path.of(System.getProperty("kontiki.root"), "docs/development/conformance");
+  private static final Path DOCS =
+      Path.of(System.getProperty("kontiki.root"), "docs/development/conformance");
   private static final String HEADER =
       """
       # Conformance tests that need nodes: %s

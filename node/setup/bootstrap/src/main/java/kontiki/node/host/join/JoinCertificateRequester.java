@@ -121,7 +121,8 @@ public final class JoinCertificateRequester {
       if (!hintShown && System.nanoTime() - begin > HINT_DELAY.toNanos()) {
         hintShown = true;
         progress.accept(
-            "waiting for the CSR to be approved, which takes up to a minute after the controllers start. If it takes longer and an old node "
+            "waiting for the CSR to be approved, which takes up to a minute after the controllers"
+                + " start. If it takes longer and an old node "
                 + node
                 + " still exists, run 'kubectl delete node "
                 + node
