@@ -3,16 +3,20 @@ package kontiki.node.kubelet.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Random;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.auth.RequestRejectedException;
 import kontiki.orchestrator.client.auth.TokenReviewAuthenticator;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
+import kontiki.pki.ca.internal.x509.CertificateAuthority;
 import org.junit.jupiter.api.Test;
 
-/** Tests how long TokenReview results are cached. */
+/** Tests how long TokenReview results are cached, and certificates accepted. */
 class TokenReviewAuthenticatorTest {
   private final SteppingClock clock = new SteppingClock();
   private final FakeTokenReviewApi api =
@@ -29,6 +33,15 @@ class TokenReviewAuthenticatorTest {
     clock.advance(Duration.ofSeconds(1));
     assertThat(reviews.authenticate("token-of-a").user()).isEqualTo("a");
     assertThat(api.reviews).hasValue(2);
+  }
+
+  @Test
+  void rejectsCertificateThatHasExpiredSinceTheHandshake() {
+    X509Certificate expired =
+        CertificateAuthority.selfSigned("alice", CertificateAuthority.newKeys(), Instant.EPOCH)
+            .certificate();
+    assertThatThrownBy(() -> reviews.authenticate(List.of(expired), ""))
+        .hasMessageContaining("the client certificate has expired");
   }
 
   @Test

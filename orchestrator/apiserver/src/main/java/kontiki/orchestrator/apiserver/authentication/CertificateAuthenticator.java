@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
+import kontiki.pki.ca.CertificateExpiry;
 import kontiki.pki.ca.CertificateSubject;
 import kontiki.pki.ca.PkiException;
 
@@ -44,6 +45,9 @@ public final class CertificateAuthenticator {
    * @param chain the chain, leaf first, already verified against the union of all CAs
    */
   public ApiUserInfo authenticate(List<X509Certificate> chain) {
+    if (CertificateExpiry.hasExpired(chain.getFirst())) {
+      throw ApiErrors.unauthorized();
+    }
     List<X509Certificate> clients = clientCas.get();
     List<X509Certificate> nodes = nodeCas.get();
     CacheEntry cached = cache.get(chain);

@@ -17,6 +17,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.Json;
+import kontiki.pki.ca.CertificateExpiry;
 import kontiki.pki.ca.PkiException;
 import tools.jackson.databind.JsonNode;
 
@@ -61,6 +62,9 @@ public final class TokenReviewAuthenticator {
    */
   public RequestUser authenticate(List<X509Certificate> certificates, String authorization) {
     if (!certificates.isEmpty()) {
+      if (CertificateExpiry.hasExpired(certificates.getFirst())) {
+        throw new RequestRejectedException(401, "Unauthorized: the client certificate has expired");
+      }
       try {
         return RequestUser.of(certificates.getFirst());
       } catch (PkiException ambiguous) {
