@@ -3,7 +3,6 @@ package kontiki.node.kubelet.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -13,7 +12,9 @@ import kontiki.orchestrator.client.auth.RequestRejectedException;
 import kontiki.orchestrator.client.auth.TokenReviewAuthenticator;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import kontiki.orchestrator.client.memory.SteppingClock;
-import kontiki.pki.ca.internal.x509.CertificateAuthority;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.SelfSignedCertificates;
 import org.junit.jupiter.api.Test;
 
 /** Tests how long TokenReview results are cached, and certificates accepted. */
@@ -37,10 +38,10 @@ class TokenReviewAuthenticatorTest {
 
   @Test
   void rejectsCertificateThatHasExpiredSinceTheHandshake() {
-    X509Certificate expired =
-        CertificateAuthority.selfSigned("alice", CertificateAuthority.newKeys(), Instant.EPOCH)
-            .certificate();
-    assertThatThrownBy(() -> reviews.authenticate(List.of(expired), ""))
+    String expired =
+        SelfSignedCertificates.generate(CertificateSet.API_SERVER, List.of("host"), Instant.EPOCH)
+            .certificates();
+    assertThatThrownBy(() -> reviews.authenticate(Pem.certificates(expired, "test"), ""))
         .hasMessageContaining("the client certificate has expired");
   }
 

@@ -4,30 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import kontiki.pki.ca.internal.x509.CertificateAuthority;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.Pem;
+import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.Headers;
 import org.junit.jupiter.api.Test;
 
 /** A certificate that has expired since the handshake authenticates no further request. */
 class ExpiredCertificateTest {
-  private final List<X509Certificate> valid = expiringIn(Duration.ofHours(1));
-  private final List<X509Certificate> expired = expiringIn(Duration.ofMinutes(-1));
-  private final List<X509Certificate> trusted = List.of(valid.getFirst(), expired.getFirst());
+  private final List<X509Certificate> valid = issuedAt(Instant.now());
+  private final List<X509Certificate> expired = issuedAt(Instant.EPOCH);
+  private final List<X509Certificate> trusted = List.of(valid.getLast(), expired.getLast());
 
-  private static List<X509Certificate> expiringIn(Duration remaining) {
-    Instant issued = Instant.now().plus(remaining).minus(CertificateAuthority.CA_VALIDITY);
-    return List.of(
-        CertificateAuthority.selfSigned("alice", CertificateAuthority.newKeys(), issued)
-            .certificate());
+  private static List<X509Certificate> issuedAt(Instant time) {
+    return Pem.certificates(
+        SelfSignedCertificates.generate(CertificateSet.API_SERVER, List.of("host"), time)
+            .certificates(),
+        "test");
   }
 
   @Test
   void ofAUser() {
     var authenticator = new CertificateAuthenticator(() -> trusted, List::of);
-    assertThat(authenticator.authenticate(valid).name()).isEqualTo("alice");
+    assertThat(authenticator.authenticate(valid).name()).isEqualTo("kontiki");
     assertThatThrownBy(() -> authenticator.authenticate(expired)).hasMessage("Unauthorized");
   }
 
