@@ -150,9 +150,10 @@ public final class ObjectPrinter {
   public static String name(JsonObject object) {
     String apiVersion = object.string("apiVersion", "");
     int slash = apiVersion.indexOf('/');
+    String name = ManifestReader.name(object);
     return object.string("kind", "").toLowerCase(Locale.ROOT)
         + (slash < 0 ? "" : "." + apiVersion.substring(0, slash))
         + "/"
-        + ManifestReader.name(object);
+        + (name.isEmpty() ? "<unknown>" : name);
   }
 }
