@@ -8,6 +8,8 @@ def stable:
   elif .kind == "Node" then
     del(bookkeeping, .status.conditions[].lastHeartbeatTime, .status.images, .metadata.annotations["kontiki.io/certificates"])
   elif .kind == "CustomResourceDefinition" then del(bookkeeping, .status.observedGeneration)
+  # The controllers of Kubernetes 1.34 do not count terminating pods yet.
+  elif .kind == "Deployment" or .kind == "ReplicaSet" then del(bookkeeping, (.status.terminatingReplicas | select(. == 0)))
   elif .kind == "Endpoints" then del(bookkeeping) | .subsets[]?.addresses |= sort_by(.ip)
   elif id == "EndpointSlice default/kubernetes" then del(bookkeeping, .metadata.generation)
   elif id | test("^ConfigMap kube-.*/(cluster-info|kubeadm-config|extension-apiserver-authentication)$") then del(bookkeeping, .data)
@@ -15,10 +17,12 @@ def stable:
   elif id | test("Role.*/kubeadm:") then del(bookkeeping)
   else . end;
 def version: .metadata.resourceVersion | tonumber;
+def fields: [values | stable | tostream | select(length == 2)];
+def describe: "\(.[0] | id): \(map(fields) | (.[0] - .[1]) + (.[1] - .[0]) | map(.[0] | join(".")) | unique[:5] | join(", "))";
 
 (.[1].items | INDEX(.apiVersion + id)) as $after
 # The Helm release was upgraded meanwhile. Events are listed in two groups.
 | [.[0].items[] | select(.metadata.namespace != "release" and .apiVersion != "events.k8s.io/v1") | [., $after[.apiVersion + id]]]
-| map(select(.[1] == null or (.[0] | stable) != (.[1] | stable) or (.[0] | version) > (.[1] | version)) | .[0] | id) as $different
+| map(select(.[1] == null or (.[0] | stable) != (.[1] | stable) or (.[0] | version) > (.[1] | version)) | describe) as $different
 | if $different != [] or length < 300 then error("of \(length) objects, these differ: \($different)")
   else "\(length) objects are equal; \(map(select(.[0] == .[1])) | length) are identical" end
