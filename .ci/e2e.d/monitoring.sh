@@ -19,8 +19,11 @@ part_monitoring() {
   check 'no alert is pending or firing on a healthy cluster' no_alerts_when_healthy
   [ -z "${RULES:-}" ] || check 'the workload faults are staged' stage_workload_faults
   check 'a failed backup raises KontikiBackupFailed until one succeeds' backup_alert
+  check 'a failed snapshot raises KontikiSnapshotFailed until one succeeds' snapshot_alert
+  check 'a backup schedule sets the time for KontikiBackupOverdue' backup_schedule_metric
   check 'a certificate with 5 days left raises KontikiCertificateExpiresSoon' certificate_alert
   check 'invalid log export settings raise KontikiLogExportFailing' log_export_alert
+  check "every metric in Kontiki's rules has had a series" rule_metrics_are_present
   if [ -n "${RULES:-}" ]; then standard_alerts; else echo "skip  the alerts of kubernetes-mixin: RULES is not set"; fi
   check 'all rules evaluate without an error' no_series 'prometheus_rule_evaluation_failures_total > 0'
   stop_prometheus
@@ -141,6 +144,18 @@ backup_alert() {
     has_series 'kontiki_backup_last_success_timestamp_seconds > kontiki_backup_last_failure_timestamp_seconds'
 }
 
+snapshot_alert() { # a file takes the place of the snapshots' directory
+  local snapshot=("$kontiki" backup create --snapshot --data-dir "$data") directory=$data/backups/snapshots
+  rm -rf "$directory" && install -D /dev/null "$directory" && fails snapshots "${snapshot[@]}" && fires KontikiSnapshotFailed &&
+    rm "$directory" && "${snapshot[@]}" && within 60 no_series 'ALERTS{alertname="KontikiSnapshotFailed"}'
+}
+
+backup_schedule_metric() {
+  mkdir "$work/destination" &&
+    "$kontiki" backup configure "$work/destination" --schedule '@every 6h' --data-dir "$data" --passphrase-file "$work/phrase" &&
+    within 60 has_series 'kontiki_backup_overdue_at_timestamp_seconds > time()'
+}
+
 certificate_alert() {
   "$kontiki" pki renew store-client/kv --life 5d --dir "$data/pki" &&
     fires KontikiCertificateExpiresSoon 'set="store-client",name="kv",severity="critical"'
@@ -148,11 +163,13 @@ certificate_alert() {
 
 log_export_alert() {
   "$kubectl" create secret generic -n kube-system kontiki-log-export --from-literal=protocol=unknown &&
-    fires KontikiLogExportFailing 'instance="kn1"' && rule_metrics_are_present
+    fires KontikiLogExportFailing 'instance="kn1"'
 }
+
 rule_metrics_are_present() { # the unit tests of the rules would not notice a wrong name
   local name
-  grep -oE 'kontiki_[a-z_]+' "$prometheus_dir/kontiki-rules.yaml" | sort -u | while read -r name; do has_series "$name" || exit 1; done
+  grep -oE 'kontiki_[a-z_]+' "$prometheus_dir/kontiki-rules.yaml" | sort -u |
+    while read -r name; do has_series "last_over_time(${name}[1h])" || exit 1; done
 }
 
 error_budget_alert() {
