@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class TutorialTest {
   @TempDir Path directory;
 
   @Test
+  @Timeout(value = 15, unit = TimeUnit.MINUTES) // for all blocks, in a guest shared by other tests
   void commandsPrintTheDocumentedOutput(TestNamespace space) throws Exception {
     // The cluster may already have a namespace with the tutorial's name.
     String namespace = space.name() + "-tutorial";
