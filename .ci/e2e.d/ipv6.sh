@@ -60,6 +60,8 @@ two_machines() { # two_machines FAMILIES
   for machine in alpha beta; do
     in_machine $machine ip route add default via fd00:10:201::254
     [[ $families = *IPv4* ]] || in_machine $machine ip -4 addr flush dev eth0
+    in_machine $machine nft 'add table ip filter; add table ip6 filter' # reset keeps these shared tables
+    filter_rules $machine >"$work/$machine.filter"
     machine_state $machine >"$work/$machine.before"
     ipv6_settings $machine >"$work/$machine.ipv6"
   done
@@ -90,10 +92,12 @@ two_machines() { # two_machines FAMILIES
   check 'a NetworkPolicy blocks traffic, and allows the selected pods' policy_blocks_all_families
   check 'pods are reachable over VXLAN' switch_pod_network vxlan
   check 'pods are reachable over the encrypted network' switch_pod_network encrypted
+  check 'the iptables mode has chains in the filter tables' says KONTIKI- filter_rules beta
   check 'a stopped machine rejoins' restarted_machine_rejoins
   for machine in beta alpha; do
     check "reset $machine" in_machine $machine "$kontiki" reset --yes
     check "nothing is left on $machine" within 10 machine_is_clean $machine
+    check 'no chain or rule is left in the filter tables' unchanged "$work/$machine.filter" filter_rules $machine
     check 'the IPv6 settings are restored' unchanged "$work/$machine.ipv6" ipv6_settings $machine
   done
   stop_machines
@@ -114,6 +118,7 @@ ipv6_settings() { # ipv6_settings MACHINE: its IPv6 routes, addresses, rules and
   in_machine "$1" sh -c 'ip -6 route; ip -6 -o addr show dev eth0 scope global; ip -6 rule
     sysctl net.ipv6.conf.all.forwarding net.ipv6.conf.default.accept_dad net.ipv6.conf.eth0.accept_ra net.ipv6.conf.eth0.ndisc_notify'
 }
+filter_rules() { in_machine "$1" sh -c 'iptables -S && ip6tables -S'; }
 outside() { nsenter --net --target "$switch" "$@"; } # runs a command on the switch, which acts as an external client
 logs_of_all_pods() {
   local pod pods
