@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.NamespaceStatus;
 import io.fabric8.kubernetes.api.model.NamespaceStatusBuilder;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NamespaceController extends Controller {
   private static final String FINALIZER = "kubernetes";
-  private static final Duration RECHECK_DELAY = Duration.ofMillis(300);
+  private static final long MIN_RECHECK_MILLIS = 300;
+  private static final long MAX_RECHECK_MILLIS = 10_000;
 
   private final Resource<Namespace> namespaces = client.resource(Namespace.class);
   private final Store<Namespace> store = cluster.namespaces.store();
@@ -85,7 +87,14 @@ public final class NamespaceController extends Controller {
       return null;
     }
     updateConditions(namespace, remaining, finalizers, failures, Optional.empty());
-    return RECHECK_DELAY;
+    Instant deleted = Instant.parse(namespace.getMetadata().getDeletionTimestamp());
+    return recheckDelay(Duration.between(deleted, clock.instant()));
+  }
+
+  /** Grows with the time since the deletion, because each check can list every kind. */
+  static Duration recheckDelay(Duration waited) {
+    return Duration.ofMillis(
+        Math.clamp(waited.toMillis() / 10, MIN_RECHECK_MILLIS, MAX_RECHECK_MILLIS));
   }
 
   private static boolean isPods(Discovery.Served kind) {
