@@ -2,6 +2,8 @@ package kontiki.node.host;
 
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
 /**
@@ -57,17 +59,21 @@ final class CarrierThreadTuner {
     int busy = scheduler.getMountedVirtualThreadCount();
     if (busy < limit) {
       scheduler.setParallelism(Math.max(carriers, busy + 1));
-    } else if (!Thread.startVirtualThread(() -> {}).join(PERIOD)) {
+    } else if (!startProbe().await(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
       scheduler.setParallelism(Math.min(2 * limit, MAX_CARRIERS));
-      wakeCarrier();
+      // The scheduler applies a higher limit only when it gets a task for an empty queue.
+      startProbe();
     }
   }
 
   /**
-   * The scheduler applies a higher limit only when it gets a task for one of its empty queues. The
-   * queue depends on the submitting thread, so each attempt uses a new one.
+   * Starts a virtual thread that opens the latch. A carrier serves one of the scheduler's queues
+   * until it is empty, so a task in that queue runs while all others starve. The queue depends on
+   * the submitting thread, so each probe uses a new one.
    */
-  private static void wakeCarrier() {
-    Thread.ofPlatform().daemon().start(() -> Thread.startVirtualThread(() -> {}));
+  private static CountDownLatch startProbe() {
+    CountDownLatch ran = new CountDownLatch(1);
+    Thread.ofPlatform().daemon().start(() -> Thread.startVirtualThread(ran::countDown));
+    return ran;
   }
 }
