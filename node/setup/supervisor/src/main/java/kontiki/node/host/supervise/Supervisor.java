@@ -198,10 +198,7 @@ public final class Supervisor {
       if (process != null) {
         entry.onStarted(process, monotonic.instant());
         if (!entry.processSpec.matchesReleaseOf(process)) {
-          entry.stopReason =
-              "it was running "
-                  + ProcessSpec.releaseOf(process)
-                  + ", and another release is installed";
+          entry.stopReason = "planned restart to replace " + ProcessSpec.releaseOf(process);
         } else if (entry.processSpec.hasNewerSettingsThan(process)) {
           entry.restartAfter = outdatedKubeletOf(entry, running);
           if (entry.restartAfter.isEmpty()) {
