@@ -188,8 +188,11 @@ class BackupFailureTest {
     host.kontiki("backup restore --passphrase-file /var/lib/wrong " + DESTINATION)
         .fails("wrong password");
     long start = System.nanoTime();
-    host.kontiki(RESTORE).succeeds();
+    host.kontiki(RESTORE).succeeds("The cluster is restored from backup");
     Duration restoreTime = Duration.ofNanos(System.nanoTime() - start);
+    assertThat(host.kontiki("status").output())
+        .as("the failure before the restored backup is not reported again")
+        .doesNotContain("backup");
     host.kontiki("pki revoke apiserver/eve").succeeds();
     assertVolumesAreComplete();
     for (int kills = 0; kills < KILLS; ) {

@@ -160,7 +160,7 @@ class WholeBackupTest {
     LocalTime soon = LocalTime.now(ZoneOffset.UTC).plusSeconds(90);
     alpha
         .kontiki("backup configure --schedule", soon.getMinute() + " " + soon.getHour() + " * * *")
-        .succeeds();
+        .succeeds("Whole backups: .* \\(UTC\\)");
     within(
         600,
         () -> cluster.kubectl("-n kube-system get cm kontiki-backups -o yaml").succeeds("last-"));

@@ -3,6 +3,7 @@ package kontiki.integration.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -18,6 +19,9 @@ import kontiki.node.host.backup.BackupLease;
 import kontiki.node.host.backup.BackupSettings;
 import kontiki.node.host.backup.BackupStatus;
 import kontiki.node.host.backup.Destination;
+import kontiki.node.host.backup.Manifest;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.problems.checks.BackupProblem;
 import kontiki.orchestrator.client.ApiClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -69,6 +73,41 @@ class BackupScheduleTest {
       assertThat(claims(status, NOON)).as("after the clock was set back").isZero();
       assertThat(claims(status, NOON.plus(Duration.ofDays(1)))).isEqualTo(1);
     }
+  }
+
+  @Test
+  void aRestoredClusterReportsTheResultOfItsBackup(TestControlPlane cluster) throws Exception {
+    try (ApiClient api = cluster.admin()) {
+      NIGHTLY.write(api);
+      BackupStatus status = new BackupStatus(api);
+      Instant yesterday = NOON.minus(Duration.ofDays(1));
+      status.schedule(NIGHTLY, yesterday);
+      status.recordFailure(yesterday, "the disk was full");
+      assertThat(problemsAtNoon(api)).hasSize(2);
+
+      status.recordRestored(lastNightsBackup());
+      assertThat(problemsAtNoon(api)).isEmpty();
+
+      status.recordRestored(lastNightsBackup("a hook failed"));
+      assertThat(problemsAtNoon(api))
+          .containsExactly("the last backup failed 9h ago: a hook failed");
+      status.recordSuccess(NOON);
+    }
+  }
+
+  private static Manifest lastNightsBackup(String... failures) {
+    return new Manifest(
+        1, "20260131-030000", Map.of(), List.of(), List.of(), List.of(), List.of(failures));
+  }
+
+  private static List<String> problemsAtNoon(ApiClient api) {
+    JsonObject status = new JsonObject();
+    api.resource(ConfigMap.class)
+        .inNamespace("kube-system")
+        .get("kontiki-backups")
+        .getData()
+        .forEach(status::put);
+    return BackupProblem.of(status, NOON).stream().map(BackupProblem::cause).toList();
   }
 
   @Test

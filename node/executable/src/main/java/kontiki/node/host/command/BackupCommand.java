@@ -17,6 +17,7 @@ import kontiki.node.host.Main;
 import kontiki.node.host.backup.BackupIds;
 import kontiki.node.host.backup.BackupRepository;
 import kontiki.node.host.backup.BackupSettings;
+import kontiki.node.host.backup.BackupStatus;
 import kontiki.node.host.backup.ClusterBackup;
 import kontiki.node.host.backup.Destination;
 import kontiki.node.host.backup.LocalSnapshots;
@@ -34,7 +35,9 @@ import kontiki.node.host.restore.StoredObjects;
 import kontiki.node.host.supervise.ClusterLocator;
 import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,6 +74,20 @@ public final class BackupCommand extends GroupCommand {
     PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
     return ApiClient.connect(
         new KubeconfigGenerator(pki, cluster.network()).reloadingAdmin(), "kontiki");
+  }
+
+  /** A write to the status of backups. */
+  public interface StatusUpdate {
+    void apply(BackupStatus status) throws IOException;
+  }
+
+  /** A backup or restore is valid without this, so an error is only a warning. */
+  public static void record(HostCommand command, ClusterSpec cluster, StatusUpdate update) {
+    try (ApiClient api = connect(cluster)) {
+      update.apply(new BackupStatus(api));
+    } catch (IOException | ApiException | PkiException | IllegalArgumentException failed) {
+      command.warn("the result is not recorded for the backup alerts: " + failed.getMessage());
+    }
   }
 
   static Destination destination(BackupSettings settings) throws IOException {

@@ -185,11 +185,15 @@ final class BackupConfigureCommand extends HostCommand {
     }
   }
 
+  private static String describe(Schedule schedule) {
+    return schedule.cron() + (schedule.cron().matches("off|@every .*") ? "" : " (UTC)");
+  }
+
   private void print(BackupSettings settings) {
     out()
         .printf(
             "Local snapshots: %s, keeping %d within %s%n",
-            settings.snapshots().cron(),
+            describe(settings.snapshots()),
             settings.snapshots().keep(),
             ProgressBar.formatSize(settings.snapshotBudgetBytes()));
     if (settings.destination() == null) {
@@ -203,7 +207,7 @@ final class BackupConfigureCommand extends HostCommand {
             Destination:     %s
             Pods:            %s
             """,
-            settings.backups().cron(),
+            describe(settings.backups()),
             settings.backups().keep(),
             settings.images() ? "with" : "without",
             settings.destination(),

@@ -6,14 +6,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import kontiki.node.host.ErrorFormatter;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
 import kontiki.node.host.backup.BackupCreator;
 import kontiki.node.host.backup.BackupRunningException;
 import kontiki.node.host.backup.BackupSettings;
-import kontiki.node.host.backup.BackupStatus;
 import kontiki.node.host.backup.ClusterBackup;
 import kontiki.node.host.backup.Destination;
 import kontiki.node.host.backup.LocalSnapshots;
@@ -24,7 +22,6 @@ import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.images.ProgressBar;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -113,13 +110,8 @@ final class BackupCreateCommand extends HostCommand {
     }
   }
 
-  /** A backup is valid without this, so an error is only a warning. */
-  private void record(ClusterSpec cluster, Consumer<BackupStatus> write) {
-    try (ApiClient api = BackupCommand.connect(cluster)) {
-      write.accept(new BackupStatus(api));
-    } catch (ApiException | PkiException | IllegalArgumentException failed) {
-      warn("the result is not recorded for the backup alerts: " + failed.getMessage());
-    }
+  private void record(ClusterSpec cluster, BackupCommand.StatusUpdate update) {
+    BackupCommand.record(this, cluster, update);
   }
 
   private void takeSnapshot(ClusterSpec cluster) throws IOException, InterruptedException {
@@ -152,7 +144,8 @@ final class BackupCreateCommand extends HostCommand {
             manifest.id(),
             destination,
             ProgressBar.formatSize(outcome.bytes()),
-            ProgressBar.formatSize(outcome.addedBytes()),
+            // restic counts its own metadata as new data, but not in the total.
+            ProgressBar.formatSize(Math.min(outcome.bytes(), outcome.addedBytes())),
             manifest.volumes().size());
     manifest.omitted().forEach(omitted -> out().println("Left out: " + omitted));
     if (!settings.images()) {

@@ -27,6 +27,7 @@ import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.LocalNode;
 import kontiki.node.host.cluster.NetworkSpec;
 import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.command.BackupCommand;
 import kontiki.node.host.command.ClusterStarter;
 import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.machine.NodeAddressDetector;
@@ -113,7 +114,9 @@ public final class HostRestorer {
     starter.run(existing.orElse(cluster));
     loadImages(files);
     marker.finish();
+    command.out().printf("The cluster is restored from backup %s.%n", backup.id());
     if (backup instanceof BackupSource.Whole whole) {
+      BackupCommand.record(command, cluster, status -> status.recordRestored(whole.manifest()));
       whole.manifest().nodes().stream()
           .filter(node -> !nodes.contains(node))
           .forEach(node ->

@@ -68,6 +68,17 @@ public record BackupStatus(ApiClient api) {
     write(overdueAfter(settings.nextBackup(now)));
   }
 
+  /** Records the result of a restored backup, which holds the status from before it ended. */
+  public void recordRestored(Manifest backup) throws IOException {
+    Instant taken = BackupIds.time(backup.id());
+    recordStored(BackupSettings.read(api), taken);
+    if (backup.failures().isEmpty()) {
+      recordSuccess(taken);
+    } else {
+      recordFailure(taken, backup.failures().getFirst());
+    }
+  }
+
   private static JsonObject overdueAfter(Optional<Instant> due) {
     return new JsonObject()
         .put(OVERDUE_AT, due.map(time -> seconds(time.plus(GRACE_PERIOD))).orElse(null));
