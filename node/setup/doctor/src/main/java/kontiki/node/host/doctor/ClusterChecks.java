@@ -241,6 +241,6 @@ final class ClusterChecks {
                     machine,
                     Duration.between(now, stamp).abs().toSeconds(),
                     stamp.isAfter(now) ? "ahead of" : "behind"),
-            "on both hosts: timedatectl set-ntp true"));
+            "on both hosts: " + DoctorHostChecks.SYNC_CLOCK));
   }
 }

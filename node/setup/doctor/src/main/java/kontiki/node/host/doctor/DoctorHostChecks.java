@@ -26,7 +26,7 @@ import kontiki.pki.ca.Pem;
 final class DoctorHostChecks {
 
   private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
-  private static final String SYNC_CLOCK = "timedatectl set-ntp true";
+  static final String SYNC_CLOCK = "timedatectl set-ntp true  # or install and start chrony";
 
   /** The kubelet's default eviction threshold. */
   private static final int MIN_FREE_INODES_PERCENT = 5;
