@@ -91,7 +91,7 @@ class JoinTest {
         .fails("does not match --discovery-token-ca-cert-hash");
     String file = join.writeKubeadmConfig(beta);
     beta.kontiki("config validate --config", file).succeeds("valid for '.*kontiki join'");
-    cluster.joinWithKubeadmConfig(beta, join);
+    assertThat(cluster.joinWithKubeadmConfig(beta, join).output()).doesNotContain("cleared:");
 
     testbed.step("a second join or init changes nothing");
     beta.kontiki("join --config", file).succeeds("nothing was changed");

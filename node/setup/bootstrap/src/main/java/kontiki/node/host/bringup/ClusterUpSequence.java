@@ -124,7 +124,11 @@ public final class ClusterUpSequence {
    * can be kept. Images are kept, and containerd finds its containers stopped.
    */
   private void cleanUpLeftovers() throws IOException, InterruptedException {
-    new ClusterTeardown(spec, what -> printer.step("cleared: " + what)).run();
+    // A new host gets here too, because 'join' and 'restore' write the spec first.
+    boolean ranBefore =
+        spec.localNodes().stream()
+            .anyMatch(node -> ContainerdSetup.isConfigured(layout, node.name()));
+    new ClusterTeardown(spec, ranBefore ? what -> printer.step("cleared: " + what) : _ -> {}).run();
     for (LocalNode localNode : spec.localNodes()) {
       Path runtimeDirectory = layout.runtimeDirectory(localNode.name());
       DirectoryTrees.delete(runtimeDirectory.resolve("state"));
