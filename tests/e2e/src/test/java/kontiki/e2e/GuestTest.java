@@ -77,6 +77,17 @@ class GuestTest {
   }
 
   @Test
+  void aProcessCanUseMoreScatteredPagesThanTheHostMapsByDefault() {
+    String readEverySecondPage =
+        """
+        $start = syscall(9, 0, 100_000 * 8192, 1, 0x22, -1, 0); # mmap: readable, private, anonymous
+        $bytes .= unpack("P1", pack("Q", $start + $_ * 8192)) for 0 .. 99_999;
+        print length $bytes;
+        """;
+    testbed.addHost("alpha").run("perl", "-e", readEverySecondPage).succeeds("^100000$");
+  }
+
+  @Test
   void aGuestThatCannotStartFailsWithItsConsole() throws IOException {
     GuestHost.prepare();
     Path disk = Files.write(testbed.directory().resolve("disk"), new byte[1 << 20]);
