@@ -122,6 +122,7 @@ final class EmbeddedMember implements AutoCloseable {
         WatchLimits.DEFAULT,
         AuthSettings.DEFAULT,
         CorruptionCheck.Settings.NONE,
+        false,
         EtcdConfig.HttpSettings.DEFAULT);
   }
 }

@@ -76,18 +76,14 @@ public final class Access {
   /** Requires write permission on all the lease's keys. Always passes for lease 0 (no lease). */
   public void leaseWrites(long lease) {
     if (lease != 0 && !auth.isAdmin(caller)) {
-      for (ByteString key : LeaseTable.keys(view, lease)) {
-        auth.requireWrite(caller, key, ByteString.EMPTY);
-      }
+      LeaseTable.forEachKey(view, lease, key -> auth.requireWrite(caller, key, ByteString.EMPTY));
     }
   }
 
   /** Requires read permission on every key attached to the lease. */
   public void leaseReads(long lease) {
     if (!auth.isAdmin(caller)) {
-      for (ByteString key : LeaseTable.keys(view, lease)) {
-        read(key, ByteString.EMPTY);
-      }
+      LeaseTable.forEachKey(view, lease, key -> read(key, ByteString.EMPTY));
     }
   }
 

@@ -7,9 +7,10 @@ import java.util.List;
  *
  * @param state the state after the entry
  * @param outcomes one per command, in order
- * @param changes the key changes in revision order; they may span several revisions
- * @param complete whether the changes include all previous values; if not, watchers must read them
- *     from the history
+ * @param changes the key changes in revision order; they may span several revisions. Empty if they
+ *     would need too much memory.
+ * @param complete whether all changes are listed, with their previous values; if not, watchers must
+ *     read what is missing from the history
  * @param leases the lease grants and revocations, in order
  * @param tokens the auth tokens issued and revoked, in order
  * @param operations the operation counts

@@ -7,8 +7,7 @@ package kontiki.kvstore.mvcc;
  * @param revision the last revision covered
  * @param compactRevision the oldest revision that can be read
  * @param history etcd's HashKV
- * @param keys the CRC32C of all key-values at that revision, which are read from different tables
- *     than the history
+ * @param keys the CRC32C of all key-values at that revision, which are found through the index
  */
 public record Checksum(long revision, long compactRevision, int history, int keys) {
   /** Returns whether both cover the same revisions, so different hashes imply different data. */

@@ -12,6 +12,7 @@ import java.util.Arrays;
  */
 public final class Compactor {
   private static final byte[] PROGRESS = {'C'};
+  private static final int MAX_STEP_BYTES = 4 << 20;
 
   private final Engine engine;
   private long removed;
@@ -69,7 +70,9 @@ public final class Compactor {
     byte[] end = new Revision(target + 1, 0).encode();
     boolean finished;
     try (Cursor cursor = view.cursor(Table.HISTORY, from, end)) {
-      for (int i = 0; i < maxRecords && cursor.valid(); i++, cursor.next()) {
+      for (int i = 0;
+          i < maxRecords && cursor.valid() && writes.heapBytes() < MAX_STEP_BYTES;
+          i++, cursor.next()) {
         remove(writes, StoredVersion.parse(cursor.value()), target);
       }
       finished = !cursor.valid();

@@ -26,6 +26,20 @@ public interface Engine extends AutoCloseable {
    */
   void reclaim();
 
+  /** Reclaims the disk space of at least one table. */
+  default void reclaim(Table table) {
+    reclaim();
+  }
+
+  /**
+   * Returns how many records a scan of the table must step over or return.
+   *
+   * @return {@link TableStats#NONE} if old records do not slow down scans in this engine
+   */
+  default TableStats stats(Table table) {
+    return TableStats.NONE;
+  }
+
   /** Returns the size on disk. */
   long sizeBytes();
 

@@ -1,6 +1,5 @@
 package kontiki.kvstore.mvcc;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,20 +19,22 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 
 /**
- * Applies the commands of one entry, in order, to a single {@link WriteSet}. Each command is
+ * Applies the commands of one entry, in order, to its {@link PendingWrites}. Each command is
  * atomic. Single-use and not thread-safe.
  */
 final class EntryApplier {
-  private final WriteSet writes = new WriteSet();
+  private final PendingWrites pending;
+  private final WriteSet writes;
   private final OverlayView view;
+  private final StoreContext context;
   private final HeaderIds ids;
   private final long term;
   private final boolean buildResponses;
-  private final List<Change> changes = new ArrayList<>();
+  private final EntryChanges changes;
+  private final ResponseValues responses;
   private final List<Applied.LeaseChange> leases = new ArrayList<>();
   private final Operations.Counter operations = new Operations.Counter();
   private final AuthApplier auth;
-  private final PrevKvBudget replaced = new PrevKvBudget();
   private final long index;
   private StoreState state;
   private List<AlarmMember> alarms;
@@ -42,19 +43,22 @@ final class EntryApplier {
    * @param buildResponses false if no client of this member is waiting, so responses need not be
    *     built
    */
-  EntryApplier(StoreView before, HeaderIds ids, long index, long term, boolean buildResponses) {
-    this.view = new OverlayView(before.engine(), writes);
+  EntryApplier(
+      StoreView before, PendingWrites pending, long index, long term, boolean buildResponses) {
+    this.pending = pending;
+    this.writes = pending.writes();
+    this.view = pending.view();
+    this.context = before.context();
     this.state = before.state();
     this.auth = new AuthApplier(before.auth(), writes, index);
     this.alarms = before.alarms();
     this.index = index;
-    this.ids = ids;
+    this.ids = context.ids();
     this.term = term;
     this.buildResponses = buildResponses;
-  }
-
-  WriteSet writes() {
-    return writes;
+    this.changes = new EntryChanges(context.limits().changeBytes());
+    this.responses =
+        new ResponseValues(view, buildResponses ? context.limits().responseBytes() : 0);
   }
 
   /** Returns the alarms that are active after the entry. */
@@ -66,15 +70,20 @@ final class EntryApplier {
     return auth.state();
   }
 
-  Applied run(Entry entry) {
+  /**
+   * @param withPrevious whether the changes need their previous values
+   */
+  Applied run(Entry entry, boolean withPrevious) {
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
     for (Command command : entry.commands()) {
+      responses.begin(Long.MAX_VALUE);
       outcomes.add(run(command, Identity.NOBODY));
     }
     state = state.applied(index, term, entry.timeMillis());
     writes.put(Table.META, StoreState.KEY, state.encode());
+    List<Change> kept = changes.finish(view, withPrevious);
     return new Applied(
-        state, outcomes, changes, replaced.isComplete(), leases, auth.tokens(), operations.sum());
+        state, outcomes, kept, changes.isComplete(), leases, auth.tokens(), operations.sum());
   }
 
   private Outcome run(Command command, Identity caller) {
@@ -124,7 +133,7 @@ final class EntryApplier {
     WriteTxn transaction = begin();
     transaction.check(put.request());
     var response = transaction.put(put.request());
-    commit(transaction);
+    commit(transaction, 0, 0);
     return success(() -> response.setHeader(header()).build());
   }
 
@@ -133,12 +142,15 @@ final class EntryApplier {
     access(caller).check(delete.request());
     WriteTxn transaction = begin();
     DeleteRangeResponse.Builder response;
+    responses.begin(
+        delete.request().getRangeEnd().isEmpty() ? Long.MAX_VALUE : delete.maxAnswerBytes());
     try {
-      response = transaction.delete(delete.request(), delete.maxAnswerBytes());
+      response = transaction.delete(delete.request());
     } catch (AnswerTooLargeException e) {
+      transaction.undo();
       return new Outcome.Refused(EtcdError.DELETE_ANSWER_TOO_LARGE);
     }
-    commit(transaction);
+    commit(transaction, 0, 0);
     return success(() -> response.setHeader(header()).build());
   }
 
@@ -149,27 +161,17 @@ final class EntryApplier {
     if (hasPut(request)) {
       rejectIfNoSpace();
     }
-    if (txn.isBounded()) {
-      return boundedTxn(txn);
-    }
     WriteTxn transaction = begin();
-    var response = new TxnExecutor(transaction, Long.MAX_VALUE).run(request);
-    commit(transaction);
-    return success(() -> response.setHeader(header()).build());
-  }
-
-  /** Stages the transaction's writes until its ranges are known to fit the size limit. */
-  private Outcome boundedTxn(Command.Txn txn) {
-    WriteSet staged = new WriteSet();
-    WriteTxn transaction = new WriteTxn(new OverlayView(view, staged), staged, state, replaced);
+    responses.begin(txn.maxRangeBytes());
+    TxnExecutor executor = new TxnExecutor(view, state, context, responses, transaction);
     TxnResponse.Builder response;
     try {
-      response = new TxnExecutor(transaction, txn.maxRangeBytes()).run(txn.request());
+      response = executor.run(request);
     } catch (AnswerTooLargeException e) {
+      transaction.undo();
       return new Outcome.Refused(EtcdError.TXN_ANSWER_TOO_LARGE);
     }
-    writes.addAll(staged);
-    commit(transaction);
+    commit(transaction, executor.ranges(), executor.comparisons());
     return success(() -> response.setHeader(header()).build());
   }
 
@@ -207,10 +209,8 @@ final class EntryApplier {
       throw new RefusedException(EtcdError.LEASE_NOT_FOUND);
     }
     WriteTxn transaction = begin();
-    for (ByteString key : LeaseTable.keys(view, id)) {
-      transaction.delete(key);
-    }
-    commit(transaction);
+    transaction.deleteKeysOf(id);
+    commit(transaction, 0, 0);
     LeaseTable.revoke(writes, id);
     leases.add(new Applied.LeaseChange.Revoked(id));
     return success(() -> LeaseRevokeResponse.newBuilder().setHeader(header()).build());
@@ -219,6 +219,8 @@ final class EntryApplier {
   private Outcome setAlarm(Command.SetAlarm command) {
     AlarmResponse.Builder response = AlarmResponse.newBuilder();
     AlarmMember alarm = command.alarm();
+    LeaseCheckpoints.of(command)
+        .forEach((lease, seconds) -> LeaseTable.checkpoint(view, writes, lease, seconds));
     boolean hasType = alarm.getAlarm() != AlarmType.NONE;
     boolean changes = hasType && alarms.contains(alarm) != command.active();
     if (changes && command.active()) {
@@ -240,17 +242,18 @@ final class EntryApplier {
   }
 
   private WriteTxn begin() {
-    return new WriteTxn(view, writes, state, replaced);
+    return new WriteTxn(pending, state, changes, responses);
   }
 
-  private void commit(WriteTxn transaction) {
+  private void commit(WriteTxn transaction, int ranges, int comparisons) {
     state = state.withRevision(transaction.revision(), state.keys() + transaction.keyCountDelta());
-    changes.addAll(transaction.changes());
-    operations.add(transaction);
+    operations.add(transaction, ranges, comparisons);
   }
 
   private Outcome success(Supplier<MessageLite> response) {
-    return buildResponses ? new Outcome.Done(response.get()) : Outcome.Unanswered.UNANSWERED;
+    return buildResponses && responses.isComplete()
+        ? new Outcome.Done(response.get())
+        : Outcome.Unanswered.UNANSWERED;
   }
 
   private ResponseHeader header() {

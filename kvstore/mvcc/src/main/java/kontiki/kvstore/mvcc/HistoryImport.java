@@ -15,15 +15,12 @@ import kontiki.kvstore.api.pb.User;
  */
 public final class HistoryImport {
   private static final int NAME_BYTES = 17;
-  private static final int BATCH_BYTES = 4 << 20;
-  private static final int BATCH_VERSIONS = 10_000;
 
   private final Engine engine;
-  private WriteSet writes = new WriteSet();
-  private EngineView base;
-  private OverlayView view;
-  private int batchBytes;
-  private int batchVersions;
+  private final EngineView empty;
+  private final PendingWrites pending;
+  private final WriteSet writes;
+  private final OverlayView view;
   private long keys;
   private long revision = 1;
 
@@ -34,9 +31,11 @@ public final class HistoryImport {
    */
   public HistoryImport(Engine engine) {
     this.engine = engine;
-    this.base = engine.view();
-    this.view = new OverlayView(base, writes);
-    if (base.get(Table.META, StoreState.KEY) != null) {
+    this.empty = engine.view();
+    this.pending = new PendingWrites(engine, empty, MemoryLimits.DEFAULT.spillBytes());
+    this.writes = pending.writes();
+    this.view = pending.view();
+    if (empty.get(Table.META, StoreState.KEY) != null) {
       throw new IllegalArgumentException("the storage engine is not empty");
     }
   }
@@ -55,33 +54,17 @@ public final class HistoryImport {
       // etcdutl writes an empty key to mark a bumped revision.
       return;
     }
-    StoredVersion old = VersionIterator.latest(view, kv.getKey());
+    IndexEntry old = IndexEntry.latest(view, kv.getKey());
     Revision previous = old == null ? Revision.NONE : old.revision();
-    byte[] key = kv.getKey().toByteArray();
     boolean tombstone = record.name().length > NAME_BYTES;
     StoredVersion version =
         tombstone
             ? StoredVersion.tombstone(kv.getKey(), at, previous)
             : StoredVersion.put(
                 kv.toBuilder().setModRevision(at.main()).build(), at.sub(), previous);
-    if (tombstone) {
-      keys -= old == null ? 0 : 1;
-      writes.delete(Table.LATEST, key);
-    } else {
-      keys += old == null ? 1 : 0;
-      writes.put(Table.LATEST, key, version.bytes());
-    }
-    writes.put(Table.HISTORY, at.encode(), version.bytes());
-    if (old != null) {
-      writes.put(
-          Table.SUPERSEDED, new MvccOldVersionKey(key, old.revision()).encode(), at.encode());
-    }
-    LeaseTable.move(
-        writes, kv.getKey(), old == null ? 0 : old.lease(), tombstone ? 0 : version.lease());
-    batchBytes += version.bytes().length;
-    if (++batchVersions >= BATCH_VERSIONS || batchBytes >= BATCH_BYTES) {
-      flush();
-    }
+    keys += (tombstone ? 0 : 1) - (old == null ? 0 : 1);
+    VersionTables.add(writes, version, old);
+    pending.spillIfLarge();
   }
 
   /**
@@ -104,7 +87,6 @@ public final class HistoryImport {
    * @param ttlSeconds maps a lease ID to its TTL
    */
   public void missingLeases(LongUnaryOperator ttlSeconds) {
-    flush();
     for (long id : LeaseTable.idsWithKeys(view)) {
       if (LeaseTable.find(view, id) == null) {
         lease(new LeaseTable.Lease(id, ttlSeconds.applyAsLong(id)));
@@ -127,19 +109,10 @@ public final class HistoryImport {
     StoreState state =
         new StoreState(appliedIndex, appliedTerm, newRevision, compactRevision, 0, keys);
     writes.put(Table.META, StoreState.KEY, state.encode());
-    flush();
-    engine.flush();
-    base.close();
-  }
-
-  private void flush() {
     engine.write(writes);
-    base.close();
-    writes = new WriteSet();
-    base = engine.view();
-    view = new OverlayView(base, writes);
-    batchBytes = 0;
-    batchVersions = 0;
+    engine.flush();
+    pending.close();
+    empty.close();
   }
 
   private static Revision revisionOf(byte[] name) {

@@ -14,7 +14,11 @@ public record HistoryRecord(byte[] name, byte[] value) {
   private static final int NAME_BYTES = 17;
 
   static HistoryRecord of(StoredVersion version) {
-    return of(version.keyValue(), version.revision().sub(), version.isTombstone());
+    Revision revision = version.revision();
+    return version.isTombstone()
+        ? of(version.keyValue(), revision.sub(), true)
+        : new HistoryRecord(
+            name(revision.main(), revision.sub(), false), version.encodedKeyValue().toByteArray());
   }
 
   /**
@@ -24,12 +28,16 @@ public record HistoryRecord(byte[] name, byte[] value) {
    * @param sub the sub revision, starting at 0
    */
   public static HistoryRecord of(KeyValue kv, long sub, boolean tombstone) {
+    KeyValue content = tombstone ? KeyValue.newBuilder().setKey(kv.getKey()).build() : kv;
+    return new HistoryRecord(name(kv.getModRevision(), sub, tombstone), content.toByteArray());
+  }
+
+  private static byte[] name(long main, long sub, boolean tombstone) {
     ByteBuffer name = ByteBuffer.allocate(NAME_BYTES + (tombstone ? 1 : 0));
-    name.putLong(kv.getModRevision()).put((byte) '_').putLong(sub);
+    name.putLong(main).put((byte) '_').putLong(sub);
     if (tombstone) {
       name.put((byte) 't');
     }
-    KeyValue content = tombstone ? KeyValue.newBuilder().setKey(kv.getKey()).build() : kv;
-    return new HistoryRecord(name.array(), content.toByteArray());
+    return name.array();
   }
 }

@@ -18,9 +18,9 @@ final class KvHash {
   private KvHash() {}
 
   static int of(EngineView view, StoreState state, long revision) {
-    RangeExecutor.checkRevision(state, revision);
+    RangeScan.checkRevision(state, revision);
     long last = revision <= 0 ? state.revision() : revision;
-    long keptUpTo = hasKeys(view, state, last) ? last : state.compactRevision();
+    long keptUpTo = hasKeys(view, last) ? last : state.compactRevision();
     CRC32C crc = new CRC32C();
     crc.update(BUCKET);
     byte[] end = new Revision(last + 1, 0).encode();
@@ -38,25 +38,35 @@ final class KvHash {
     return (int) crc.getValue();
   }
 
-  /** Returns the hash of the KeyValues that were current at {@code revision}, in key order. */
+  /**
+   * Returns the hash of the KeyValues that were current at {@code revision}, in key order. All but
+   * their values comes from the index, so that the hash covers it.
+   */
   static int ofKeys(EngineView view, StoreState state, long revision) {
     CRC32C crc = new CRC32C();
-    try (VersionIterator scan = VersionIterator.open(view, KeyRange.all(), at(state, revision))) {
-      while (scan.next()) {
-        crc.update(scan.version().encodedKeyValue(false).asReadOnlyByteBuffer());
+    ValueLoader values =
+        new ValueLoader(
+            view,
+            (entry, stored) ->
+                crc.update(
+                    entry.keyOnly().toBuilder().setValue(stored.value()).build().toByteArray()));
+    long at = revision >= state.revision() ? IndexIterator.HEAD : revision;
+    try (IndexIterator keys = new IndexIterator(view, KeyRange.all(), at)) {
+      for (IndexEntry entry; (entry = keys.next()) != null; ) {
+        values.add(entry);
       }
     }
+    values.finish();
     return (int) crc.getValue();
   }
 
-  private static long at(StoreState state, long revision) {
-    return revision >= state.revision() ? VersionIterator.HEAD : revision;
-  }
-
-  /** Without keys etcd's keep set is empty, so it skips only versions that are already removed. */
-  private static boolean hasKeys(EngineView view, StoreState state, long revision) {
-    try (VersionIterator scan = VersionIterator.open(view, KeyRange.all(), at(state, revision))) {
-      return scan.next();
+  /**
+   * Without keys etcd's keep set is empty, so it skips only versions that are already removed. The
+   * revision is explicit, because the compactor's view may have a part of the next entry.
+   */
+  private static boolean hasKeys(EngineView view, long revision) {
+    try (IndexIterator keys = new IndexIterator(view, KeyRange.all(), revision)) {
+      return keys.next() != null;
     }
   }
 

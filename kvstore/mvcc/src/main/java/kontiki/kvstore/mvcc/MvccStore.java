@@ -2,6 +2,9 @@ package kontiki.kvstore.mvcc;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import kontiki.kvstore.api.pb.AlarmMember;
 import org.jspecify.annotations.Nullable;
 
@@ -11,26 +14,61 @@ import org.jspecify.annotations.Nullable;
  * the same entries, all members reach the same state and outcomes.
  */
 public final class MvccStore implements AutoCloseable {
+  private static final long MIN_OLD_RECORDS = 2_000;
+  private static final long REWRITTEN_BYTES_PER_OLD_RECORD = 8 << 10;
+
   private final Engine engine;
-  private final HeaderIds ids;
+  private final StoreContext context;
+  // Held while an entry is applied, when the engine may have only a part of it.
+  private final ReentrantLock applying = new ReentrantLock();
+  private boolean isFormat6;
+  private volatile BooleanSupplier needsPreviousValues = () -> true;
   private volatile @Nullable StoreView current;
 
-  /** Creates a store that takes ownership of the engine. */
+  /**
+   * Creates a store that takes ownership of the engine. If a crash or a checkpoint left a part of
+   * an entry there, that part is undone.
+   */
   public MvccStore(Engine engine, HeaderIds ids) {
+    this(engine, ids, MemoryLimits.DEFAULT);
+  }
+
+  MvccStore(Engine engine, HeaderIds ids, MemoryLimits limits) {
     this.engine = engine;
-    this.ids = ids;
+    this.context = new StoreContext(ids, limits, new PageCountCache());
+    undoPartialEntry();
     EngineView view = engine.view();
+    this.isFormat6 = StoreState.isFormat6(view);
     this.current =
         new StoreView(
             view,
             StoreState.read(view).withKeyCount(view),
             AuthTable.read(view),
             ClusterTable.alarms(view),
-            ids);
+            context);
+  }
+
+  private void undoPartialEntry() {
+    try (EngineView view = engine.view();
+        PendingWrites pending = new PendingWrites(engine, view, context.limits().spillBytes())) {
+      VersionTables.undoAfter(StoreState.read(view).revision(), pending);
+      if (!pending.writes().isEmpty()) {
+        engine.write(pending.writes());
+      }
+    }
   }
 
   /**
-   * Applies one entry atomically. Its writes are in the engine and readable when this returns.
+   * Saves reading the previous values for {@link Applied#changes} while the condition is false. By
+   * default they are always read.
+   */
+  public void readPreviousValuesIf(BooleanSupplier needed) {
+    needsPreviousValues = needed;
+  }
+
+  /**
+   * Applies one entry atomically, with bounded memory. Its writes are in the engine and readable
+   * when this returns.
    *
    * <p>An entry that was committed in a different term than it was proposed for changes nothing and
    * has no outcomes.
@@ -42,22 +80,34 @@ public final class MvccStore implements AutoCloseable {
     if (entry.origin().term() != term) {
       return skip(index, term);
     }
-    try (StoreView before = viewBefore(index)) {
-      EntryApplier application = new EntryApplier(before, ids, index, term, buildResponses);
-      Applied applied = application.run(entry);
-      write(application.writes(), applied.state(), application.auth(), application.alarms());
-      return applied;
-    }
+    return betweenEntries(() -> {
+      try (StoreView before = viewBefore(index);
+          PendingWrites pending =
+              new PendingWrites(engine, before.engine(), context.limits().spillBytes())) {
+        EntryApplier application = new EntryApplier(before, pending, index, term, buildResponses);
+        Applied applied = application.run(entry, needsPreviousValues.getAsBoolean());
+        write(pending.writes(), applied.state(), application.auth(), application.alarms());
+        return applied;
+      }
+    });
   }
 
   /** Advances the applied index past a log entry that has nothing for the state machine. */
   public Applied skip(long index, long term) {
-    try (StoreView before = viewBefore(index)) {
-      StoreState state = before.state().applied(index, term, 0);
-      WriteSet writes = new WriteSet();
-      writes.put(Table.META, StoreState.KEY, state.encode());
-      write(writes, state, before.auth(), before.alarms());
-      return new Applied(state, List.of(), List.of(), true, List.of(), List.of(), Operations.NONE);
+    return apply(index, term, new Entry(new Entry.Origin(0, 0, term), 0, List.of()), false);
+  }
+
+  /** Runs a task that writes to the engine, while no other entry is applied. */
+  <T> T betweenEntries(Supplier<T> task) {
+    applying.lock();
+    try {
+      if (isFormat6) {
+        FormatMigration.begin(engine, state());
+        isFormat6 = false;
+      }
+      return task.get();
+    } finally {
+      applying.unlock();
     }
   }
 
@@ -85,7 +135,7 @@ public final class MvccStore implements AutoCloseable {
   }
 
   public HeaderIds ids() {
-    return ids;
+    return context.ids();
   }
 
   /** Writes a copy of everything applied so far into {@code directory}, which must not exist. */
@@ -98,12 +148,43 @@ public final class MvccStore implements AutoCloseable {
    * May take a long time.
    */
   public void reclaim() {
-    synchronized (this) {
-      // Replace the current view: it dates from the last entry and pins data removed since then.
-      StoreView before = currentView();
-      publish(before.state(), before.auth(), before.alarms());
-    }
+    releaseOldData();
     engine.reclaim();
+  }
+
+  /**
+   * Rewrites each table that consists mostly of old records, which slow down its scans. The work is
+   * in proportion to the writes that left those records. May take a long time.
+   *
+   * @param freeBytes the free disk space; a table that needs more is left alone
+   */
+  public void reclaimWastefulTables(long freeBytes) {
+    for (Table table : Table.values()) {
+      TableStats stats = engine.stats(table);
+      long old = table == Table.LATEST ? stats.records() - state().keys() : 2 * stats.deletions();
+      boolean wasteful =
+          old >= Math.max(MIN_OLD_RECORDS, stats.records() / 2)
+              && old >= stats.bytes() / REWRITTEN_BYTES_PER_OLD_RECORD;
+      if (wasteful && 2 * stats.bytes() < freeBytes) {
+        releaseOldData();
+        engine.reclaim(table);
+      }
+    }
+  }
+
+  /** Replaces the current view: it dates from the last entry and pins data removed since then. */
+  void releaseOldData() {
+    // An entry that is being applied ends with a new view anyway.
+    if (applying.tryLock()) {
+      try {
+        synchronized (this) {
+          StoreView before = currentView();
+          publish(before.state(), before.auth(), before.alarms());
+        }
+      } finally {
+        applying.unlock();
+      }
+    }
   }
 
   @Override
@@ -119,10 +200,7 @@ public final class MvccStore implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the view that the entry applies to. The caller must close it. {@link #reclaim} may
-   * meanwhile publish another view of the same state.
-   */
+  /** Returns the view that the entry applies to. The caller must close it. */
   private StoreView viewBefore(long index) {
     StoreView before = view();
     long applied = before.state().appliedIndex();
@@ -143,7 +221,7 @@ public final class MvccStore implements AutoCloseable {
   /** Must be called under the same lock as the engine write. */
   private void publish(StoreState state, AuthState auth, List<AlarmMember> alarms) {
     StoreView before = currentView();
-    current = new StoreView(engine.view(), state, auth, alarms, ids);
+    current = new StoreView(engine.view(), state, auth, alarms, context);
     before.close();
   }
 

@@ -18,14 +18,14 @@ public record Operations(long puts, long deletes, long ranges, long txns, long p
     private long txns;
     private long putBytes;
 
-    void add(WriteTxn transaction) {
+    void add(WriteTxn transaction, int rangeOps, int comparisons) {
       puts += transaction.puts();
       deletes += transaction.deletes();
-      ranges += transaction.ranges() + transaction.comparisons();
+      ranges += rangeOps + comparisons;
       putBytes += transaction.putBytes();
       // For a write transaction, etcd evaluates the comparisons in a separate transaction.
-      txns += transaction.comparisons() > 1 ? 1 : 0;
-      txns += transaction.puts() + transaction.deletes() + transaction.ranges() > 1 ? 1 : 0;
+      txns += comparisons > 1 ? 1 : 0;
+      txns += transaction.puts() + transaction.deletes() + rangeOps > 1 ? 1 : 0;
     }
 
     Operations sum() {

@@ -2,6 +2,7 @@ package kontiki.kvstore.mvcc;
 
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * positioned. Closing the overlay leaves the base view open. Not thread-safe.
  */
 final class OverlayView implements EngineView {
-  private final EngineView base;
+  private EngineView base;
   private final WriteSet writes;
 
   OverlayView(EngineView base, WriteSet writes) {
@@ -27,6 +28,18 @@ final class OverlayView implements EngineView {
       return WriteSet.isDeleted(pending) ? null : pending;
     }
     return base.get(table, key);
+  }
+
+  @Override
+  public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
+    return keys.stream().anyMatch(writes.pending(table)::containsKey)
+        ? EngineView.super.getAll(table, keys)
+        : base.getAll(table, keys);
+  }
+
+  /** Replaces the base view, after pending writes were moved to the engine. */
+  void rebase(EngineView newBase) {
+    base = newBase;
   }
 
   @Override

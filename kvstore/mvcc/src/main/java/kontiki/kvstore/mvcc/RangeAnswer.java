@@ -1,63 +1,51 @@
 package kontiki.kvstore.mvcc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.RangeRequest;
-import kontiki.kvstore.api.pb.RangeRequest.SortOrder;
-import kontiki.kvstore.api.pb.RangeRequest.SortTarget;
 import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
 
 /**
- * Streams a serialized RangeResponse for the latest versions of a range, in key order, without
- * buffering it. The size is measured first, and {@link #writeTo} then reads the same store view
- * again, one version at a time. The view stays open until this object is closed. Must be used by
- * one thread at a time.
+ * Streams a serialized RangeResponse without buffering it. The size is measured from the index, and
+ * {@link #writeTo} then reads the values in small batches. The store view stays open until this
+ * object is closed. Must be used by one thread at a time.
  */
 public final class RangeAnswer implements AutoCloseable {
   private static final int WRITE_BUFFER = 16 << 10;
 
   private final StoreView view;
-  private final byte[] from;
-  private final Cursor cursor;
-  private long kvs;
-  private long count;
+  private final RangeRequest request;
+  private final long maxBytes;
+  private final RangeResponse totals;
+  // The keys of the response, unless they need too much memory and must be selected again.
+  private final List<IndexEntry> entries = new ArrayList<>();
+  private long entryBytes;
   private long size;
-  private byte[] version = new byte[2 << 10];
   private boolean taken;
   private boolean closed;
 
   private RangeAnswer(StoreView view, RangeRequest request, long maxBytes) {
-    KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
     this.view = view;
-    this.from = range.key().toByteArray();
-    this.cursor = view.engine().cursor(Table.LATEST, from, VersionIterator.upperBound(range, from));
-    try {
-      measure(request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit(), maxBytes);
-    } catch (RuntimeException e) {
-      close();
-      throw e;
-    }
+    this.request = request;
+    this.maxBytes = maxBytes;
+    RangeScan.Totals found = view.scan(request).run(this::measure);
+    this.totals = RangeResponse.newBuilder().setMore(found.more()).setCount(found.count()).build();
+    size += CodedOutputStream.computeMessageSize(RangeResponse.HEADER_FIELD_NUMBER, header());
+    size += totals.getSerializedSize();
   }
 
-  /**
-   * Returns whether this class can serve the request: a multi-key range at the current revision,
-   * with values, in key order and without filters.
-   */
+  /** Returns whether streaming pays off: the response to the request may have several keys. */
   public static boolean suits(StoreView view, RangeRequest request) {
     KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
-    long revision = request.getRevision();
-    return !range.isSingle()
-        && !range.isEmpty()
-        && (revision <= 0 || revision == view.state().revision())
-        && request.getSortTarget() == SortTarget.KEY
-        && (request.getSortOrder() == SortOrder.NONE || request.getSortOrder() == SortOrder.ASCEND)
-        && !request.getKeysOnly()
-        && !request.getCountOnly()
-        && !RangeExecutor.hasFilters(request);
+    return !range.isSingle() && !range.isEmpty() && !request.getCountOnly();
   }
 
   /**
@@ -65,40 +53,38 @@ public final class RangeAnswer implements AutoCloseable {
    *
    * @param view retained until the response is closed
    * @param maxBytes the maximum response size
+   * @throws RefusedException if the revision is compacted or in the future
    * @throws AnswerTooLargeException if the response would be larger
    */
   public static RangeAnswer of(StoreView view, RangeRequest request, long maxBytes) {
     if (!view.retain()) {
       throw new IllegalStateException("the store view is closed");
     }
-    return new RangeAnswer(view, request, maxBytes);
-  }
-
-  private void measure(long limit, long maxBytes) {
-    byte[] emptyBuffer = new byte[0];
-    for (; cursor.valid(); cursor.next()) {
-      if (count < limit) {
-        int bytes = StoredVersion.keyValueBytes(cursor.value(emptyBuffer));
-        size += CodedOutputStream.computeTagSize(RangeResponse.KVS_FIELD_NUMBER);
-        size += CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
-        if (size > maxBytes) {
-          throw new AnswerTooLargeException(maxBytes);
-        }
-        kvs++;
-      }
-      count++;
-    }
-    size += CodedOutputStream.computeMessageSize(RangeResponse.HEADER_FIELD_NUMBER, header());
-    if (more()) {
-      size += CodedOutputStream.computeBoolSize(RangeResponse.MORE_FIELD_NUMBER, true);
-    }
-    if (count > 0) {
-      size += CodedOutputStream.computeInt64Size(RangeResponse.COUNT_FIELD_NUMBER, count);
+    try {
+      return new RangeAnswer(view, request, maxBytes);
+    } catch (RuntimeException e) {
+      view.close();
+      throw e;
     }
   }
 
-  private boolean more() {
-    return count > kvs;
+  private void measure(IndexEntry entry) {
+    int bytes = entry.responseBytes(request.getKeysOnly());
+    size += CodedOutputStream.computeTagSize(RangeResponse.KVS_FIELD_NUMBER);
+    size += CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
+    if (size > maxBytes) {
+      throw new AnswerTooLargeException(maxBytes);
+    }
+    entryBytes += entry.key().size() + IndexEntry.OBJECT_BYTES;
+    if (holdsEntries()) {
+      entries.add(entry);
+    } else {
+      entries.clear();
+    }
+  }
+
+  private boolean holdsEntries() {
+    return entryBytes <= view.context().limits().sortBytes();
   }
 
   public ResponseHeader header() {
@@ -111,31 +97,37 @@ public final class RangeAnswer implements AutoCloseable {
   }
 
   public void writeTo(OutputStream target) throws IOException {
-    CodedOutputStream out = CodedOutputStream.newInstance(target, WRITE_BUFFER);
+    CodedOutputStream out =
+        CodedOutputStream.newInstance(target, (int) Math.min(size, WRITE_BUFFER));
     out.writeMessage(RangeResponse.HEADER_FIELD_NUMBER, header());
-    cursor.seek(from);
-    for (long i = 0; i < kvs; i++, cursor.next()) {
-      int length = cursor.value(version);
-      if (length > version.length) {
-        version = new byte[Math.max(length, 2 * version.length)];
-        length = cursor.value(version);
+    ValueLoader values =
+        new ValueLoader(view.engine(), (_, stored) -> write(out, stored.encodedKeyValue()));
+    Consumer<IndexEntry> writer =
+        request.getKeysOnly() ? entry -> write(out, entry.keyOnly().toByteString()) : values::add;
+    try {
+      if (holdsEntries()) {
+        entries.forEach(writer);
+      } else {
+        var _ = view.scan(request).run(writer);
       }
-      int bytes = StoredVersion.keyValueBytes(length);
-      out.writeTag(RangeResponse.KVS_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-      out.writeUInt32NoTag(bytes);
-      out.write(version, length - bytes, bytes);
+      values.finish();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
-    if (more()) {
-      out.writeBool(RangeResponse.MORE_FIELD_NUMBER, true);
-    }
-    if (count > 0) {
-      out.writeInt64(RangeResponse.COUNT_FIELD_NUMBER, count);
-    }
+    totals.writeTo(out);
     out.flush();
     if (out.getTotalBytesWritten() != size) {
       throw new IllegalStateException(
           "a range response was measured as %d bytes, but %d were written"
               .formatted(size, out.getTotalBytesWritten()));
+    }
+  }
+
+  private static void write(CodedOutputStream out, ByteString keyValue) {
+    try {
+      out.writeBytes(RangeResponse.KVS_FIELD_NUMBER, keyValue);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -156,7 +148,6 @@ public final class RangeAnswer implements AutoCloseable {
   public void close() {
     if (!closed) {
       closed = true;
-      cursor.close();
       view.close();
     }
   }

@@ -1,7 +1,5 @@
 package kontiki.kvstore.mvcc;
 
-import com.google.protobuf.ByteString;
-import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.EncodedRangeResponse;
 import kontiki.kvstore.api.pb.RangeRequest;
 
@@ -15,7 +13,7 @@ public final class RangeChunks implements AutoCloseable {
   private final StoreView view;
   private final RangeRequest request;
   private final int chunkBytes;
-  private final VersionIterator scan;
+  private final IndexIterator scan;
   private final long limit;
   private long read;
   private boolean finished;
@@ -35,15 +33,7 @@ public final class RangeChunks implements AutoCloseable {
     this.limit =
         request.getCountOnly() ? 0 : request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
     try {
-      StoreState state = view.state();
-      RangeExecutor.checkRevision(state, request.getRevision());
-      long at = request.getRevision();
-      KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
-      this.scan =
-          VersionIterator.open(
-              view.engine(),
-              range.isEmpty() ? KeyRange.single(ByteString.EMPTY) : range,
-              at <= 0 || at == state.revision() ? VersionIterator.HEAD : at);
+      this.scan = view.scan(request).iterator();
     } catch (RuntimeException e) {
       view.close();
       throw e;
@@ -57,24 +47,22 @@ public final class RangeChunks implements AutoCloseable {
   /** Returns the next chunk. Call only while {@link #hasNext} returns true. */
   public EncodedRangeResponse next() {
     EncodedRangeResponse.Builder chunk = EncodedRangeResponse.newBuilder();
+    ValueLoader values =
+        new ValueLoader(view.engine(), (_, stored) -> chunk.addKvs(stored.encodedKeyValue()));
     long bytes = 0;
-    while (read < limit && bytes < chunkBytes) {
-      if (!scan.next()) {
-        return lastChunk(chunk, read);
-      }
+    IndexEntry entry;
+    while (read < limit && bytes < chunkBytes && (entry = scan.next()) != null) {
       read++;
-      ByteString kv = scan.version().encodedKeyValue(request.getKeysOnly());
-      bytes += kv.size();
-      chunk.addKvs(kv);
+      bytes += entry.responseBytes(request.getKeysOnly());
+      if (request.getKeysOnly()) {
+        chunk.addKvs(entry.keyOnly().toByteString());
+      } else {
+        values.add(entry);
+      }
     }
-    if (read < limit) {
-      return chunk.build();
-    }
-    long count = read;
-    while (scan.next()) {
-      count++;
-    }
-    return lastChunk(chunk, count);
+    values.finish();
+    boolean isFull = read < limit && bytes >= chunkBytes;
+    return isFull ? chunk.build() : lastChunk(chunk, read + scan.countRemaining());
   }
 
   private EncodedRangeResponse lastChunk(EncodedRangeResponse.Builder chunk, long count) {

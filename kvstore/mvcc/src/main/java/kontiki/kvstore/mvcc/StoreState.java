@@ -25,7 +25,23 @@ public record StoreState(
   static final long UNCOUNTED = -1;
 
   static final byte[] KEY = {'S'};
-  private static final byte FORMAT = 1;
+
+  /** The first byte in on-disk formats 1 to 6. Those releases refuse any other. */
+  private static final byte FORMAT_6 = 1;
+
+  private static final byte FORMAT = 7;
+
+  /** Returns whether only earlier releases have written to the data. */
+  static boolean isFormat6(EngineView view) {
+    byte @Nullable [] bytes = view.get(Table.META, KEY);
+    return bytes != null && bytes[0] == FORMAT_6;
+  }
+
+  byte[] encodeAsFormat6() {
+    byte[] bytes = encode();
+    bytes[0] = FORMAT_6;
+    return bytes;
+  }
 
   byte[] encode() {
     return ByteBuffer.allocate(1 + 6 * Long.BYTES)
@@ -46,7 +62,7 @@ public record StoreState(
     }
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     byte format = buffer.get();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != FORMAT_6) {
       throw new IllegalStateException(
           "the store's data has format "
               + format

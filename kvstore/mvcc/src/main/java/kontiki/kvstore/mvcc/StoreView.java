@@ -2,10 +2,13 @@ package kontiki.kvstore.mvcc;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import kontiki.kvstore.api.EtcdError;
+import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.AlarmMember;
 import kontiki.kvstore.api.pb.EncodedRangeResponse;
 import kontiki.kvstore.api.pb.Member;
@@ -25,7 +28,7 @@ public final class StoreView implements AutoCloseable {
   private final StoreState state;
   private final AuthState auth;
   private final List<AlarmMember> alarms;
-  private final HeaderIds ids;
+  private final StoreContext context;
   private final AtomicInteger refCount = new AtomicInteger(1);
 
   StoreView(
@@ -33,12 +36,12 @@ public final class StoreView implements AutoCloseable {
       StoreState state,
       AuthState auth,
       List<AlarmMember> alarms,
-      HeaderIds ids) {
+      StoreContext context) {
     this.engine = engine;
     this.state = state;
     this.auth = auth;
     this.alarms = List.copyOf(alarms);
-    this.ids = ids;
+    this.context = context;
   }
 
   public StoreState state() {
@@ -53,6 +56,15 @@ public final class StoreView implements AutoCloseable {
   /** Returns the permission checks for a caller. */
   public Access access(Identity caller) {
     return new Access(auth, engine, caller);
+  }
+
+  StoreContext context() {
+    return context;
+  }
+
+  /** Throws {@link RefusedException} if the revision is compacted or in the future. */
+  RangeScan scan(RangeRequest request) {
+    return new RangeScan(engine, state, context, request);
   }
 
   EngineView engine() {
@@ -76,29 +88,42 @@ public final class StoreView implements AutoCloseable {
    * @throws AnswerTooLargeException if the limit is exceeded
    */
   public RangeResponse range(RangeRequest request, long maxBytes) {
-    return RangeExecutor.range(engine, state, request, maxBytes)
-        .response(request.getKeysOnly())
+    return withLimit(maxBytes, responses -> responses.range(scan(request), request))
         .setHeader(header())
         .build();
   }
 
   /**
-   * Reads a range like {@code range}, with the same wire format, but passes the key-values through
-   * without parsing them.
+   * Reads a range like {@code range}, with the same wire format, but with serialized key-values.
    *
    * @param maxBytes the size limit for the versions in the response
    * @throws RefusedException if the revision is compacted or in the future
    * @throws AnswerTooLargeException if the limit is exceeded
    */
   public EncodedRangeResponse encodedRange(RangeRequest request, long maxBytes) {
-    return RangeExecutor.range(engine, state, request, maxBytes)
-        .encoded(request.getKeysOnly())
+    RangeResponse parsed = range(request, maxBytes);
+    EncodedRangeResponse.Builder response = EncodedRangeResponse.newBuilder();
+    parsed.getKvsList().forEach(kv -> response.addKvs(kv.toByteString()));
+    return response
         .setHeader(header())
+        .setMore(parsed.getMore())
+        .setCount(parsed.getCount())
         .build();
   }
 
+  private <T> T withLimit(long maxBytes, Function<ResponseValues, T> read) {
+    long heapBytes = maxBytes == Long.MAX_VALUE ? maxBytes : context.limits().responseBytes();
+    ResponseValues responses = new ResponseValues(engine, heapBytes);
+    responses.begin(maxBytes);
+    T response = read.apply(responses);
+    if (!responses.isComplete()) {
+      throw new AnswerTooLargeException(heapBytes);
+    }
+    return response;
+  }
+
   ResponseHeader header() {
-    return ids.header(state.revision(), state.appliedTerm());
+    return context.ids().header(state.revision(), state.appliedTerm());
   }
 
   /**
@@ -108,19 +133,15 @@ public final class StoreView implements AutoCloseable {
    * @throws RefusedException if a range cannot be read or the limit is exceeded
    */
   public TxnResponse read(TxnRequest request, long maxRangeBytes) {
-    WriteSet writes = new WriteSet();
-    WriteTxn transaction =
-        new WriteTxn(new OverlayView(engine, writes), writes, state, new PrevKvBudget());
-    TxnResponse.Builder response;
     try {
-      response = new TxnExecutor(transaction, maxRangeBytes).run(request);
+      return withLimit(
+              maxRangeBytes,
+              responses -> new TxnExecutor(engine, state, context, responses, null).run(request))
+          .setHeader(header())
+          .build();
     } catch (AnswerTooLargeException e) {
       throw new RefusedException(EtcdError.TXN_ANSWER_TOO_LARGE);
     }
-    if (!writes.isEmpty()) {
-      throw new IllegalArgumentException("the transaction is not read-only");
-    }
-    return response.setHeader(header()).build();
   }
 
   /**
@@ -131,8 +152,17 @@ public final class StoreView implements AutoCloseable {
    * @return true if all changes up to this view's revision were visited
    */
   public boolean changesFrom(long from, Predicate<Change> visitor) {
-    byte[] first = new Revision(from, 0).encode();
-    try (Cursor cursor = engine.cursor(Table.HISTORY, first, null)) {
+    return changesFrom(new Revision(from, 0), visitor);
+  }
+
+  /**
+   * Visits the changes from a position within a revision on, in order.
+   *
+   * @param visitor returns false to stop; a change is valid until this view is closed
+   * @return true if all changes up to this view's revision were visited
+   */
+  public boolean changesFrom(Revision from, Predicate<Change> visitor) {
+    try (Cursor cursor = engine.cursor(Table.HISTORY, from.encode(), null)) {
       for (; cursor.valid(); cursor.next()) {
         StoredVersion version = StoredVersion.parse(cursor.value());
         if (!visitor.test(new Change(version, () -> previousVersion(version)))) {
@@ -172,8 +202,24 @@ public final class StoreView implements AutoCloseable {
     return LeaseTable.all(engine);
   }
 
+  /** Returns the remaining TTL in seconds of each lease that has a checkpoint, by ID. */
+  public Map<Long, Long> leaseCheckpoints() {
+    return LeaseTable.checkpoints(engine);
+  }
+
+  /**
+   * Returns the lease's keys, in key order.
+   *
+   * @throws AnswerTooLargeException if they would need more than a third of the heap
+   */
   public List<ByteString> leaseKeys(long id) {
-    return LeaseTable.keys(engine, id);
+    long heapBytes = context.limits().responseBytes();
+    List<ByteString> keys = LeaseTable.keys(engine, id, ByteString.EMPTY, heapBytes);
+    if (!keys.isEmpty()
+        && !LeaseTable.keys(engine, id, keys.getLast().concat(KeyRange.ZERO), 1).isEmpty()) {
+      throw new AnswerTooLargeException(heapBytes);
+    }
+    return keys;
   }
 
   /**

@@ -13,11 +13,10 @@ import kontiki.kvstore.api.pb.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One version of a key, as stored in both {@link Table#LATEST} and {@link Table#HISTORY}: flags (1
- * byte), sub revision (4), the revision of the previous version (12, zero if none), then a
- * serialized mvccpb.KeyValue that can be sent as is. A tombstone's KeyValue has only the key and
- * the mod revision. Immutable; the array is not copied. Fields are parsed lazily, because most
- * versions are only forwarded.
+ * One version of a key, as stored in {@link Table#HISTORY}: flags (1 byte), sub revision (4), the
+ * revision of the previous version (12, zero if none), then a serialized mvccpb.KeyValue that can
+ * be sent as is. A tombstone's KeyValue has only the key and the mod revision. Immutable; the array
+ * is not copied. Fields are parsed lazily, because most versions are only forwarded.
  */
 public final class StoredVersion {
   private static final int PREFIX = 1 + 4 + Revision.BYTES;
@@ -107,11 +106,6 @@ public final class StoredVersion {
     return new StoredVersion(bytes);
   }
 
-  /** Returns a copy without the value, so that the value's memory can be freed. */
-  StoredVersion withoutValue() {
-    return encode(keyValue(true), revision().sub(), previous(), bytes[0]);
-  }
-
   byte[] bytes() {
     return bytes;
   }
@@ -151,26 +145,19 @@ public final class StoredVersion {
   }
 
   public KeyValue keyValue() {
-    return keyValue(false);
-  }
-
-  KeyValue keyValue(boolean keyOnly) {
     Fields parsed = fields();
     return KeyValue.newBuilder()
         .setKey(parsed.key)
         .setCreateRevision(parsed.createRevision)
         .setModRevision(parsed.modRevision)
         .setVersion(parsed.version)
-        .setValue(keyOnly ? ByteString.EMPTY : parsed.value)
+        .setValue(parsed.value)
         .setLease(parsed.lease)
         .build();
   }
 
-  /** Returns the stored bytes, not a copy, unless the value is omitted. */
-  ByteString encodedKeyValue(boolean keyOnly) {
-    if (keyOnly && !value().isEmpty()) {
-      return keyValue(true).toByteString();
-    }
+  /** Returns the stored bytes, not a copy. */
+  ByteString encodedKeyValue() {
     return UnsafeByteOperations.unsafeWrap(bytes, PREFIX, bytes.length - PREFIX);
   }
 
@@ -179,9 +166,9 @@ public final class StoredVersion {
     return storedBytes - PREFIX;
   }
 
-  /** Returns the mod revision of a serialized version. */
-  static long modRevision(byte[] bytes) {
-    return parse(bytes).fields().modRevision;
+  /** Returns the length of a stored version with a KeyValue of the given length. */
+  static int storedBytes(int keyValueBytes) {
+    return keyValueBytes + PREFIX;
   }
 
   @Override

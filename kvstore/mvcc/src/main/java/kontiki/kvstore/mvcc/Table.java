@@ -4,13 +4,13 @@ package kontiki.kvstore.mvcc;
 public enum Table {
   /** Everything except user keys: {@link StoreState}, leases, members, alarms, users and roles. */
   META,
-  /** Maps each user key to its latest {@link StoredVersion}. Deleted keys are absent. */
+  /** Maps each user key to the {@link IndexEntry} of its latest version, unless it is deleted. */
   LATEST,
-  /** Maps each {@link Revision} to the {@link StoredVersion} it wrote, a put or a tombstone. */
+  /** Maps each {@link Revision} to its {@link StoredVersion}. No other table has values. */
   HISTORY,
   /**
    * Maps the {@link MvccOldVersionKey} of each superseded version in HISTORY to the revision of its
-   * successor.
+   * successor, followed by its own {@link IndexEntry}.
    */
   SUPERSEDED
 }

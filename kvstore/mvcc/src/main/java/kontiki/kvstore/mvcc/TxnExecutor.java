@@ -1,6 +1,5 @@
 package kontiki.kvstore.mvcc;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -8,7 +7,6 @@ import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.Compare;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.DeleteRangeResponse;
-import kontiki.kvstore.api.pb.KeyValue;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.PutResponse;
 import kontiki.kvstore.api.pb.RangeRequest;
@@ -18,6 +16,7 @@ import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.ResponseOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes a transaction in three steps, as etcd does. It evaluates all comparisons, including
@@ -25,16 +24,36 @@ import kontiki.kvstore.api.pb.TxnResponse;
  * applies them.
  */
 final class TxnExecutor {
-  private final WriteTxn transaction;
-  private final long maxRangeBytes;
-  private long rangeBytes;
+  private final EngineView view;
+  private final StoreState before;
+  private final StoreContext context;
+  private final ResponseValues responses;
+  private final @Nullable WriteTxn transaction;
+  private int ranges;
+  private int comparisons;
 
   /**
-   * @param maxRangeBytes the combined size limit for all ranges and previous values
+   * @param transaction null for a read-only transaction
    */
-  TxnExecutor(WriteTxn transaction, long maxRangeBytes) {
+  TxnExecutor(
+      EngineView view,
+      StoreState before,
+      StoreContext context,
+      ResponseValues responses,
+      @Nullable WriteTxn transaction) {
+    this.view = view;
+    this.before = before;
+    this.context = context;
+    this.responses = responses;
     this.transaction = transaction;
-    this.maxRangeBytes = maxRangeBytes;
+  }
+
+  int ranges() {
+    return ranges;
+  }
+
+  int comparisons() {
+    return comparisons;
   }
 
   /** A transaction's selected branch, with those of its nested transactions in order. */
@@ -68,9 +87,8 @@ final class TxnExecutor {
   private void check(Branch branch) {
     for (RequestOp op : branch.ops()) {
       switch (op.getRequestCase()) {
-        case REQUEST_RANGE ->
-            RangeExecutor.checkRevision(transaction.before(), op.getRequestRange().getRevision());
-        case REQUEST_PUT -> transaction.check(op.getRequestPut());
+        case REQUEST_RANGE -> RangeScan.checkRevision(before, op.getRequestRange().getRevision());
+        case REQUEST_PUT -> writer().check(op.getRequestPut());
         case REQUEST_DELETE_RANGE, REQUEST_TXN, REQUEST_NOT_SET -> {}
       }
     }
@@ -97,64 +115,60 @@ final class TxnExecutor {
   }
 
   private RangeResponse.Builder range(RangeRequest request) {
-    transaction.countRange();
-    RangeResponse.Builder response =
-        RangeExecutor.range(
-                transaction.view(), transaction.before(), request, maxRangeBytes - rangeBytes)
-            .response(request.getKeysOnly());
-    chargeBytes(response.getKvsList());
-    return response.setHeader(header());
+    ranges++;
+    RangeScan scan = new RangeScan(view, before, context, request);
+    if (transaction != null && responses.isBounded()) {
+      if (scan.isExemptFromSizeLimit()) {
+        return responses.withoutSizeLimit(() -> responses.range(scan, request)).setHeader(header());
+      }
+      if (scan.loadsMoreThan(responses.remainingBytes())) {
+        throw new AnswerTooLargeException(responses.remainingBytes());
+      }
+    }
+    return responses.range(scan, request).setHeader(header());
   }
 
   private PutResponse.Builder put(PutRequest request) {
-    PutResponse.Builder response = transaction.put(request);
-    if (response.hasPrevKv()) {
-      chargeBytes(List.of(response.getPrevKv()));
-    }
-    return response.setHeader(header());
+    return writer().put(request).setHeader(header());
   }
 
   private DeleteRangeResponse.Builder delete(DeleteRangeRequest request) {
-    DeleteRangeResponse.Builder response = transaction.delete(request, maxRangeBytes - rangeBytes);
-    chargeBytes(response.getPrevKvsList());
-    return response.setHeader(header());
+    return writer().delete(request).setHeader(header());
   }
 
-  private void chargeBytes(List<KeyValue> kvs) {
-    for (KeyValue kv : kvs) {
-      rangeBytes += kv.getSerializedSize();
+  private WriteTxn writer() {
+    if (transaction == null) {
+      throw new IllegalArgumentException("the transaction is not read-only");
     }
-    if (rangeBytes > maxRangeBytes) {
-      throw new AnswerTooLargeException(maxRangeBytes);
-    }
+    return transaction;
+  }
+
+  private EngineView view() {
+    return view;
   }
 
   private ResponseHeader header() {
-    return ResponseHeader.newBuilder().setRevision(transaction.revision()).build();
+    long revision = transaction == null ? before.revision() : transaction.revision();
+    return ResponseHeader.newBuilder().setRevision(revision).build();
   }
 
   /** For a missing key, a value comparison fails and all other fields compare as 0. */
   private boolean evaluate(Compare compare) {
-    transaction.countComparison();
+    comparisons++;
     KeyRange range = new KeyRange(compare.getKey(), compare.getRangeEnd());
     if (range.isSingle()) {
-      StoredVersion version = VersionIterator.latest(transaction.view(), range.key());
-      return version == null ? evaluateForMissingKey(compare) : evaluate(compare, version);
+      IndexEntry entry = IndexEntry.latest(view(), range.key());
+      return entry == null ? evaluateForMissingKey(compare) : evaluateForKey(compare, entry);
     }
-    if (range.isEmpty()) {
-      return evaluateForMissingKey(compare);
-    }
-    try (VersionIterator scan =
-        VersionIterator.open(transaction.view(), range, VersionIterator.HEAD)) {
-      if (!scan.next()) {
+    try (IndexIterator keys = new IndexIterator(view(), range, IndexIterator.HEAD)) {
+      IndexEntry entry = keys.next();
+      if (entry == null) {
         return evaluateForMissingKey(compare);
       }
-      do {
-        if (!evaluate(compare, scan.version())) {
-          return false;
-        }
-      } while (scan.next());
-      return true;
+      while (entry != null && evaluateForKey(compare, entry)) {
+        entry = keys.next();
+      }
+      return entry == null;
     }
   }
 
@@ -169,21 +183,19 @@ final class TxnExecutor {
     };
   }
 
-  private static boolean evaluate(Compare compare, StoredVersion version) {
+  private boolean evaluateForKey(Compare compare, IndexEntry entry) {
     int order =
         switch (compare.getTarget()) {
-          case VALUE -> compareBytes(version.value(), compare.getValue());
-          case VERSION -> Long.compare(version.version(), compare.getVersion());
-          case CREATE -> Long.compare(version.createRevision(), compare.getCreateRevision());
-          case MOD -> Long.compare(version.revision().main(), compare.getModRevision());
-          case LEASE -> Long.compare(version.lease(), compare.getLease());
+          case VALUE ->
+              KeyRange.compare(
+                  VersionTables.read(view, entry.revision()).value(), compare.getValue());
+          case VERSION -> Long.compare(entry.version(), compare.getVersion());
+          case CREATE -> Long.compare(entry.createRevision(), compare.getCreateRevision());
+          case MOD -> Long.compare(entry.revision().main(), compare.getModRevision());
+          case LEASE -> Long.compare(entry.lease(), compare.getLease());
           case UNRECOGNIZED -> 0;
         };
     return result(compare, order);
-  }
-
-  private static int compareBytes(ByteString a, ByteString b) {
-    return KeyRange.compare(a, b);
   }
 
   private static boolean result(Compare compare, int order) {

@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
 public final class WriteSet {
   private static final byte[] DELETED = new byte[0];
 
+  /** An estimate of the heap that a write needs besides its key and value. */
+  private static final int OBJECT_BYTES = 80;
+
   private final EnumMap<Table, NavigableMap<byte[], byte[]>> tables = new EnumMap<>(Table.class);
+  private long heapBytes;
 
   public WriteSet() {
     for (Table table : Table.values()) {
@@ -35,15 +39,31 @@ public final class WriteSet {
 
   public void put(Table table, byte[] key, byte[] value) {
     pending(table).put(key, value);
+    heapBytes += key.length + value.length + OBJECT_BYTES;
   }
 
   public void delete(Table table, byte[] key) {
-    pending(table).put(key, DELETED);
+    put(table, key, DELETED);
   }
 
-  /** Adds the writes of {@code other}, which override existing writes to the same keys. */
-  void addAll(WriteSet other) {
-    other.tables.forEach((table, written) -> pending(table).putAll(written));
+  /** Returns an upper estimate of the heap for the writes since {@link #takeVersions}. */
+  long heapBytes() {
+    return heapBytes;
+  }
+
+  /** Moves the writes that {@link VersionTables} makes to a new set. */
+  WriteSet takeVersions() {
+    WriteSet taken = new WriteSet();
+    for (Table table : Table.values()) {
+      if (table != Table.META) {
+        tables.put(table, taken.tables.put(table, pending(table)));
+      }
+    }
+    var attachments = LeaseTable.attachmentsIn(pending(Table.META));
+    taken.pending(Table.META).putAll(attachments);
+    attachments.clear();
+    heapBytes = 0;
+    return taken;
   }
 
   public boolean isEmpty() {

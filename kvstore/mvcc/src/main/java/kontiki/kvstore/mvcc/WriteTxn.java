@@ -3,6 +3,7 @@ package kontiki.kvstore.mvcc;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
@@ -13,39 +14,26 @@ import kontiki.kvstore.api.pb.PutResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one command, which share a main revision and get consecutive sub revisions. Writes
- * go to a {@link WriteSet} and are visible to later reads. Not thread-safe.
+ * The changes of one command, which share a main revision and get consecutive sub revisions. They
+ * are visible to later reads. Memory is bounded, however many keys change. Not thread-safe.
  */
 final class WriteTxn {
-  private final OverlayView view;
-  private final WriteSet writes;
+  private final PendingWrites pending;
   private final StoreState before;
-  private final PrevKvBudget replaced;
-  private final List<Change> changes = new ArrayList<>();
+  private final EntryChanges changes;
+  private final ResponseValues responses;
+  private int changeCount;
   private int puts;
   private int deletes;
-  private int ranges;
-  private int comparisons;
   private long putBytes;
   private long keyCountDelta;
 
-  WriteTxn(OverlayView view, WriteSet writes, StoreState before, PrevKvBudget replaced) {
-    this.replaced = replaced;
-    this.view = view;
-    this.writes = writes;
+  WriteTxn(
+      PendingWrites pending, StoreState before, EntryChanges changes, ResponseValues responses) {
+    this.pending = pending;
     this.before = before;
-  }
-
-  EngineView view() {
-    return view;
-  }
-
-  StoreState before() {
-    return before;
-  }
-
-  List<Change> changes() {
-    return changes;
+    this.changes = changes;
+    this.responses = responses;
   }
 
   int puts() {
@@ -54,14 +42,6 @@ final class WriteTxn {
 
   int deletes() {
     return deletes;
-  }
-
-  int ranges() {
-    return ranges;
-  }
-
-  int comparisons() {
-    return comparisons;
   }
 
   /** Returns the number of keys created minus the number deleted. */
@@ -74,26 +54,18 @@ final class WriteTxn {
     return putBytes;
   }
 
-  void countRange() {
-    ranges++;
-  }
-
-  void countComparison() {
-    comparisons++;
-  }
-
   /** Returns the store revision as this transaction currently sees it. */
   long revision() {
-    return changes.isEmpty() ? before.revision() : before.revision() + 1;
+    return changeCount == 0 ? before.revision() : before.revision() + 1;
   }
 
   /** Throws {@link RefusedException} if the put cannot be applied. */
   void check(PutRequest request) {
-    if (request.getLease() != 0 && LeaseTable.find(view, request.getLease()) == null) {
+    if (request.getLease() != 0 && LeaseTable.find(pending.view(), request.getLease()) == null) {
       throw new RefusedException(EtcdError.LEASE_NOT_FOUND);
     }
     if ((request.getIgnoreValue() || request.getIgnoreLease())
-        && VersionIterator.latest(view, request.getKey()) == null) {
+        && IndexEntry.latest(pending.view(), request.getKey()) == null) {
       throw new RefusedException(EtcdError.KEY_NOT_FOUND);
     }
   }
@@ -102,11 +74,13 @@ final class WriteTxn {
   PutResponse.Builder put(PutRequest request) {
     puts++;
     putBytes += request.getKey().size() + request.getValue().size();
-    StoredVersion old = VersionIterator.latest(view, request.getKey());
+    IndexEntry old = IndexEntry.latest(pending.view(), request.getKey());
     Revision revision = nextRevision();
     keyCountDelta += old == null ? 1 : 0;
-    long lease = request.getIgnoreLease() && old != null ? old.lease() : request.getLease();
-    ByteString value = request.getIgnoreValue() && old != null ? old.value() : request.getValue();
+    ByteString value =
+        request.getIgnoreValue() && old != null
+            ? VersionTables.read(pending.view(), old.revision()).value()
+            : request.getValue();
     KeyValue kv =
         KeyValue.newBuilder()
             .setKey(request.getKey())
@@ -114,16 +88,14 @@ final class WriteTxn {
             .setModRevision(revision.main())
             .setVersion(old == null ? 1 : old.version() + 1)
             .setValue(value)
-            .setLease(lease)
+            .setLease(request.getIgnoreLease() && old != null ? old.lease() : request.getLease())
             .build();
-    Revision previous = old == null ? Revision.NONE : old.revision();
-    StoredVersion version = StoredVersion.put(kv, revision.sub(), previous);
-    writes.put(Table.LATEST, kv.getKey().toByteArray(), version.bytes());
-    record(version, old == null ? null : replaced.retain(old));
-    LeaseTable.move(writes, kv.getKey(), old == null ? 0 : old.lease(), lease);
+    add(StoredVersion.put(kv, revision.sub(), old == null ? Revision.NONE : old.revision()), old);
     PutResponse.Builder response = PutResponse.newBuilder();
     if (request.getPrevKv() && old != null) {
-      response.setPrevKv(old.keyValue());
+      ResponseValues.Collector previous = responses.collector(false, response::setPrevKv);
+      previous.add(old);
+      previous.finish();
     }
     return response;
   }
@@ -131,72 +103,101 @@ final class WriteTxn {
   /**
    * Deletes a range. The response has no header.
    *
-   * @param maxResponseBytes the size limit for the previous values in the response
-   * @throws AnswerTooLargeException if the limit is exceeded; nothing is deleted
+   * @throws AnswerTooLargeException if the previous values exceed the command's size limit; the
+   *     caller must then {@link #undo} the transaction
    */
-  DeleteRangeResponse.Builder delete(DeleteRangeRequest request, long maxResponseBytes) {
+  DeleteRangeResponse.Builder delete(DeleteRangeRequest request) {
     deletes++;
-    long bytes = 0;
-    List<StoredVersion> toDelete = new ArrayList<>();
+    int changesBefore = changeCount;
     KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
-    if (range.isSingle()) {
-      StoredVersion version = VersionIterator.latest(view, range.key());
-      if (version != null) {
-        toDelete.add(request.getPrevKv() ? version : replaced.retain(version));
-      }
-    } else if (!range.isEmpty()) {
-      try (VersionIterator scan = VersionIterator.open(view, range, VersionIterator.HEAD)) {
-        while (scan.next()) {
-          StoredVersion version = scan.version();
-          bytes += request.getPrevKv() ? version.bytes().length : 0;
-          if (bytes > maxResponseBytes) {
-            throw new AnswerTooLargeException(maxResponseBytes);
+    if (request.getPrevKv() && responses.isBounded() && !range.isSingle()) {
+      checkSize(range);
+    }
+    DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
+    ResponseValues.Collector previous = responses.collector(false, response::addPrevKvs);
+    forEachKey(
+        range,
+        old -> {
+          delete(old);
+          if (request.getPrevKv()) {
+            previous.add(old);
           }
-          toDelete.add(request.getPrevKv() ? version : replaced.retain(version));
+        });
+    previous.finish();
+    return response.setDeleted(changeCount - changesBefore);
+  }
+
+  /** Deletes the keys of a lease, in key order. */
+  void deleteKeysOf(long lease) {
+    ByteString from = ByteString.EMPTY;
+    List<ByteString> keys;
+    while (!(keys = LeaseTable.keys(pending.view(), lease, from, pending.batchBytes())).isEmpty()) {
+      for (ByteString key : keys) {
+        deletes++;
+        forEachKey(KeyRange.single(key), this::delete);
+      }
+      from = keys.getLast().concat(KeyRange.ZERO);
+    }
+  }
+
+  /** Undoes all changes. The transaction cannot be used afterwards. */
+  void undo() {
+    VersionTables.undoAfter(before.revision(), pending);
+    changes.removeAfter(before.revision());
+  }
+
+  /** All releases must agree on this rule, because it decides whether the command is applied. */
+  private void checkSize(KeyRange range) {
+    long bytes = 0;
+    try (IndexIterator keys = new IndexIterator(pending.view(), range, IndexIterator.HEAD)) {
+      for (IndexEntry entry; (entry = keys.next()) != null; ) {
+        bytes += StoredVersion.storedBytes(entry.keyValueBytes());
+        if (bytes > responses.remainingBytes()) {
+          throw new AnswerTooLargeException(responses.remainingBytes());
         }
       }
     }
-    DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
-    for (StoredVersion version : toDelete) {
-      if (request.getPrevKv()) {
-        response.addPrevKvs(version.keyValue());
-        delete(replaced.retain(version));
-      } else {
-        delete(version);
+  }
+
+  /** Reads the keys in batches, so that no cursor is open while the action writes. */
+  private void forEachKey(KeyRange range, Consumer<IndexEntry> action) {
+    if (range.isSingle()) {
+      IndexEntry entry = IndexEntry.latest(pending.view(), range.key());
+      if (entry != null) {
+        action.accept(entry);
       }
+      return;
     }
-    return response.setDeleted(toDelete.size());
+    for (KeyRange rest = range; ; ) {
+      List<IndexEntry> batch = new ArrayList<>();
+      long bytes = 0;
+      try (IndexIterator keys = new IndexIterator(pending.view(), rest, IndexIterator.HEAD)) {
+        for (IndexEntry entry; bytes < pending.batchBytes() && (entry = keys.next()) != null; ) {
+          batch.add(entry);
+          bytes += entry.key().size() + IndexEntry.OBJECT_BYTES;
+        }
+      }
+      batch.forEach(action);
+      if (bytes < pending.batchBytes()) {
+        return;
+      }
+      rest = new KeyRange(batch.getLast().key().concat(KeyRange.ZERO), range.end());
+    }
   }
 
-  /** Deletes the key if it exists. */
-  void delete(ByteString key) {
-    deletes++;
-    StoredVersion version = VersionIterator.latest(view, key);
-    if (version != null) {
-      delete(replaced.retain(version));
-    }
-  }
-
-  private void delete(StoredVersion old) {
+  private void delete(IndexEntry old) {
     keyCountDelta--;
-    StoredVersion tombstone = StoredVersion.tombstone(old.key(), nextRevision(), old.revision());
-    writes.delete(Table.LATEST, old.key().toByteArray());
-    record(tombstone, old);
-    LeaseTable.move(writes, old.key(), old.lease(), 0);
+    add(StoredVersion.tombstone(old.key(), nextRevision(), old.revision()), old);
   }
 
   private Revision nextRevision() {
-    return new Revision(before.revision() + 1, changes.size());
+    return new Revision(before.revision() + 1, changeCount);
   }
 
-  private void record(StoredVersion version, @Nullable StoredVersion old) {
-    writes.put(Table.HISTORY, version.revision().encode(), version.bytes());
-    if (old != null) {
-      writes.put(
-          Table.SUPERSEDED,
-          new MvccOldVersionKey(old.key().toByteArray(), old.revision()).encode(),
-          version.revision().encode());
-    }
-    changes.add(new Change(version, () -> old));
+  private void add(StoredVersion version, @Nullable IndexEntry old) {
+    changeCount++;
+    VersionTables.add(pending.writes(), version, old);
+    changes.add(version, old);
+    pending.spillIfLarge();
   }
 }

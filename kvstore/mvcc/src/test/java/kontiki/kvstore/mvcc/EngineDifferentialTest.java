@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -194,13 +195,15 @@ class EngineDifferentialTest {
     }
   }
 
-  private static RangeResponse written(StoreView view, RangeRequest request) throws IOException {
+  static RangeResponse written(StoreView view, RangeRequest request) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (RangeAnswer response = RangeAnswer.of(view, request, Long.MAX_VALUE)) {
       response.writeTo(bytes);
       assertThat(bytes.size()).isEqualTo(response.size());
+      return RangeResponse.parseFrom(bytes.toByteArray());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    return RangeResponse.parseFrom(bytes.toByteArray());
   }
 
   private static RangeResponse inChunks(StoreView view, RangeRequest request) throws IOException {

@@ -177,7 +177,7 @@ class MvccStoreTest extends MvccStoreTestBase {
 
   @Test
   void largeDeleteKeepsPreviousValuesOnlyInHistory() throws InvalidProtocolBufferException {
-    int values = 2 * (int) (PrevKvBudget.MAX_BYTES >> 20);
+    int values = 2 * (int) (MemoryLimits.DEFAULT.changeBytes() >> 20);
     for (int i = 0; i < values; i++) {
       put("big/" + i, "x".repeat(1 << 20));
     }

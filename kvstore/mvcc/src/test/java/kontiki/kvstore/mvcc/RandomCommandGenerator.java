@@ -33,12 +33,17 @@ final class RandomCommandGenerator {
   private Command command(StoreState state) {
     return switch (random.nextInt(12)) {
       case 0, 1, 2, 3, 4 -> new Command.Put(put());
-      case 5, 6 -> new Command.DeleteRange(delete());
-      case 7, 8 -> new Command.Txn(txn(2));
+      case 5, 6 -> new Command.DeleteRange(delete(), sizeLimit());
+      case 7, 8 -> new Command.Txn(txn(state, 2), sizeLimit());
       case 9 -> new Command.LeaseGrant(1 + random.nextInt(LEASES), 60);
       case 10 -> new Command.LeaseRevoke(1 + random.nextInt(LEASES));
       default -> new Command.Compact(state.revision() - random.nextInt(20));
     };
+  }
+
+  /** Often just enough for a few keys, so that commands are refused halfway. */
+  private long sizeLimit() {
+    return random.nextBoolean() ? Long.MAX_VALUE : random.nextInt(150);
   }
 
   ByteString key() {
@@ -89,7 +94,7 @@ final class RandomCommandGenerator {
     return random.nextInt(4) == 0 ? delete.setRangeEnd(key()).build() : delete.build();
   }
 
-  private TxnRequest txn(int depth) {
+  private TxnRequest txn(StoreState state, int depth) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     Compare.Builder compare = Compare.newBuilder().setKey(key());
     compare.setResultValue(random.nextInt(4));
@@ -100,10 +105,10 @@ final class RandomCommandGenerator {
     }
     txn.addCompare(compare);
     for (int i = random.nextInt(4); i > 0; i--) {
-      txn.addSuccess(op(depth));
+      txn.addSuccess(op(state, depth));
     }
     for (int i = random.nextInt(3); i > 0; i--) {
-      txn.addFailure(op(depth));
+      txn.addFailure(op(state, depth));
     }
     TxnRequest request = txn.build();
     try {
@@ -114,16 +119,12 @@ final class RandomCommandGenerator {
     }
   }
 
-  private RequestOp op(int depth) {
+  private RequestOp op(StoreState state, int depth) {
     return switch (random.nextInt(depth > 0 ? 5 : 4)) {
       case 0, 1 -> RequestOp.newBuilder().setRequestPut(put()).build();
       case 2 -> RequestOp.newBuilder().setRequestDeleteRange(delete()).build();
-      case 3 ->
-          RequestOp.newBuilder()
-              .setRequestRange(
-                  RangeRequest.newBuilder().setKey(key()).setRangeEnd(key()).setRevision(0))
-              .build();
-      default -> RequestOp.newBuilder().setRequestTxn(txn(depth - 1)).build();
+      case 3 -> RequestOp.newBuilder().setRequestRange(range(state)).build();
+      default -> RequestOp.newBuilder().setRequestTxn(txn(state, depth - 1)).build();
     };
   }
 }

@@ -16,6 +16,7 @@ import kontiki.kvstore.server.lease.Lessor;
 import kontiki.kvstore.server.metrics.StoreMetrics;
 import kontiki.kvstore.server.raft.ApplyListener;
 import kontiki.kvstore.server.raft.RaftNode;
+import kontiki.kvstore.server.raft.storage.StorageRewriter;
 import kontiki.kvstore.server.watch.WatchHub;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ final class ApplyEventDispatcher implements ApplyListener {
       WatchHub hub,
       Lessor lessor,
       CompactionWorker compaction,
+      StorageRewriter rewriter,
       LeaseService leases,
       TokenProvider tokens) {}
 
@@ -56,9 +58,10 @@ final class ApplyEventDispatcher implements ApplyListener {
       WatchHub hub,
       Lessor lessor,
       CompactionWorker compaction,
+      StorageRewriter rewriter,
       LeaseService leases,
       TokenProvider tokens) {
-    components = new Components(node, hub, lessor, compaction, leases, tokens);
+    components = new Components(node, hub, lessor, compaction, rewriter, leases, tokens);
   }
 
   /** Sets a task to run after each entry. It must not block. */
@@ -76,6 +79,7 @@ final class ApplyEventDispatcher implements ApplyListener {
     meters.recordApply(entry.commands(), applied, nanos);
     targets.hub.applied(applied);
     targets.lessor.applied(applied.leases());
+    targets.rewriter.changed();
     onApplied.run();
     if (targets.tokens instanceof SimpleTokenProvider simple && !applied.tokens().isEmpty()) {
       simple.applied(applied.tokens());
@@ -86,12 +90,14 @@ final class ApplyEventDispatcher implements ApplyListener {
   @Override
   public void onStoreReplaced(MvccStore store) {
     Components targets = requireConnected();
+    store.readPreviousValuesIf(targets.hub::needsPreviousValues);
     targets.hub.replaced(store.state().revision());
     if (targets.tokens instanceof SimpleTokenProvider simple) {
       simple.replaced();
     }
     compactRevision = store.state().compactRevision();
     targets.compaction.replaced(compactRevision);
+    targets.rewriter.changed();
   }
 
   @Override
@@ -100,7 +106,7 @@ final class ApplyEventDispatcher implements ApplyListener {
     long term = targets.node.role().term();
     LOG.info("became leader term={}", term);
     try (StoreView view = targets.node.store().view()) {
-      targets.lessor.promote(term, view.leases());
+      targets.lessor.promote(term, view.leases(), view.leaseCheckpoints());
     }
   }
 
@@ -126,6 +132,7 @@ final class ApplyEventDispatcher implements ApplyListener {
     if (revision > compactRevision) {
       compactRevision = revision;
       targets.compaction.compacted(revision);
+      var _ = targets.compaction.whenFinished(revision).thenRun(targets.rewriter::changed);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -150,6 +151,7 @@ public final class EtcdCommand implements Callable<Integer> {
   @Mixin EtcdLimitOptions limits = new EtcdLimitOptions();
   @Mixin AuthOptions auth = new AuthOptions();
   @Mixin CorruptionOptions corruption = new CorruptionOptions();
+  @Mixin FeatureGateOptions features = new FeatureGateOptions();
 
   @Mixin FailpointOptions failpoints = new FailpointOptions();
 
@@ -254,6 +256,7 @@ public final class EtcdCommand implements Callable<Integer> {
     InitialCluster cluster = initialCluster(directory, peerUrl);
     // After discovery, the flags do not say how many members there are.
     int members = discovery.isEnabled() ? Integer.MAX_VALUE : cluster.members().size();
+    Set<String> gates = features.enabled();
     return new EtcdConfig(
         member.name,
         directory,
@@ -273,7 +276,8 @@ public final class EtcdCommand implements Callable<Integer> {
         ProposerLimits.DEFAULT,
         limits.watch(),
         auth.settings(),
-        corruption.settings(),
+        corruption.settings(gates),
+        gates.contains(FeatureGateOptions.LEASE_CHECKPOINT),
         new EtcdConfig.HttpSettings(listenHttp.values(), listenMetrics.values(), http.policy()));
   }
 

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param advertiseClient the client URLs published in the member list
  * @param client null if no client URL uses TLS
  * @param peerSans what to do with a peer whose address is not in its certificate
+ * @param leaseCheckpoints whether the leader records the remaining TTLs of leases
  * @param http the additional URLs and the access rules for HTTP requests
  */
 public record EtcdConfig(
@@ -49,6 +50,7 @@ public record EtcdConfig(
     WatchLimits watch,
     AuthSettings auth,
     CorruptionCheck.Settings corruption,
+    boolean leaseCheckpoints,
     HttpSettings http) {
 
   /** The values of --peer-skip-client-san-verification. */

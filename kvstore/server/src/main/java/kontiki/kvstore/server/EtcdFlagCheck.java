@@ -20,7 +20,7 @@ public final class EtcdFlagCheck {
     var _ = command.auth.settings();
     var _ = command.log.settings();
     var _ = command.certificates.parameters.parameters();
-    var _ = command.corruption.settings();
+    var _ = command.corruption.settings(command.features.enabled());
     return UnsupportedEtcdFlagChecker.check(
         command.unmatched == null ? List.of() : command.unmatched, Map.of());
   }

@@ -57,6 +57,7 @@ import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftNodeConfig;
 import kontiki.kvstore.server.raft.RaftStatus;
 import kontiki.kvstore.server.raft.storage.CorruptionErrors;
+import kontiki.kvstore.server.raft.storage.StorageRewriter;
 import kontiki.kvstore.server.scheduling.TaskScheduler;
 import kontiki.kvstore.server.snapshot.ClientSnapshotFileCreator;
 import kontiki.kvstore.server.watch.WatchHub;
@@ -96,6 +97,7 @@ public final class EtcdServer implements AutoCloseable {
   private final WatchHub hub;
   private final Lessor lessor;
   private final CompactionWorker compaction;
+  private final StorageRewriter rewriter;
   private final LeaderMonitor leaderMonitor;
   private final MembershipReconciler membership;
   private final CorruptionCheck corruption;
@@ -167,10 +169,18 @@ public final class EtcdServer implements AutoCloseable {
     this.corruption = new CorruptionCheck(node, membership, config.corruption(), System::nanoTime);
     dispatcher.setFaultExplainer(membership::diagnose);
     this.hub = new WatchHub(config.watch(), ids, node::store, TaskScheduler.system());
-    this.lessor = new Lessor(TaskScheduler.system(), this::expireLease);
+    this.lessor =
+        new Lessor(
+            TaskScheduler.system(),
+            this::expireLease,
+            node.proposer()::proposeAsLeader,
+            config.leaseCheckpoints());
     this.compaction =
         new CompactionWorker(
             node::store, config.limits().compactionRecords(), config.limits().compactionPause());
+    this.rewriter =
+        new StorageRewriter(
+            node::store, directory.member().toFile()::getUsableSpace, TaskScheduler.system());
     this.leaderMonitor = new LeaderMonitor(node::role, background, limits.noLeaderTimeout());
     AuthInterceptor authInterceptor = new AuthInterceptor(node, tokens);
     SpaceQuota quota =
@@ -187,7 +197,7 @@ public final class EtcdServer implements AutoCloseable {
             limits,
             quota,
             new LeaseIdGenerator(self.getID(), clock)::next);
-    dispatcher.connect(node, hub, lessor, compaction, leases, tokens);
+    dispatcher.connect(node, hub, lessor, compaction, rewriter, leases, tokens);
     this.housekeeping =
         new EtcdPeriodicTasks(config, node, quota, membership, leaderMonitor, corruption);
     dispatcher.onApplied(housekeeping::onApplied);
@@ -329,6 +339,7 @@ public final class EtcdServer implements AutoCloseable {
     housekeeping.close();
     lessor.close();
     compaction.close();
+    rewriter.close();
     corruption.close();
     try {
       node.close();
@@ -382,6 +393,7 @@ public final class EtcdServer implements AutoCloseable {
     hub.start();
     lessor.start();
     compaction.start();
+    rewriter.start();
     housekeeping.start();
   }
 

@@ -77,13 +77,14 @@ class CorruptionTest {
   }
 
   @Test
-  void comparesLatestValuesAsWellAsHistory() throws IOException, InterruptedException {
+  void comparesTheIndexAsWellAsTheHistory() throws IOException, InterruptedException {
     try (TestCluster cluster =
         startCluster(new CorruptionCheck.Settings(false, disabled(), shortInterval()))) {
       int bad = cluster.leader() % 3 + 1;
       long id = cluster.server(bad).role().self();
       cluster.stop(bad);
-      corruptValue(cluster, bad, Table.LATEST, GOOD, BAD);
+      // Each index entry has the version 1, followed by the lease 0.
+      corruptValue(cluster, bad, Table.LATEST, "\1\0", "\2\0");
       cluster.start(bad);
       cluster.awaitReady(bad);
       try (KvClient client = cluster.client(bad)) {

@@ -139,6 +139,7 @@ class FlagsTest {
             client-transport-security: {cert-file: c, key-file: k, trusted-ca-file: ca}
             peer-transport-security: {cert-file: c, key-file: k, trusted-ca-file: ca}
             """);
+    assertThat(config.leaseCheckpoints()).isTrue();
     assertThat(config.corruption())
         .isEqualTo(new CorruptionCheck.Settings(true, Duration.ofHours(4), Duration.ofMinutes(1)));
     assertThat(
@@ -163,7 +164,7 @@ class FlagsTest {
   private static CorruptionCheck.Settings features(String gates) {
     EtcdCommand command = new EtcdCommand();
     new CommandLine(command).parseArgs("--feature-gates", gates);
-    return command.corruption.settings();
+    return command.corruption.settings(command.features.enabled());
   }
 
   @Test

@@ -16,6 +16,7 @@ import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.backup.Backup;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
+import kontiki.kvstore.mvcc.FormatMigration;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.StoreView;
@@ -46,6 +47,8 @@ class ReleaseCompatibilityTest {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Files.move(unpacked("store-data").resolve("data"), cluster.dataDirectory(1));
       cluster.startAll();
+      FormatMigration migration = new FormatMigration(cluster.server(1).node().store());
+      TestCluster.await("the migration", () -> !migration.isPending());
       try (KvClient client = cluster.client(1)) {
         RangeResponse all = client.range(ALL);
         assertThat(contents(all)).isEqualTo(expected());

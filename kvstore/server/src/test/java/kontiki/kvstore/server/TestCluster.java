@@ -280,6 +280,7 @@ public final class TestCluster implements AutoCloseable {
         watch,
         auth,
         corruption,
+        false,
         EtcdConfig.HttpSettings.DEFAULT);
   }
 

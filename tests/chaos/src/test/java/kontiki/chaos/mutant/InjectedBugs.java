@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -82,8 +83,9 @@ public final class InjectedBugs {
     return revision - 1;
   }
 
-  public static void forgetLeases(Lessor lessor, long term, List<LeaseTable.Lease> leases) {
-    lessor.promote(term, List.of());
+  public static void forgetLeases(
+      Lessor lessor, long term, List<LeaseTable.Lease> leases, Map<Long, Long> checkpoints) {
+    lessor.promote(term, List.of(), checkpoints);
   }
 
   public static CompletableFuture<Outcome> keepLeases(

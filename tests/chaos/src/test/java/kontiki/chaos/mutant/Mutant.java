@@ -59,8 +59,8 @@ enum Mutant {
       "linearizable"),
   SKIP_WATCH_EVENT(
       new BytecodeMutation(
-          "kontiki.kvstore.server.watch.WatchCatchUpWorker",
-          "serve",
+          "kontiki.kvstore.server.watch.HistoryWindow",
+          "<init>",
           INSTEAD,
           "StoreView.changesFrom",
           "skipWatchEvent"),
@@ -112,7 +112,7 @@ enum Mutant {
           "kontiki.kvstore.mvcc.TxnExecutor",
           "evaluate",
           WITH_RESULT,
-          "WriteTxn.view",
+          "TxnExecutor.view",
           "compareTooEarly"),
       new MutationTrial(APPEND, 15, 0),
       "transactions"),

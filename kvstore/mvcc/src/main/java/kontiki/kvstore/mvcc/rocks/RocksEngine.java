@@ -1,7 +1,6 @@
 package kontiki.kvstore.mvcc.rocks;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import kontiki.kvstore.mvcc.Engine;
 import kontiki.kvstore.mvcc.EngineView;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.Table;
+import kontiki.kvstore.mvcc.TableStats;
 import kontiki.kvstore.mvcc.WriteSet;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -22,6 +23,7 @@ import org.rocksdb.Cache;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ColumnFamilyMetaData;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
@@ -30,12 +32,13 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.LevelMetaData;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksObject;
 import org.rocksdb.Slice;
-import org.rocksdb.Status;
+import org.rocksdb.SstFileMetaData;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
@@ -50,9 +53,6 @@ public final class RocksEngine implements Engine {
   private static final double BLOOM_BITS = 10;
   private static final long LOG_FILE_BYTES = 4 << 20;
   private static final int LOG_FILES = 2;
-  private static final int MANIFEST_BLOCK_BYTES = 32 << 10;
-  private static final int RECORD_HEADER_BYTES = 7;
-  private static final int MAX_RECORD_TYPE = 4;
 
   /**
    * Each shard has its share of a cache's capacity. The default of 64 shards makes it too small.
@@ -73,6 +73,9 @@ public final class RocksEngine implements Engine {
   private final List<ColumnFamilyHandle> families;
   private final int[] familyIds;
   private final WriteOptions writeOptions;
+  private final CompactRangeOptions reclaimOptions;
+  // Held during a manual compaction, which closing the engine cancels and waits for.
+  private final ReentrantLock reclaiming = new ReentrantLock();
   private final Consumer<EngineException> onDamage;
   private final CompletableFuture<Void> freed = new CompletableFuture<>();
   private int refCount = 1;
@@ -117,6 +120,11 @@ public final class RocksEngine implements Engine {
     this.db = RocksDB.open(dbOptions, directory.toString(), descriptors, families);
     this.familyIds = families.stream().mapToInt(ColumnFamilyHandle::getID).toArray();
     this.writeOptions = own(new WriteOptions().setDisableWAL(true));
+    this.reclaimOptions =
+        own(new CompactRangeOptions())
+            .setExclusiveManualCompaction(false)
+            .setBottommostLevelCompaction(
+                CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
   }
 
   /** Opens the engine in {@code directory}, creating it if necessary. */
@@ -134,7 +142,7 @@ public final class RocksEngine implements Engine {
       Path directory, RocksSettings settings, Consumer<EngineException> onDamage) {
     try {
       Files.createDirectories(directory);
-      verifyCurrent(directory);
+      ManifestCheck.verifyCurrent(directory);
       return new RocksEngine(directory, settings, onDamage);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -180,7 +188,7 @@ public final class RocksEngine implements Engine {
       long sequence = db.getLatestSequenceNumber();
       flush();
       checkpoint.createCheckpoint(directory.toString());
-      verifyCurrent(directory);
+      ManifestCheck.verifyCurrent(directory);
       verifyManifest(directory, sequence);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -199,57 +207,50 @@ public final class RocksEngine implements Engine {
     try (RocksDB copy =
         RocksDB.openReadOnly(dbOptions, checkpoint.toString(), descriptors, new ArrayList<>())) {
       if (copy.getLatestSequenceNumber() < sequence) {
-        throw corruption("the MANIFEST file has lost its last records");
+        throw ManifestCheck.corruption("the MANIFEST file has lost its last records");
       }
     }
-  }
-
-  /** CURRENT has no checksum, so RocksDB reports its damage as an ordinary I/O error. */
-  private static void verifyCurrent(Path directory) throws IOException, RocksDBException {
-    Path current = directory.resolve("CURRENT");
-    if (Files.isRegularFile(current)) {
-      String name = Files.readString(current, StandardCharsets.ISO_8859_1).strip();
-      if (!name.matches("MANIFEST-\\d+") || Files.notExists(directory.resolve(name))) {
-        throw corruption(current + " does not name an existing MANIFEST file");
-      }
-      verifyRecordTypes(directory.resolve(name));
-    }
-  }
-
-  /** RocksDB never returns from opening a MANIFEST in which a record has certain invalid types. */
-  private static void verifyRecordTypes(Path manifest) throws IOException, RocksDBException {
-    try (InputStream in = Files.newInputStream(manifest)) {
-      for (byte[] block; (block = in.readNBytes(MANIFEST_BLOCK_BYTES)).length > 0; ) {
-        // A header has a checksum of 4 bytes, a little-endian length of 2 bytes, and the type.
-        for (int at = 0; at + RECORD_HEADER_BYTES <= block.length; ) {
-          if ((block[at + 6] & 0xff) > MAX_RECORD_TYPE) {
-            throw corruption(manifest + " has an invalid record");
-          }
-          at += RECORD_HEADER_BYTES + (block[at + 4] & 0xff) + ((block[at + 5] & 0xff) << 8);
-        }
-      }
-    }
-  }
-
-  private static RocksDBException corruption(String message) {
-    return new RocksDBException(
-        message, new Status(Status.Code.Corruption, Status.SubCode.None, message));
   }
 
   @Override
   public void reclaim() {
-    flush();
-    retain();
-    try (CompactRangeOptions options =
-        new CompactRangeOptions()
-            .setExclusiveManualCompaction(false)
-            .setBottommostLevelCompaction(
-                CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)) {
-      for (ColumnFamilyHandle family : families) {
-        db.compactRange(family, null, null, options);
-      }
+    for (Table table : Table.values()) {
+      reclaim(table);
+    }
+  }
+
+  @Override
+  public void reclaim(Table table) {
+    reclaiming.lock();
+    try {
+      flush();
+      db.compactRange(family(table), null, null, reclaimOptions);
     } catch (RocksDBException e) {
-      throw failure("cannot compact the store's data", e);
+      throw reclaimOptions.canceled()
+          ? new StoreClosedException()
+          : failure("cannot compact the store's data", e);
+    } finally {
+      reclaiming.unlock();
+    }
+  }
+
+  @Override
+  public TableStats stats(Table table) {
+    retain();
+    try {
+      ColumnFamilyHandle family = family(table);
+      long records = db.getLongProperty(family, "rocksdb.num-entries-active-mem-table");
+      long deletions = db.getLongProperty(family, "rocksdb.num-deletes-active-mem-table");
+      ColumnFamilyMetaData files = db.getColumnFamilyMetaData(family);
+      for (LevelMetaData level : files.levels()) {
+        for (SstFileMetaData file : level.files()) {
+          records += file.numEntries();
+          deletions += file.numDeletions();
+        }
+      }
+      return new TableStats(records, deletions, files.size());
+    } catch (RocksDBException e) {
+      throw failure("cannot read the statistics of the store's data", e);
     } finally {
       release();
     }
@@ -290,11 +291,14 @@ public final class RocksEngine implements Engine {
       }
       closed = true;
     }
+    reclaimOptions.setCanceled(true);
+    reclaiming.lock();
     try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
       db.flush(options, families);
     } catch (RocksDBException e) {
       throw failure("cannot flush the store's data", e);
     } finally {
+      reclaiming.unlock();
       release();
     }
   }

@@ -1,9 +1,13 @@
 package kontiki.kvstore.mvcc.rocks;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import kontiki.kvstore.mvcc.Cursor;
 import kontiki.kvstore.mvcc.EngineView;
 import kontiki.kvstore.mvcc.Table;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -32,6 +36,24 @@ final class RocksView implements EngineView {
     } catch (RocksDBException e) {
       throw engine.failure("cannot read the store's data", e);
     }
+  }
+
+  @Override
+  public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
+    List<ColumnFamilyHandle> families = Collections.nCopies(keys.size(), engine.family(table));
+    List<byte @Nullable []> values;
+    try {
+      values = new ArrayList<>(db.multiGetAsList(options, families, keys));
+    } catch (RocksDBException e) {
+      throw engine.failure("cannot read the store's data", e);
+    }
+    // RocksDB also returns null for a key that it failed to read. A single read reports the error.
+    for (int i = 0; i < keys.size(); i++) {
+      if (values.get(i) == null) {
+        values.set(i, get(table, keys.get(i)));
+      }
+    }
+    return values;
   }
 
   @Override

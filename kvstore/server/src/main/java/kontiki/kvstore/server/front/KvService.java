@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.CompactionRequest;
 import kontiki.kvstore.api.pb.CompactionResponse;
@@ -50,6 +51,8 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   /** Overhead of a write in an etcd log entry; etcd applies the size limit to the entry. */
   private static final int ENVELOPE_BYTES = 18;
+
+  private static final long ANY_NUMBER = Integer.MAX_VALUE;
 
   private final RaftNode node;
   private final AuthInterceptor authInterceptor;
@@ -109,7 +112,7 @@ public final class KvService extends KVGrpc.KVImplBase {
   private static Object encoded(StoreView view, RangeRequest request, long maxBytes) {
     return RangeAnswer.suits(view, request)
         ? RangeAnswer.of(view, request, maxBytes)
-        : view.encodedRange(request, maxBytes);
+        : view.range(request, maxBytes);
   }
 
   private interface RangeReader<T> {
@@ -237,7 +240,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     if (!hasWrites(request)) {
       read(
           isSerializable(request),
-          maxReturnedKeys(request) > 1 ? scans : node.background(),
+          readsOneKey(request) ? node.background() : scans,
           view -> read(view, request),
           client);
       return;
@@ -245,8 +248,9 @@ public final class KvService extends KVGrpc.KVImplBase {
     if (rejectIfTooLarge(request, client)) {
       return;
     }
+    // With a size limit, a range that has a sort order counts in full, whatever its key limit.
     Command.Txn txn =
-        maxReturnedKeys(request) > 1
+        maxReturnedKeys(request) > Math.max(1, limits.maxRangeBytes() / limits.maxRequestBytes())
             ? new Command.Txn(request, limits.maxRangeBytes())
             : new Command.Txn(request);
     GrpcResponses.respondWhenDone(
@@ -338,19 +342,19 @@ public final class KvService extends KVGrpc.KVImplBase {
   }
 
   /**
-   * Returns how many keys the response may hold, where 2 or more means any number. A single key, as
-   * in Kubernetes updates, is no larger than the request that wrote it and needs no limit.
+   * Returns how many keys the response may hold. A few keys, as in Kubernetes updates, are no
+   * larger than the requests that wrote them and need no size limit.
    */
-  private static int maxReturnedKeys(TxnRequest txn) {
-    return maxReturnedKeys(txn.getSuccessList()) + maxReturnedKeys(txn.getFailureList());
+  private static long maxReturnedKeys(TxnRequest txn) {
+    return Math.max(maxReturnedKeys(txn.getSuccessList()), maxReturnedKeys(txn.getFailureList()));
   }
 
-  private static int maxReturnedKeys(List<RequestOp> ops) {
-    int keys = 0;
+  private static long maxReturnedKeys(List<RequestOp> ops) {
+    long keys = 0;
     for (RequestOp op : ops) {
       keys +=
           switch (op.getRequestCase()) {
-            case REQUEST_RANGE -> op.getRequestRange().getRangeEnd().isEmpty() ? 1 : 2;
+            case REQUEST_RANGE -> maxReturnedKeys(op.getRequestRange());
             case REQUEST_TXN -> maxReturnedKeys(op.getRequestTxn());
             case REQUEST_DELETE_RANGE -> maxReturnedKeys(op.getRequestDeleteRange());
             case REQUEST_PUT -> op.getRequestPut().getPrevKv() ? 1 : 0;
@@ -360,11 +364,25 @@ public final class KvService extends KVGrpc.KVImplBase {
     return keys;
   }
 
-  private static int maxReturnedKeys(DeleteRangeRequest delete) {
+  private static long maxReturnedKeys(RangeRequest range) {
+    if (range.getRangeEnd().isEmpty()) {
+      return 1;
+    }
+    return range.getLimit() > 0 ? Math.min(range.getLimit(), ANY_NUMBER) : ANY_NUMBER;
+  }
+
+  private static long maxReturnedKeys(DeleteRangeRequest delete) {
     if (!delete.getPrevKv()) {
       return 0;
     }
-    return delete.getRangeEnd().isEmpty() ? 1 : 2;
+    return delete.getRangeEnd().isEmpty() ? 1 : ANY_NUMBER;
+  }
+
+  private static boolean readsOneKey(TxnRequest txn) {
+    return txn.getCompareList().stream().allMatch(compare -> compare.getRangeEnd().isEmpty())
+        && maxReturnedKeys(txn) <= 1
+        && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+            .allMatch(op -> !op.hasRequestTxn() && op.getRequestRange().getRangeEnd().isEmpty());
   }
 
   private static boolean isSerializable(TxnRequest txn) {

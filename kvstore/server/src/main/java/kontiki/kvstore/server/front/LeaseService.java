@@ -198,7 +198,12 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
           default -> throw new IllegalArgumentException("not a lease message: " + message);
         };
     try {
-      return lessor.queryAsLeader(node::role, node.reads(), query).join();
+      long result = lessor.queryAsLeader(node::role, node.reads(), query).join();
+      boolean mustRetry =
+          result > 0
+              && message instanceof PeerMessage.LeaseRenew renew
+              && !lessor.checkpointRemoved(renew.id()).join();
+      return mustRetry ? NOT_LEADER : result;
     } catch (CompletionException e) {
       throw e.getCause() instanceof RefusedException refused ? refused : e;
     }

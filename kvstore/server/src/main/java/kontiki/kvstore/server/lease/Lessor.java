@@ -12,6 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import kontiki.kvstore.mvcc.Applied;
+import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.LeaseTable;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.RefusedException;
@@ -23,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks lease expiry while this member is the leader, and proposes the revocation of expired
- * leases. A new leader restarts every lease with its full TTL, so a leader change can extend a
- * lease but never shorten it. Thread-safe; a driver checks for expiry.
+ * leases. A new leader restarts every lease with its last checkpoint or else its full TTL, so a
+ * leader change can extend a lease but never shorten it. Thread-safe; a driver checks for expiry.
  */
 public final class Lessor implements AutoCloseable {
   /** The result of a query that another member must serve. */
@@ -35,6 +36,19 @@ public final class Lessor implements AutoCloseable {
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /** A checkpoint is due after half of the remaining time, within these limits. */
+  private static final long MIN_CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final long MAX_CHECKPOINT_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+  private static final CompletableFuture<Boolean> DONE = CompletableFuture.completedFuture(true);
+
+  /** Proposes a command, only in the given leader term. */
+  @FunctionalInterface
+  public interface LeaderProposer {
+    CompletableFuture<Outcome> propose(Command command, long term);
+  }
+
   /** Proposes the revocation of a lease, only in the given leader term. */
   @FunctionalInterface
   public interface Revoker {
@@ -44,6 +58,9 @@ public final class Lessor implements AutoCloseable {
 
   private final TaskScheduler scheduler;
   private final Revoker revoker;
+  private final LeaderProposer proposer;
+  private final boolean writesCheckpoints;
+  private final LeaseCheckpointer checkpointer;
   private final ReentrantLock lock = new ReentrantLock();
   private final Map<Long, LeaseTimer> timers = new HashMap<>();
   private final PriorityQueue<ExpiryCheck> expiryChecks = new PriorityQueue<>();
@@ -52,10 +69,21 @@ public final class Lessor implements AutoCloseable {
   private long term;
   private boolean leading;
 
-  public Lessor(TaskScheduler scheduler, Revoker revoker) {
+  /**
+   * @param writesCheckpoints if false, the checkpoints of earlier leaders are still used and
+   *     removed
+   */
+  public Lessor(
+      TaskScheduler scheduler,
+      Revoker revoker,
+      LeaderProposer proposer,
+      boolean writesCheckpoints) {
+    this.proposer = proposer;
+    this.writesCheckpoints = writesCheckpoints;
     this.scheduler = scheduler;
     this.revoker = revoker;
     this.driver = scheduler.newDriver("lessor", this::poll);
+    this.checkpointer = new LeaseCheckpointer(driver::wake);
   }
 
   /** The expiry time of a lease. Renewal updates it in place. */
@@ -63,6 +91,9 @@ public final class Lessor implements AutoCloseable {
     private final long id;
     private final long ttlSeconds;
     private long expiresAt;
+    private long checkpointAt;
+    // Null while the lease has a checkpoint, or may get one.
+    private @Nullable CompletableFuture<Boolean> checkpointRemoved = DONE;
     private boolean revoking;
     // Confined to the driver.
     private @Nullable CompletableFuture<?> revocation;
@@ -73,7 +104,10 @@ public final class Lessor implements AutoCloseable {
     }
   }
 
-  /** A scheduled expiry check. The lease may have been renewed by the time it is due. */
+  /**
+   * A scheduled check for expiry or a checkpoint. The lease may have been renewed by the time it is
+   * due.
+   */
   private record ExpiryCheck(long at, LeaseTimer timer) implements Comparable<ExpiryCheck> {
     @Override
     public int compareTo(ExpiryCheck other) {
@@ -85,15 +119,22 @@ public final class Lessor implements AutoCloseable {
     driver.start();
   }
 
-  /** Called when this member becomes the leader. Restarts all leases with their full TTL. */
-  public void promote(long newTerm, List<LeaseTable.Lease> leases) {
+  /**
+   * Called when this member becomes the leader. Restarts all leases.
+   *
+   * @param checkpoints the remaining seconds of those leases that do not get their full TTL
+   */
+  public void promote(long newTerm, List<LeaseTable.Lease> leases, Map<Long, Long> checkpoints) {
     lock.lock();
     try {
       leading = true;
       term = newTerm;
       timers.clear();
       expiryChecks.clear();
-      leases.forEach(lease -> startTimer(lease.id(), lease.ttlSeconds()));
+      checkpointer.dropWaiting();
+      for (LeaseTable.Lease lease : leases) {
+        startTimer(lease.id(), lease.ttlSeconds(), checkpoints.get(lease.id()));
+      }
     } finally {
       lock.unlock();
     }
@@ -103,6 +144,7 @@ public final class Lessor implements AutoCloseable {
     lock.lock();
     try {
       leading = false;
+      checkpointer.dropWaiting();
       timers.clear();
       expiryChecks.clear();
     } finally {
@@ -123,7 +165,7 @@ public final class Lessor implements AutoCloseable {
       for (Applied.LeaseChange change : changes) {
         switch (change) {
           case Applied.LeaseChange.Granted granted ->
-              startTimer(granted.id(), granted.ttlSeconds());
+              startTimer(granted.id(), granted.ttlSeconds(), null);
           case Applied.LeaseChange.Revoked revoked -> timers.remove(revoked.id());
         }
       }
@@ -132,7 +174,10 @@ public final class Lessor implements AutoCloseable {
     }
   }
 
-  /** Renews the lease. Returns its TTL in seconds, or 0 if it is unknown or has expired. */
+  /**
+   * Renews the lease. Returns its TTL in seconds, or 0 if it is unknown or has expired. The renewal
+   * may be acknowledged once {@link #checkpointRemoved} confirms it.
+   */
   public long renew(long lease) {
     lock.lock();
     try {
@@ -142,8 +187,25 @@ public final class Lessor implements AutoCloseable {
         return 0;
       }
       timer.expiresAt = now + TimeUnit.SECONDS.toNanos(timer.ttlSeconds);
+      planCheckpoint(timer, now);
+      if (timer.checkpointRemoved == null || !timer.checkpointRemoved.getNow(true)) {
+        timer.checkpointRemoved = checkpointer.add(lease, 0);
+      }
       renewed.increment();
       return timer.ttlSeconds;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Completes with whether the next leader cannot find a checkpoint from before the renewal. */
+  public CompletableFuture<Boolean> checkpointRemoved(long lease) {
+    lock.lock();
+    try {
+      LeaseTimer timer = timers.get(lease);
+      return timer == null || timer.checkpointRemoved == null
+          ? CompletableFuture.completedFuture(false)
+          : timer.checkpointRemoved;
     } finally {
       lock.unlock();
     }
@@ -206,28 +268,48 @@ public final class Lessor implements AutoCloseable {
     driver.stop();
   }
 
-  private void startTimer(long lease, long ttlSeconds) {
+  private void startTimer(long lease, long ttlSeconds, @Nullable Long checkpoint) {
     LeaseTimer timer = new LeaseTimer(lease, ttlSeconds);
-    timer.expiresAt = scheduler.nanoTime() + TimeUnit.SECONDS.toNanos(ttlSeconds);
+    long now = scheduler.nanoTime();
+    timer.expiresAt = now + TimeUnit.SECONDS.toNanos(checkpoint == null ? ttlSeconds : checkpoint);
+    planCheckpoint(timer, now);
+    if (checkpoint != null) {
+      timer.checkpointRemoved = null;
+    } else if (checkpointer.isPending(lease)) {
+      // That checkpoint belongs to a revoked lease with the same ID.
+      timer.checkpointRemoved = checkpointer.add(lease, 0);
+    }
     timers.put(lease, timer);
     ExpiryCheck first = expiryChecks.peek();
-    expiryChecks.add(new ExpiryCheck(timer.expiresAt, timer));
-    if (first == null || timer.expiresAt - first.at < 0) {
+    expiryChecks.add(new ExpiryCheck(timer.checkpointAt, timer));
+    if (first == null || timer.checkpointAt - first.at < 0) {
       driver.wake();
     }
+  }
+
+  /** If no checkpoint is due before the expiry, sets its time to the expiry. */
+  private void planCheckpoint(LeaseTimer timer, long now) {
+    long remaining = timer.expiresAt - now;
+    long delay = Math.clamp(remaining / 2, MIN_CHECKPOINT_NANOS, MAX_CHECKPOINT_NANOS);
+    timer.checkpointAt = now + (writesCheckpoints ? Math.min(delay, remaining) : remaining);
   }
 
   private long poll() {
     List<LeaseTimer> expired;
     long inTerm;
     ExpiryCheck next;
+    Runnable checkpoint;
     lock.lock();
     try {
       expired = takeExpired();
       inTerm = term;
       next = expiryChecks.peek();
+      checkpoint = checkpointer.proposeNext(command -> proposer.propose(command, inTerm));
     } finally {
       lock.unlock();
+    }
+    if (checkpoint != null) {
+      checkpoint.run();
     }
     expired.forEach(timer -> timer.revocation = revoker.revoke(timer.id, inTerm));
     return next == null ? PollDriver.UNTIL_WOKEN : next.at - scheduler.nanoTime();
@@ -248,7 +330,12 @@ public final class Lessor implements AutoCloseable {
         continue;
       }
       if (timer.expiresAt - now > 0) {
-        expiryChecks.add(new ExpiryCheck(timer.expiresAt, timer));
+        if (timer.checkpointAt - now <= 0) {
+          timer.checkpointRemoved = null;
+          var _ = checkpointer.add(timer.id, Math.ceilDiv(timer.expiresAt - now, 1_000_000_000));
+          planCheckpoint(timer, now);
+        }
+        expiryChecks.add(new ExpiryCheck(timer.checkpointAt, timer));
       } else {
         // Check again later in case the revocation is rejected.
         timer.revoking = true;

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import kontiki.kvstore.api.pb.EncodedWatchResponse;
 import kontiki.kvstore.api.pb.ResponseHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The watchers and pending responses of one client stream. The watcher map is confined to the hub's
@@ -24,7 +25,12 @@ public final class ServerWatchStream {
   private final LongAdder sentEvents;
   private final TreeMap<Long, Watcher> watchers = new TreeMap<>();
   private final ArrayDeque<MessageLite> buffer = new ArrayDeque<>();
+  // Clients expect the fragments of a revision in a row, so other responses wait for the last one.
+  private final List<MessageLite> afterFragments = new ArrayList<>();
+  private @Nullable Watcher inFragments;
   private long buffered;
+  // What the transport has accepted but not sent yet.
+  private long inTransport;
   private long nextId;
   private boolean closed;
   private boolean progressRequested;
@@ -71,6 +77,21 @@ public final class ServerWatchStream {
     return !closed && (belowLimits || (buffer.isEmpty() && sink.ready()));
   }
 
+  /** Like {@link #hasCapacity()}, but false while another watcher is being sent fragments. */
+  synchronized boolean hasCapacity(Watcher watcher) {
+    return (inFragments == null || inFragments == watcher) && hasCapacity();
+  }
+
+  /**
+   * Returns whether the events of a revision are too large for one response. If the watcher has not
+   * requested fragments, that is so only if they also exceed the free memory for responses.
+   */
+  boolean needsFragments(Watcher watcher, EventBatch batch) {
+    return batch.bytes() > limits.fragmentBytes()
+        && (watcher.fragments()
+            || batch.heapBytes() > limits.totalBufferBytes() - totalBuffered.get());
+  }
+
   synchronized boolean isClosed() {
     return closed;
   }
@@ -79,8 +100,51 @@ public final class ServerWatchStream {
     if (closed) {
       return;
     }
+    if (inFragments == null) {
+      enqueue(response);
+    } else {
+      afterFragments.add(response);
+      addBuffered(response.getSerializedSize());
+    }
+  }
+
+  /** Sends a watcher's last response, which makes the client drop any incomplete revision. */
+  synchronized void sendLast(Watcher watcher, MessageLite response) {
+    if (inFragments == watcher) {
+      enqueue(response);
+      finishFragments();
+    } else {
+      send(response);
+    }
+  }
+
+  /** Sends a part of a revision. The stream must have capacity for the watcher. */
+  synchronized void sendFragment(
+      Watcher watcher, List<ByteString> events, ResponseHeader header, boolean isLast) {
+    if (watcher.canceled()) {
+      return;
+    }
+    sentEvents.add(events.size());
+    inFragments = watcher;
+    enqueue(response(watcher, events, header).setFragment(!isLast).build());
+    if (isLast) {
+      finishFragments();
+    }
+  }
+
+  private void finishFragments() {
+    inFragments = null;
+    buffer.addAll(afterFragments);
+    afterFragments.clear();
+    drain();
+  }
+
+  private void enqueue(MessageLite response) {
+    if (closed) {
+      return;
+    }
     if (buffer.isEmpty() && sink.ready()) {
-      sink.send(response);
+      transmit(response);
       return;
     }
     buffer.add(response);
@@ -89,11 +153,27 @@ public final class ServerWatchStream {
 
   /** Sends buffered responses while the client is ready. */
   synchronized void drain() {
+    if (!closed && sink.ready()) {
+      releaseTransport();
+    }
     while (!closed && !buffer.isEmpty() && sink.ready()) {
       MessageLite response = buffer.remove();
       addBuffered(-response.getSerializedSize());
-      sink.send(response);
+      transmit(response);
     }
+  }
+
+  private void transmit(MessageLite response) {
+    sink.send(response);
+    if (!sink.ready()) {
+      inTransport += response.getSerializedSize();
+      totalBuffered.addAndGet(response.getSerializedSize());
+    }
+  }
+
+  private void releaseTransport() {
+    totalBuffered.addAndGet(-inTransport);
+    inTransport = 0;
   }
 
   synchronized void end(Status status) {
@@ -107,6 +187,8 @@ public final class ServerWatchStream {
   synchronized void markClosed() {
     closed = true;
     buffer.clear();
+    afterFragments.clear();
+    releaseTransport();
     addBuffered(-buffered);
   }
 
@@ -116,8 +198,10 @@ public final class ServerWatchStream {
   }
 
   /** Sends whole revisions, in one response or in fragments if the watcher requested them. */
-  void sendEvents(
-      Watcher watcher, List<ByteString> events, ResponseHeader header, int fragmentBytes) {
+  synchronized void sendEvents(Watcher watcher, List<ByteString> events, ResponseHeader header) {
+    if (watcher.canceled()) {
+      return;
+    }
     sentEvents.add(events.size());
     if (!watcher.fragments()) {
       send(response(watcher, events, header).build());
@@ -127,7 +211,7 @@ public final class ServerWatchStream {
     List<ByteString> fragment = new ArrayList<>();
     for (ByteString event : events) {
       int eventSize = event.size();
-      if (!fragment.isEmpty() && size + eventSize >= fragmentBytes) {
+      if (!fragment.isEmpty() && size + eventSize >= limits.fragmentBytes()) {
         send(response(watcher, fragment, header).setFragment(true).build());
         fragment.clear();
         size = 0;

@@ -1,14 +1,17 @@
 package kontiki.kvstore.server.watch;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import kontiki.kvstore.mvcc.Change;
+import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.MvccStore;
+import kontiki.kvstore.mvcc.Revision;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.mvcc.StoreView;
@@ -17,15 +20,18 @@ import kontiki.kvstore.server.scheduling.TaskScheduler;
 
 /**
  * Serves unsynced watchers from history, round-robin in bounded batches, while their clients can
- * receive more. Runs on one thread, which owns each watcher until it is released to the hub.
+ * receive more. Watchers at similar revisions share one read of it. Runs on one thread, which owns
+ * each watcher until it is released to the hub.
  */
 final class WatchCatchUpWorker implements AutoCloseable {
+  private static final int MIN_FRAGMENT_BYTES = 16 << 10;
+
   private final WatchLimits limits;
   private final HeaderIds ids;
   private final Supplier<MvccStore> store;
   private final BiConsumer<Watcher, Result> onDone;
   private final ReentrantLock lock = new ReentrantLock();
-  private final List<Watcher> unsynced = new ArrayList<>();
+  private final Set<Watcher> unsynced = new LinkedHashSet<>();
   private final PollDriver driver;
 
   /** The reason a watcher is released to the hub. */
@@ -97,44 +103,61 @@ final class WatchCatchUpWorker implements AutoCloseable {
 
   /** Returns true if any watcher can be served again immediately. */
   private boolean serve(List<Watcher> round) {
-    boolean more = false;
-    for (Watcher watcher : round) {
-      if (watcher.canceled() || watcher.stream().isClosed()) {
-        release(watcher, new Result.Synced());
-      } else if (watcher.stream().hasCapacity()) {
-        more |= serve(watcher);
-      }
+    if (round.isEmpty()) {
+      return false;
     }
-    return more;
-  }
-
-  /** Sends one batch; returns true if there is more for this watcher. */
-  private boolean serve(Watcher watcher) {
     try (StoreView view = store.get().view()) {
       StoreState state = view.state();
-      if (watcher.nextRevision() < state.compactRevision()) {
-        release(watcher, new Result.Compacted(state.compactRevision()));
-        return false;
+      ResponseHeader header = ids.header(state.revision(), state.appliedTerm());
+      // The fragments for all watchers together fit in the memory for responses.
+      long fragmentBytes =
+          Math.min(
+              limits.fragmentBytes(),
+              Math.max(MIN_FRAGMENT_BYTES, limits.totalBufferBytes() / round.size()));
+      boolean served = false;
+      List<Watcher> ready = new ArrayList<>();
+      for (Watcher watcher : round) {
+        Revision fragmentStart = watcher.fragmentStart();
+        if (watcher.canceled() || watcher.stream().isClosed()) {
+          release(watcher, new Result.Synced());
+        } else if (!watcher.stream().hasCapacity(watcher)) {
+          continue;
+        } else if (watcher.nextRevision() < state.compactRevision()) {
+          release(watcher, new Result.Compacted(state.compactRevision()));
+        } else if (fragmentStart != null) {
+          new HistorySender(watcher, header).sendFragment(view, fragmentStart, fragmentBytes);
+          served = true;
+        } else {
+          ready.add(watcher);
+        }
       }
-      EventBatch batch = new EventBatch(watcher, limits.catchUpBytes());
-      boolean all = view.changesFrom(watcher.nextRevision(), batch::add);
-      if (!batch.events.isEmpty()) {
-        watcher.stream()
-            .sendEvents(
-                watcher,
-                batch.events,
-                ids.header(state.revision(), state.appliedTerm()),
-                limits.fragmentBytes());
-      }
-      watcher.nextRevision(
-          all ? Math.max(watcher.nextRevision(), state.revision() + 1) : batch.nextRevision);
-      if (all) {
-        release(watcher, new Result.Synced());
-      }
-      return !all;
+      serveWindows(view, ready, header);
+      return served || !ready.isEmpty();
     } catch (StoreClosedException e) {
       // A snapshot is replacing the store; this thread is woken once it is installed.
       return false;
+    }
+  }
+
+  /** Serves each watcher one window, the oldest first, so that the watchers' positions converge. */
+  private void serveWindows(StoreView view, List<Watcher> ready, ResponseHeader header) {
+    ready.sort(Comparator.comparingLong(Watcher::nextRevision));
+    for (int next = 0; next < ready.size(); ) {
+      if (!ready.get(next).stream().hasCapacity(ready.get(next))) {
+        next++;
+        continue;
+      }
+      var window =
+          new HistoryWindow(view, ready.subList(next, ready.size()), limits.catchUpBytes());
+      for (Watcher watcher : window.watchers()) {
+        if (watcher.stream().hasCapacity(watcher)) {
+          new HistorySender(watcher, header).sendWindow(window, limits.catchUpBytes());
+        }
+        if (watcher.nextRevision() > view.state().revision()) {
+          release(watcher, new Result.Synced());
+        }
+      }
+      next += window.watchers().size();
     }
   }
 
@@ -146,35 +169,5 @@ final class WatchCatchUpWorker implements AutoCloseable {
       lock.unlock();
     }
     onDone.accept(watcher, result);
-  }
-
-  /** Collects the events of whole revisions until the target size is reached. */
-  private static final class EventBatch {
-    private final Watcher watcher;
-    private final int targetBytes;
-    private final List<ByteString> events = new ArrayList<>();
-    private long bytes;
-    private long lastRevision;
-    private long nextRevision;
-
-    EventBatch(Watcher watcher, int targetBytes) {
-      this.watcher = watcher;
-      this.targetBytes = targetBytes;
-    }
-
-    boolean add(Change change) {
-      long revision = change.revision().main();
-      if (bytes >= targetBytes && revision != lastRevision) {
-        nextRevision = revision;
-        return false;
-      }
-      lastRevision = revision;
-      if (watcher.matches(change)) {
-        ByteString event = watcher.event(change);
-        events.add(event);
-        bytes += event.size();
-      }
-      return true;
-    }
   }
 }

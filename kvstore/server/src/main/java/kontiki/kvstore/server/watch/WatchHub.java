@@ -43,6 +43,8 @@ public final class WatchHub implements AutoCloseable {
   private final Supplier<MvccStore> store;
   private final WatchTaskQueue queue;
   private final AtomicInteger queuedChanges = new AtomicInteger();
+  private final AtomicLong queuedBytes = new AtomicLong();
+  private final AtomicInteger previousValueWatchers = new AtomicInteger();
   private final WatcherIndex synced = new WatcherIndex();
   private final Set<ServerWatchStream> streams = new LinkedHashSet<>();
   private final WatchCatchUpWorker catchUp;
@@ -74,10 +76,16 @@ public final class WatchHub implements AutoCloseable {
     catchUp.start();
   }
 
+  /** Returns whether any watcher wants the previous values of keys. */
+  public boolean needsPreviousValues() {
+    return previousValueWatchers.get() > 0;
+  }
+
   /** Called on the apply thread, in log order. */
   public void applied(Applied applied) {
     List<Change> changes = applied.changes();
-    if (changes.isEmpty()) {
+    boolean complete = applied.complete();
+    if (changes.isEmpty() && complete) {
       return;
     }
     long last = applied.state().revision();
@@ -91,19 +99,24 @@ public final class WatchHub implements AutoCloseable {
       }
       return;
     }
-    if (queuedChanges.get() > limits.queuedChanges() || !applied.complete()) {
+    if (changes.isEmpty()
+        || queuedChanges.get() > limits.queuedChanges()
+        || queuedBytes.get() > limits.totalBufferBytes() / 2) {
       queue.add(() -> skipTo(last));
       return;
     }
     if ((long) changes.size() * watcherCount.get() <= MAX_INLINE_COMPARISONS
         && lastResponses <= MAX_INLINE_RESPONSES
-        && queue.runIfIdle(() -> deliver(changes, last))) {
+        && queue.runIfIdle(() -> deliver(changes, complete, last))) {
       return;
     }
+    long bytes = changes.stream().mapToLong(Change::heapBytes).sum();
     queuedChanges.addAndGet(changes.size());
+    queuedBytes.addAndGet(bytes);
     queue.add(() -> {
       queuedChanges.addAndGet(-changes.size());
-      deliver(changes, last);
+      queuedBytes.addAndGet(-bytes);
+      deliver(changes, complete, last);
     });
   }
 
@@ -142,7 +155,8 @@ public final class WatchHub implements AutoCloseable {
       Watcher watcher = stream.watchers().remove(id);
       if (watcher != null) {
         unregister(watcher);
-        stream.send(WatchResponses.canceled(header(), id));
+        stream.sendLast(watcher, WatchResponses.canceled(header(), id));
+        catchUp.wake();
         sendRequestedProgress(stream);
       }
     });
@@ -210,28 +224,37 @@ public final class WatchHub implements AutoCloseable {
     catchUp.close();
   }
 
-  private void deliver(List<Change> changes, long last) {
+  /**
+   * @param withPrevious whether the changes have their previous values
+   */
+  private void deliver(List<Change> changes, boolean withPrevious, long last) {
     if (last <= revision) {
       return;
     }
+    ChangeMatches matches = new ChangeMatches();
+    for (Change change : changes) {
+      if (matches.add(change, synced) && matches.isFull()) {
+        skipTo(last);
+        return;
+      }
+    }
     // Group by stream, so that each client's responses are sent together.
     Map<ServerWatchStream, List<Watcher>> touched = new LinkedHashMap<>();
-    for (Change change : changes) {
-      synced.forEach(
-          change.key(),
-          watcher -> {
-            if (watcher.matches(change)) {
-              if (watcher.pendingEvents().isEmpty()) {
-                touched.computeIfAbsent(watcher.stream(), _ -> new ArrayList<>()).add(watcher);
-              }
-              watcher.pendingEvents().add(watcher.event(change));
-            }
-          });
+    for (WatcherIndex.Group group : matches.groups()) {
+      for (Watcher watcher : group.watchers()) {
+        touched.computeIfAbsent(watcher.stream(), _ -> new ArrayList<>()).add(watcher);
+      }
     }
     ResponseHeader header = ids.header(last, term);
     int responses = 0;
     for (List<Watcher> watchers : touched.values()) {
-      watchers.forEach(watcher -> sendOrFallBehind(watcher.stream(), watcher, header));
+      for (Watcher watcher : watchers) {
+        List<Change> inRange = matches.of(synced.groupOf(watcher));
+        if ((watcher.wantsPreviousValues() && !withPrevious) || !send(watcher, inRange, header)) {
+          // The watcher has all earlier events, and reads the rest from history.
+          fallBehind(watcher, Math.max(watcher.nextRevision(), revision + 1));
+        }
+      }
       responses += watchers.size();
     }
     if (responses > 0) {
@@ -240,16 +263,26 @@ public final class WatchHub implements AutoCloseable {
     revision = last;
   }
 
-  private void sendOrFallBehind(ServerWatchStream stream, Watcher watcher, ResponseHeader header) {
-    if (stream.hasCapacity()) {
-      stream.sendEvents(watcher, watcher.pendingEvents(), header, limits.fragmentBytes());
-      watcher.markEventSent();
-    } else {
-      // The watcher has all earlier events; it reads the rest from history when its stream has
-      // capacity.
-      fallBehind(watcher, Math.max(watcher.nextRevision(), revision + 1));
+  /** Returns false if the stream cannot take the events now, or not at once. */
+  private static boolean send(Watcher watcher, List<Change> changes, ResponseHeader header) {
+    ServerWatchStream stream = watcher.stream();
+    EventBatch batch = new EventBatch();
+    for (Change change : changes) {
+      if (watcher.matches(change)) {
+        if (batch.isEmpty() && !stream.hasCapacity(watcher)) {
+          return false;
+        }
+        batch.add(watcher.event(change));
+        if (stream.needsFragments(watcher, batch)) {
+          return false;
+        }
+      }
     }
-    watcher.pendingEvents().clear();
+    if (!batch.isEmpty()) {
+      stream.sendEvents(watcher, batch.events(), header);
+      watcher.markEventSent();
+    }
+    return true;
   }
 
   /** Skips changes that were not queued; synced watchers then read them from history. */
@@ -307,6 +340,7 @@ public final class WatchHub implements AutoCloseable {
     ServerWatchStream stream = watcher.stream();
     stream.watchers().put(watcher.id(), watcher);
     watcherCount.incrementAndGet();
+    previousValueWatchers.addAndGet(watcher.wantsPreviousValues() ? 1 : 0);
     ResponseHeader header = ids.header(state.revision(), state.appliedTerm());
     stream.send(WatchResponses.created(header, watcher.id()));
     if (watcher.nextRevision() > revision) {
@@ -331,11 +365,13 @@ public final class WatchHub implements AutoCloseable {
       switch (result) {
         case WatchCatchUpWorker.Result.Compacted compacted -> {
           watcher.stream().watchers().remove(watcher.id());
-          watcherCount.decrementAndGet();
+          unregister(watcher);
           watcher.stream()
-              .send(
+              .sendLast(
+                  watcher,
                   WatchResponses.compacted(
                       ids.header(0, 0), watcher.id(), compacted.compactRevision()));
+          catchUp.wake();
           sendRequestedProgress(watcher.stream());
         }
         case WatchCatchUpWorker.Result.Synced _ -> {
@@ -352,8 +388,8 @@ public final class WatchHub implements AutoCloseable {
   }
 
   private void sendRequestedProgress(ServerWatchStream stream) {
-    boolean behind = stream.watchers().values().stream().anyMatch(Watcher::catchingUp);
-    if (!stream.progressRequested() || behind) {
+    if (!stream.progressRequested()
+        || stream.watchers().values().stream().anyMatch(Watcher::catchingUp)) {
       return;
     }
     stream.progressRequested(false);
@@ -387,6 +423,7 @@ public final class WatchHub implements AutoCloseable {
     watcher.cancel();
     synced.remove(watcher);
     watcherCount.decrementAndGet();
+    previousValueWatchers.addAndGet(watcher.wantsPreviousValues() ? -1 : 0);
   }
 
   private ResponseHeader header() {

@@ -9,7 +9,8 @@ import java.time.Duration;
  *     history
  * @param streamBufferBytes maximum buffered responses per stream; beyond it, the stream's watchers
  *     catch up from history
- * @param totalBufferBytes the same limit for all streams together
+ * @param totalBufferBytes the same limit for all streams together; a larger revision is sent in
+ *     fragments
  * @param catchUpBytes size of one batch of events read from history for a watcher
  * @param fragmentBytes responses to a watcher that requests fragments stay below this size, unless
  *     a single event is larger

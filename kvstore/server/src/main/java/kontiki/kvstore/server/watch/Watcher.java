@@ -1,12 +1,12 @@
 package kontiki.kvstore.server.watch;
 
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
-import java.util.List;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 import kontiki.kvstore.api.pb.WatchCreateRequest.FilterType;
 import kontiki.kvstore.mvcc.Change;
+import kontiki.kvstore.mvcc.Revision;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A single watch. Its mutable fields are confined to the hub's tasks, except that the catch-up
@@ -19,8 +19,8 @@ final class Watcher {
   private final WatchCreateRequest request;
   private final boolean noPut;
   private final boolean noDelete;
-  private final List<ByteString> pendingEvents = new ArrayList<>();
   private long nextRevision;
+  private @Nullable Revision fragmentStart;
   private boolean catchingUp;
   private boolean eventSent;
   private volatile boolean canceled;
@@ -63,19 +63,19 @@ final class Watcher {
     return request.getProgressNotify();
   }
 
+  boolean wantsPreviousValues() {
+    return request.getPrevKv();
+  }
+
+  /** Returns whether to send a change that is in the watcher's range. */
   boolean matches(Change change) {
     boolean filtered = change.isDelete() ? noDelete : noPut;
-    return !filtered && change.revision().main() >= nextRevision && range.contains(change.key());
+    return !filtered && change.revision().main() >= nextRevision;
   }
 
   /** Returns the change as a serialized mvccpb.Event. */
   ByteString event(Change change) {
     return change.event(request.getPrevKv());
-  }
-
-  /** Returns the events collected from the changes that the hub is currently delivering. */
-  List<ByteString> pendingEvents() {
-    return pendingEvents;
   }
 
   long nextRevision() {
@@ -84,6 +84,16 @@ final class Watcher {
 
   void nextRevision(long revision) {
     nextRevision = revision;
+    fragmentStart = null;
+  }
+
+  /** Returns where the next fragment starts, or null unless the next revision is too large. */
+  @Nullable Revision fragmentStart() {
+    return fragmentStart;
+  }
+
+  void fragmentStart(Revision position) {
+    fragmentStart = position;
   }
 
   boolean catchingUp() {

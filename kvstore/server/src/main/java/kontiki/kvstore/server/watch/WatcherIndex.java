@@ -6,59 +6,61 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import kontiki.kvstore.api.KeyRange;
 
 /**
- * Finds the watchers of a key. Single-key watchers are found by hash and range watchers by a scan,
- * with one comparison per distinct range. Confined to the hub's tasks.
+ * Finds the watchers of a key. Watchers of the same key or range form a group, so that a change is
+ * matched once for all of them. Not thread-safe.
  */
 final class WatcherIndex {
-  private final Map<ByteString, Set<Watcher>> single = new HashMap<>();
-  private final Map<KeyRange, Set<Watcher>> ranges = new HashMap<>();
+  private final Map<KeyRange, Group> groups = new HashMap<>();
+  private final KeyRangeTree<Group> ranges = new KeyRangeTree<>();
+
+  /** The watchers of one key or range. */
+  static final class Group {
+    private final Set<Watcher> watchers = new LinkedHashSet<>(2);
+
+    Set<Watcher> watchers() {
+      return watchers;
+    }
+  }
+
+  Group groupOf(Watcher watcher) {
+    return Objects.requireNonNull(groups.get(watcher.range()));
+  }
 
   void add(Watcher watcher) {
     KeyRange range = watcher.range();
-    if (range.isSingle()) {
-      single.computeIfAbsent(range.key(), _ -> new LinkedHashSet<>()).add(watcher);
-    } else {
-      ranges.computeIfAbsent(range, _ -> new LinkedHashSet<>()).add(watcher);
+    Group group = groups.computeIfAbsent(range, _ -> new Group());
+    if (group.watchers.isEmpty() && !range.isSingle()) {
+      ranges.add(range, group);
     }
+    group.watchers.add(watcher);
   }
 
   void remove(Watcher watcher) {
     KeyRange range = watcher.range();
-    if (range.isSingle()) {
-      remove(single, range.key(), watcher);
-    } else {
-      remove(ranges, range, watcher);
+    Group group = groups.get(range);
+    if (group != null && group.watchers.remove(watcher) && group.watchers.isEmpty()) {
+      groups.remove(range);
+      ranges.remove(range);
     }
   }
 
-  void forEach(ByteString key, Consumer<Watcher> action) {
-    Set<Watcher> exact = single.get(key);
+  void forEachGroup(ByteString key, Consumer<Group> action) {
+    Group exact = groups.get(KeyRange.single(key));
     if (exact != null) {
-      exact.forEach(action);
+      action.accept(exact);
     }
-    ranges.forEach((range, watchers) -> {
-      if (range.contains(key)) {
-        watchers.forEach(action);
-      }
-    });
+    ranges.forEachContaining(key, action);
   }
 
   List<Watcher> all() {
     List<Watcher> all = new ArrayList<>();
-    single.values().forEach(all::addAll);
-    ranges.values().forEach(all::addAll);
+    groups.values().forEach(group -> all.addAll(group.watchers));
     return all;
-  }
-
-  private static <K> void remove(Map<K, Set<Watcher>> map, K key, Watcher watcher) {
-    Set<Watcher> watchers = map.get(key);
-    if (watchers != null && watchers.remove(watcher) && watchers.isEmpty()) {
-      map.remove(key);
-    }
   }
 }

@@ -104,6 +104,7 @@ class ListenersTest {
         usual.watch(),
         usual.auth(),
         usual.corruption(),
+        false,
         new EtcdConfig.HttpSettings(
             List.of(tls, "http://127.0.0.1:0"), List.of(tls), HttpAccessPolicy.DEFAULT));
   }

@@ -84,7 +84,9 @@ final class SimulatedMember implements EntrySubmitter, ReadIndex.Cluster {
     lessor =
         new Lessor(
             process,
-            (lease, term) -> proposer.proposeAsLeader(new Command.LeaseExpire(lease), term));
+            (lease, term) -> proposer.proposeAsLeader(new Command.LeaseExpire(lease), term),
+            proposer::proposeAsLeader,
+            false);
     hub = new WatchHub(WATCH, store.ids(), () -> store, process);
     applier = process.newDriver("apply", this::applyNext);
     model.commitIndex = flushedIndex;
@@ -249,7 +251,7 @@ final class SimulatedMember implements EntrySubmitter, ReadIndex.Cluster {
     if (model.isLeader() && log.getTerm() == model.term) {
       ready = true;
       try (StoreView view = store.view()) {
-        lessor.promote(model.term, view.leases());
+        lessor.promote(model.term, view.leases(), view.leaseCheckpoints());
       }
       proposer.wake();
     }

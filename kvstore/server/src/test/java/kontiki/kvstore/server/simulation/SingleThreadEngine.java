@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** An in-memory engine. Its views see later writes, which is enough if no read spans a write. */
 public final class SingleThreadEngine implements Engine, EngineView {
   private final Map<Table, NavigableMap<byte[], byte[]>> tables = new EnumMap<>(Table.class);
+  private long cursorSteps;
+
+  public long cursorSteps() {
+    return cursorSteps;
+  }
 
   private NavigableMap<byte[], byte[]> table(Table table) {
     return tables.computeIfAbsent(table, _ -> new TreeMap<>(Arrays::compareUnsigned));
@@ -55,6 +60,7 @@ public final class SingleThreadEngine implements Engine, EngineView {
 
       @Override
       public void next() {
+        cursorSteps++;
         at = range.higherEntry(key());
       }
 

@@ -4,6 +4,8 @@ import java.nio.file.Path;
 import kontiki.base.metrics.Histogram;
 import kontiki.kvstore.mvcc.Engine;
 import kontiki.kvstore.mvcc.EngineView;
+import kontiki.kvstore.mvcc.Table;
+import kontiki.kvstore.mvcc.TableStats;
 import kontiki.kvstore.mvcc.WriteSet;
 
 /** A storage engine wrapper that records the duration of each write. */
@@ -33,6 +35,16 @@ record TimedStorageEngine(Engine engine, Histogram writes) implements Engine {
   @Override
   public void reclaim() {
     engine.reclaim();
+  }
+
+  @Override
+  public void reclaim(Table table) {
+    engine.reclaim(table);
+  }
+
+  @Override
+  public TableStats stats(Table table) {
+    return engine.stats(table);
   }
 
   @Override

@@ -1,0 +1,117 @@
+package kontiki.kvstore.mvcc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import kontiki.kvstore.api.KeyRange;
+import kontiki.kvstore.api.pb.RangeRequest;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With tiny memory limits, ordinary random entries take the paths of very large ones. */
+class LargeEntryTest {
+  private static final HeaderIds IDS = new HeaderIds(7, 8);
+  private static final MemoryLimits TINY = new MemoryLimits(300, 1_000, 700, 400);
+  private static final RangeRequest ALL =
+      RangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO).build();
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void memoryLimitsChangeNeitherStateNorResponses(long seed) {
+    Random random = new Random(seed);
+    RandomCommandGenerator commands = new RandomCommandGenerator(random);
+    int unanswered = 0;
+    int withoutChanges = 0;
+    try (MvccStore roomy = new MvccStore(new MemoryEngine(), IDS);
+        MvccStore tight = new MvccStore(new MemoryEngine(), IDS, TINY)) {
+      for (int index = 0; index < 600; index++) {
+        Entry entry = commands.entry(roomy.state());
+        long revisionBefore = roomy.state().revision();
+        Applied expected = roomy.apply(index, 1, entry, true);
+        Applied applied = tight.apply(index, 1, entry, true);
+        for (int i = 0; i < entry.commands().size(); i++) {
+          if (applied.outcomes().get(i) instanceof Outcome.Unanswered) {
+            assertThat(expected.outcomes().get(i)).isInstanceOf(Outcome.Done.class);
+            unanswered++;
+          } else {
+            assertThat(applied.outcomes().get(i)).isEqualTo(expected.outcomes().get(i));
+          }
+        }
+        assertThat(expected.changes())
+            .allMatch(change -> change.revision().main() > revisionBefore);
+        if (applied.complete()) {
+          assertThat(events(applied)).isEqualTo(events(expected));
+        } else if (applied.changes().isEmpty()) {
+          withoutChanges++;
+        }
+        assertThat(RecordingEngine.content(tight.engine()))
+            .isEqualTo(RecordingEngine.content(roomy.engine()));
+        compareRead(commands.range(roomy.state()), roomy, tight);
+      }
+    }
+    assertThat(unanswered).isPositive();
+    assertThat(withoutChanges).isPositive();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {5, 6, 7})
+  void partOfAnEntryIsInvisibleAndUndoneAfterACrash(long seed) {
+    Random random = new Random(seed);
+    RandomCommandGenerator commands = new RandomCommandGenerator(random);
+    RecordingEngine engine = new RecordingEngine(new MemoryEngine());
+    int crashes = 0;
+    try (MvccStore store = new MvccStore(engine, IDS, TINY)) {
+      for (int index = 0; index < 200; index++) {
+        List<String> before = RecordingEngine.content(engine);
+        Object keysBefore = keys(store);
+        List<Engine> disks = new ArrayList<>();
+        engine.afterWrite(_ -> {
+          CompletableFuture.runAsync(store::reclaim).join();
+          assertThat(keys(store)).isEqualTo(keysBefore);
+          disks.add(RecordingEngine.copy(engine));
+        });
+        store.apply(index, 1, commands.entry(store.state()), true);
+        disks.removeLast();
+        for (Engine disk : disks) {
+          assertRecovers(disk, before, true);
+          crashes++;
+        }
+      }
+    }
+    assertThat(crashes).isGreaterThan(100);
+  }
+
+  private static void assertRecovers(Engine disk, List<String> expected, boolean crashAgain) {
+    RecordingEngine engine = new RecordingEngine(disk);
+    if (crashAgain) {
+      engine.afterWrite(_ -> assertRecovers(RecordingEngine.copy(disk), expected, false));
+    }
+    try (MvccStore store = new MvccStore(engine, IDS, TINY)) {
+      assertThat(RecordingEngine.content(store.engine())).isEqualTo(expected);
+    }
+  }
+
+  private static Object keys(MvccStore store) {
+    try (StoreView view = store.view()) {
+      return view.range(ALL);
+    }
+  }
+
+  private static List<?> events(Applied applied) {
+    return applied.changes().stream().map(change -> change.event(true)).toList();
+  }
+
+  private static void compareRead(RangeRequest request, MvccStore roomy, MvccStore tight) {
+    if (request.getRevision() > 0 && request.getRevision() < roomy.state().compactRevision()) {
+      return;
+    }
+    try (StoreView expected = roomy.view();
+        StoreView view = tight.view()) {
+      assertThat(view.range(request)).isEqualTo(expected.range(request));
+      assertThat(EngineDifferentialTest.written(view, request)).isEqualTo(expected.range(request));
+    }
+  }
+}
