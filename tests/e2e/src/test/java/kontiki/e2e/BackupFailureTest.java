@@ -65,7 +65,7 @@ class BackupFailureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"de3bd7f8", "3c69692d"})
+  @ValueSource(strings = {"de3bd7f8", "3c69692d", "1a760ac7"})
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void theFileOfAReleaseVerifiesAndRestores(String release) {
     host = testbed.addHost("alpha");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Upgrades a host of {@code init} from the last release and back, while a pod uses its volumes. */
 @Tag("cluster")
 class LastReleaseUpgradeTest {
-  static final String LAST_RELEASE = "3c69692d";
+  static final String LAST_RELEASE = "1a760ac7";
   static final String OBJECTS =
       """
       apiVersion: v1
@@ -91,15 +91,23 @@ class LastReleaseUpgradeTest {
     cluster.awaitReadyPods(1, "app=kept");
     assertThat(inApp("cat /data/file")).isEqualTo("kept");
 
-    testbed.step("a rollback restarts no container either, and keeps the built-in pod network");
-    containers = containers(cluster);
-    host.run(release, "upgrade", "apply", "--yes").succeeds("This host runs");
+    testbed.step("a rollback keeps all data and the built-in pod network");
+    rollBack(host, release);
+    cluster.awaitReadyPods(1, "app=kept");
     cluster.kubectl("patch secret password -p", "stringData: {value: newer}").succeeds();
     Poll.within(120, () -> assertThat(inApp("cat /secret/value")).isEqualTo("newer"));
-    assertThat(containers(cluster)).isEqualTo(containers);
+    assertThat(inApp("cat /data/file")).isEqualTo("kept");
     assertThat(host.read(Host.DATA_DIR + "/log/alpha-node.log"))
         .doesNotContain("another CNI plugin");
     cluster.reset(host);
+  }
+
+  /** The steps of the manual for a control plane node. */
+  static void rollBack(Host host, String release) {
+    host.kontiki("down --keep-data").succeeds();
+    host.shell(host.launcher() + " kv revert-format " + Host.DATA_DIR + "/store/*")
+        .succeeds("has format 6");
+    host.run(release, "up").succeeds();
   }
 
   private String inApp(String script) {

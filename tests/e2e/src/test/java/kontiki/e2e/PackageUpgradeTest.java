@@ -41,7 +41,7 @@ class PackageUpgradeTest {
     String version = host.run("dpkg-query", "-Wf", "${Version}", "kontiki").output();
     host.kontiki("upgrade plan")
         .succeeds("The installed release is " + version)
-        .succeeds("^supervisor +0.1.0");
+        .succeeds("^supervisor +1.0.0");
     cluster.kubectl("logs app -c main").succeeds();
 
     testbed.step("the upgrade restarts no container");

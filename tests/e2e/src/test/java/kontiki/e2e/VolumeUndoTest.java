@@ -178,7 +178,7 @@ class VolumeUndoTest {
     testbed.step("a rollback deletes the data that nothing would expire");
     delete("data", volumeOf("data"));
     assertThat(filesOnDisk()).isEqualTo("invoices");
-    host.run(release, "upgrade", "apply", "--yes").succeeds();
+    LastReleaseUpgradeTest.rollBack(host, release);
     Poll.within(60, () -> assertThat(filesOnDisk()).isEmpty());
     cluster.reset(worker);
     cluster.reset(host);

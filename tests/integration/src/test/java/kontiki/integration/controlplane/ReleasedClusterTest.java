@@ -31,6 +31,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Opens the cluster data directories and the cluster backup in {@code tests/released}, and reads
@@ -108,14 +110,20 @@ class ReleasedClusterTest {
   }
 
   @Test
-  void opensDataDirectoryOf3c69692d() throws Throwable {
+  void readsRegistrySettingsOf3c69692d() throws IOException, InterruptedException {
     ClusterSpec spec = unpackDataDirectory("3c69692d");
     assertThat(new RegistrySettingsStore(spec.layout()).effective().mirrors())
         .containsExactly("https://mirror.example");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3c69692d", "1a760ac7"})
+  void opensDataDirectoryOfFormat6(String release) throws Throwable {
+    ClusterSpec spec = unpackDataDirectory(release);
     serve(
         spec,
         api -> {
-          assertObjectsOf3c69692d(api);
+          assertObjectsOfFormat6(api);
           List<JsonObject> pvcs = api.get("/api/v1/persistentvolumeclaims").ok().objects("items");
           assertThat(pvcs)
               .map(pvc -> spec.layout().volumes("kn1").resolve(pvc.stringAt("spec", "volumeName")))
@@ -124,17 +132,18 @@ class ReleasedClusterTest {
         });
   }
 
-  @Test
-  void restoresBackupOf3c69692d() throws Throwable {
+  @ParameterizedTest
+  @ValueSource(strings = {"3c69692d", "1a760ac7"})
+  void restoresBackupOfFormat6(String release) throws Throwable {
     ClusterBackup.Content content =
         ClusterBackup.read(
-            RELEASED.resolve("3c69692d/cluster.backup"), "released".toCharArray(), directory);
+            RELEASED.resolve(release + "/cluster.backup"), "released".toCharArray(), directory);
     ClusterSpec spec = relocate(content.spec());
     ClusterBackup.unpack(content, spec, ReleasedClusterTest::restoreSnapshot);
-    serve(spec, ReleasedClusterTest::assertObjectsOf3c69692d);
+    serve(spec, ReleasedClusterTest::assertObjectsOfFormat6);
   }
 
-  private static void assertObjectsOf3c69692d(TestClient api)
+  private static void assertObjectsOfFormat6(TestClient api)
       throws IOException, InterruptedException {
     assertSecret(api);
     assertThat(get(api, "/apis/example.com/v1", "notes/n").toString())
