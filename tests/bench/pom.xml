@@ -17,6 +17,7 @@
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
         <dependency><groupId>kontiki</groupId><artifactId>kvstore-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId><scope>test</scope></dependency>
         <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>

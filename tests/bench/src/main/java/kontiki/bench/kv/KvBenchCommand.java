@@ -1,6 +1,7 @@
 package kontiki.bench.kv;
 
 import kontiki.base.cli.GroupCommand;
+import kontiki.bench.cost.CostBenchCommand;
 import picocli.CommandLine.Command;
 
 /** {@code kontiki kv bench}: groups the benchmark subcommands. */
@@ -15,6 +16,7 @@ import picocli.CommandLine.Command;
       WatchBenchCommand.class,
       WatchLatencyBenchCommand.class,
       LeaseBenchCommand.class,
+      CostBenchCommand.class,
     },
     footerHeading = "%nExamples:%n",
     footer = {
