@@ -89,7 +89,7 @@ public final class CostBenchCommand extends AbstractKvCommand {
   @Option(
       names = "--warm-up-requests",
       paramLabel = "N",
-      defaultValue = "6000",
+      defaultValue = "20000",
       description =
           "Unmeasured puts and gets after a server starts (default: ${DEFAULT-VALUE} each).")
   private int warmUpRequests;
