@@ -1,5 +1,6 @@
 package kontiki.kvstore.mvcc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.Arrays;
 import kontiki.kvstore.api.KeyRange;
@@ -58,13 +59,17 @@ final class IndexIterator implements AutoCloseable {
 
   /** Moves to the end, and returns the number of keys that it passed. */
   long countRemaining() {
-    long count = 0;
-    if (superseded == null) {
-      for (; latest.valid(); latest.next()) {
+    long count = (nextLatest == null ? 0 : 1) + (nextSuperseded == null ? 0 : 1);
+    nextLatest = null;
+    nextSuperseded = null;
+    for (; latest.valid(); latest.next()) {
+      if (superseded == null
+          || IndexEntry.decode(ByteString.EMPTY, latest.value(), 0).revision().main()
+              <= atRevision) {
         count++;
       }
     }
-    while (next() != null) {
+    while (superseded != null && readSuperseded(superseded) != null) {
       count++;
     }
     return count;

@@ -21,6 +21,7 @@ final class KvHash {
     RangeScan.checkRevision(state, revision);
     long last = revision <= 0 ? state.revision() : revision;
     long keptUpTo = hasKeys(view, last) ? last : state.compactRevision();
+    SupersededVersions superseded = new SupersededVersions(view, state.compactRevision(), keptUpTo);
     CRC32C crc = new CRC32C();
     crc.update(BUCKET);
     byte[] end = new Revision(last + 1, 0).encode();
@@ -28,7 +29,7 @@ final class KvHash {
       for (; cursor.valid(); cursor.next()) {
         StoredVersion version = StoredVersion.parse(cursor.value());
         if (version.revision().main() > state.compactRevision()
-            || survivesCompaction(view, version, keptUpTo)) {
+            || !(version.isTombstone() || superseded.contains(version))) {
           HistoryRecord record = HistoryRecord.of(version);
           crc.update(record.name());
           crc.update(record.value());
@@ -68,14 +69,5 @@ final class KvHash {
     try (IndexIterator keys = new IndexIterator(view, KeyRange.all(), revision)) {
       return keys.next() != null;
     }
-  }
-
-  private static boolean survivesCompaction(EngineView view, StoredVersion version, long upTo) {
-    if (version.isTombstone()) {
-      return false;
-    }
-    byte[] key = new MvccOldVersionKey(version.key().toByteArray(), version.revision()).encode();
-    byte[] successor = view.get(Table.SUPERSEDED, key);
-    return successor == null || Revision.decode(successor).main() > upTo;
   }
 }

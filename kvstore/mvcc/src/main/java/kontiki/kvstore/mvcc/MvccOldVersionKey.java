@@ -1,6 +1,5 @@
 package kontiki.kvstore.mvcc;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -35,21 +34,25 @@ record MvccOldVersionKey(byte[] key, Revision revision) {
   }
 
   static MvccOldVersionKey decode(byte[] encoded) {
-    ByteArrayOutputStream key = new ByteArrayOutputStream(encoded.length);
+    byte[] key = new byte[encoded.length];
+    int length = 0;
     int i = 0;
     while (true) {
       byte b = encoded[i++];
       if (b != ESCAPE) {
-        key.write(b);
+        key[length++] = b;
       } else if (encoded[i++] == END) {
         break;
       } else {
-        key.write(0);
+        key[length++] = 0;
       }
     }
-    ByteBuffer revision = ByteBuffer.wrap(encoded, i, Revision.BYTES);
-    return new MvccOldVersionKey(
-        key.toByteArray(), new Revision(~revision.getLong(), ~revision.getInt()));
+    return new MvccOldVersionKey(Arrays.copyOf(key, length), revisionOf(encoded));
+  }
+
+  static Revision revisionOf(byte[] encoded) {
+    ByteBuffer revision = ByteBuffer.wrap(encoded, encoded.length - Revision.BYTES, Revision.BYTES);
+    return new Revision(~revision.getLong(), ~revision.getInt());
   }
 
   private static byte[] at(byte[] key, long main, int sub) {

@@ -175,10 +175,15 @@ public final class StoreView implements AutoCloseable {
 
   /** Visits every version that has not been compacted, in revision order. */
   public void history(Consumer<HistoryRecord> visitor) {
+    long compacted = state.compactRevision();
+    SupersededVersions superseded = new SupersededVersions(engine, compacted, compacted);
     try (Cursor cursor = engine.cursor(Table.HISTORY, Revision.NONE.encode(), null)) {
       for (; cursor.valid(); cursor.next()) {
         StoredVersion version = StoredVersion.parse(cursor.value());
-        if (!Compactor.removes(engine, version, state.compactRevision())) {
+        long revision = version.revision().main();
+        // A tombstone at the compact revision can still be watched.
+        if (revision > compacted
+            || (version.isTombstone() ? revision == compacted : !superseded.contains(version))) {
           visitor.accept(HistoryRecord.of(version));
         }
       }

@@ -17,6 +17,8 @@ import org.rocksdb.Snapshot;
 
 /** A RocksDB snapshot. */
 final class RocksView implements EngineView {
+  private static final int HISTORY_READAHEAD_BYTES = 64 << 10;
+
   private final RocksEngine engine;
   private final RocksDB db;
   private final Snapshot snapshot;
@@ -77,6 +79,10 @@ final class RocksView implements EngineView {
 
     RocksCursor(Table table, byte[] from, byte @Nullable [] to) {
       bounded = new ReadOptions().setSnapshot(snapshot);
+      if (table == Table.HISTORY) {
+        // The history is scanned in long runs, which would evict the index from the cache.
+        bounded.setReadaheadSize(HISTORY_READAHEAD_BYTES).setFillCache(false);
+      }
       lower = new Slice(from);
       upper = to == null ? null : new Slice(to);
       bounded.setIterateLowerBound(lower);
