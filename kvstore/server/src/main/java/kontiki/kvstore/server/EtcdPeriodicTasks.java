@@ -12,10 +12,7 @@ import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
-import kontiki.kvstore.server.failpoint.Failpoint;
-import kontiki.kvstore.server.failpoint.Failpoints;
 import kontiki.kvstore.server.front.LeaderMonitor;
-import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.kvstore.server.membership.LearnerPromoter;
 import kontiki.kvstore.server.membership.MembershipReconciler;
 import kontiki.kvstore.server.raft.RaftNode;
@@ -25,9 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a member's periodic tasks on one thread: flushing the storage engine so that the raft log
- * can be truncated, measuring disk usage, releasing memory, auto-compaction, and leader and
- * membership checks.
+ * Runs a member's periodic tasks on one thread: releasing memory, auto-compaction, and leader and
+ * membership checks. It leaves all work on the disk to {@link DiskMaintenance}.
  */
 final class EtcdPeriodicTasks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdPeriodicTasks.class);
@@ -41,11 +37,10 @@ final class EtcdPeriodicTasks implements AutoCloseable {
 
   private static final CompletableFuture<Outcome> NO_COMPACTION =
       CompletableFuture.completedFuture(Outcome.Unanswered.UNANSWERED);
-  private static final long FLUSH_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final EtcdConfig config;
   private final RaftNode node;
-  private final SpaceQuota quota;
+  private final DiskMaintenance disk;
   private final MembershipReconciler membership;
   private final LearnerPromoter promotion;
   private final LeaderMonitor leaderMonitor;
@@ -53,22 +48,17 @@ final class EtcdPeriodicTasks implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition wakeUp = lock.newCondition();
 
-  private final SpaceCheckSchedule spaceChecks = new SpaceCheckSchedule();
   private final Thread thread;
   private boolean closed;
   private final AtomicLong appliedEntries = new AtomicLong();
   private volatile boolean isIdle;
   private long appliedAtLastTick = -1;
-  private CompletableFuture<Void> flushing = CompletableFuture.completedFuture(null);
   private CompletableFuture<Outcome> compacting = NO_COMPACTION;
-  private long firstLogIndex;
-  private volatile long flushedIndex;
-  private volatile long nextFlushNanos;
 
   EtcdPeriodicTasks(
       EtcdConfig config,
       RaftNode node,
-      SpaceQuota quota,
+      DiskMaintenance disk,
       MembershipReconciler membership,
       LeaderMonitor leaderMonitor,
       CorruptionCheck corruption) {
@@ -77,15 +67,13 @@ final class EtcdPeriodicTasks implements AutoCloseable {
     this.promotion = new LearnerPromoter(node, membership, System::nanoTime);
     this.config = config;
     this.node = node;
-    this.quota = quota;
+    this.disk = disk;
     this.leaderMonitor = leaderMonitor;
     this.thread = Thread.ofPlatform().name("housekeeping").daemon().unstarted(this::run);
   }
 
   void start() {
-    nextFlushNanos = System.nanoTime();
-    flushedIndex = node.store().state().appliedIndex();
-    firstLogIndex = node.log().firstIndex();
+    disk.start();
     thread.start();
   }
 
@@ -126,20 +114,17 @@ final class EtcdPeriodicTasks implements AutoCloseable {
     boolean compactsRarely =
         compaction.sampleInterval().compareTo(MIN_SAMPLE_INTERVAL_TO_SKIP) >= 0;
     int ticks;
-    while ((ticks = awaitNextTick(compactsRarely && membership.isAlone() && !quota.isLow())) > 0) {
+    while ((ticks = awaitNextTick(compactsRarely && membership.isAlone() && !disk.isSpaceLow())) > 0) {
       try {
         leaderMonitor.tick();
         membership.tick();
         if (config.membership().promoteLearners()) {
           promotion.tick();
         }
-        flush();
-        detectLogPurge();
-        node.log().updateWatermark();
+        disk.tick(ticks);
 
         long applied = node.store().state().appliedIndex();
         for (int tick = 0; tick < ticks; tick++) {
-          spaceChecks.tick(applied, quota.isLow(), quota::measure);
           idleGc.tick(applied);
         }
         compact(compaction);
@@ -150,11 +135,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
         LOG.warn("housekeeping failed, will retry", e);
       }
     }
-    try {
-      node.log().updateWatermark();
-    } catch (IllegalStateException e) {
-      LOG.info("raft is closed, not recording the last log index");
-    }
+    disk.close();
   }
 
   /** Returns how many ticks have passed, or 0 once the member is closing. */
@@ -210,34 +191,5 @@ final class EtcdPeriodicTasks implements AutoCloseable {
     } else {
       compaction.markCompacted(System.nanoTime(), revision);
     }
-  }
-
-  private void detectLogPurge() {
-    long first = node.log().firstIndex();
-    if (first > firstLogIndex) {
-      firstLogIndex = first;
-      Failpoints.hit(Failpoint.RAFT_AFTER_PURGE);
-    }
-  }
-
-  private void flush() {
-    long applied = node.store().state().appliedIndex();
-    if (node.needsLog()
-        || applied - flushedIndex < config.raft().flushEntries()
-        || System.nanoTime() - nextFlushNanos < 0
-        || !flushing.isDone()) {
-      return;
-    }
-    flushing =
-        node.flush()
-            .thenAccept(truncated -> {
-              if (truncated) {
-                flushedIndex = applied;
-              } else {
-                // For example, Ratis was busy with another snapshot.
-                LOG.info("failed to truncate the raft log, will retry applied={}", applied);
-                nextFlushNanos = System.nanoTime() + FLUSH_RETRY_NANOS;
-              }
-            });
   }
 }

@@ -13,6 +13,7 @@ import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.metrics.HealthMetrics;
 import kontiki.kvstore.server.raft.RaftNode;
+import kontiki.kvstore.server.raft.health.HealthProblem;
 import org.jspecify.annotations.Nullable;
 
 /** The checks behind /health, /livez and /readyz, named as in etcd. Blocking and thread-safe. */
@@ -27,6 +28,9 @@ final class EtcdHealthChecks {
       return ok() ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + reason + "\n";
     }
   }
+
+  /** A check that etcd does not have. It is listed only when it fails. */
+  private static final String MEMBER_HEALTH = "member_health";
 
   private final RaftNode node;
   private final HealthMetrics metrics;
@@ -59,6 +63,11 @@ final class EtcdHealthChecks {
    */
   @Nullable List<Result> run(String path, Collection<String> excluded) {
     Map<String, Supplier<String>> all = checks.get(path);
+    HealthProblem problem = node.health().problem();
+    if (path.equals("/readyz") && problem != null && !excluded.contains(MEMBER_HEALTH)) {
+      // The other checks could hang on such a member.
+      return List.of(run(path, MEMBER_HEALTH, problem::description));
+    }
     if (all != null) {
       List<Result> results = new ArrayList<>();
       all.forEach((name, check) -> {
@@ -87,6 +96,11 @@ final class EtcdHealthChecks {
       if (!excludedAlarms.contains(alarm.getAlarm().name())) {
         return "ALARM " + alarm.getAlarm().name();
       }
+    }
+    HealthProblem problem = node.health().problem();
+    // A full disk is reported by its alarm, which the caller may have excluded.
+    if (!serializable && problem != null && problem != HealthProblem.FULL_DISK) {
+      return "MEMBER UNHEALTHY: " + problem.description();
     }
     if (!serializable && !node.role().hasLeader()) {
       return "RAFT NO LEADER";

@@ -102,6 +102,7 @@ public final class SpaceQuota {
     DiskUsage space = measurement.get();
     long quotaRemaining = quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes - space.usedBytes;
     long diskRemaining = space.freeBytes - space.reservedBytes();
+    node.health().setDiskFull(diskRemaining <= 0);
     remaining.set(Math.min(quotaRemaining, diskRemaining));
     long revision = node.store().state().revision();
     boolean hasNewWrites = revision > measuredRevision;

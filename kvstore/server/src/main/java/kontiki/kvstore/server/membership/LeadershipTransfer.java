@@ -63,7 +63,7 @@ final class LeadershipTransfer {
     }
   }
 
-  /** Prefers a voter that is up to date and warm, then one that is up to date. Blocks briefly. */
+  /** Prefers a healthy voter that is up to date, and among those a warm one. Blocks briefly. */
   static long choose(
       List<Long> candidates,
       long commitIndex,
@@ -76,7 +76,7 @@ final class LeadershipTransfer {
                 progress
                     .apply(candidate)
                     .thenAccept(member -> {
-                      if (member.appliedIndex() >= commitIndex - MAX_LAG) {
+                      if (!member.isUnfit() && member.appliedIndex() >= commitIndex - MAX_LAG) {
                         (member.isCold() ? cold : warm).complete(candidate);
                       }
                     }))

@@ -127,6 +127,7 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    checkMayCampaign();
     return sendAndWait(
         PeerFrameType.VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
   }
@@ -256,6 +257,7 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
         StartLeaderElectionRequestProto request =
             parse(body, StartLeaderElectionRequestProto.parser());
         checkRecipient(request.getServerRequest());
+        checkMayCampaign();
         yield runBlocking(() -> withLock(termLock, () -> server.startLeaderElection(request)));
       }
       case SNAPSHOT -> {
@@ -331,6 +333,13 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
   private void checkParticipating() throws IOException {
     if (!network.participating().getAsBoolean()) {
       throw new IOException("no peer has confirmed yet that this member is new");
+    }
+  }
+
+  /** An unhealthy member still votes, but it requests no votes and refuses a transfer. */
+  private void checkMayCampaign() throws IOException {
+    if (!network.mayCampaign().getAsBoolean()) {
+      throw new IOException("this member is unhealthy and must not become the leader");
     }
   }
 

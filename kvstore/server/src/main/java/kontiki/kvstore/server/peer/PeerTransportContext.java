@@ -24,6 +24,7 @@ import kontiki.pki.transport.TlsIdentity;
  * @param onConnectionClosed called whenever an incoming peer connection closes
  * @param participating whether this member participates in Raft; until then it only serves non-Raft
  *     requests and cannot win an election
+ * @param mayCampaign whether this member is healthy enough to become the leader
  * @param syncVote makes a vote durable; called before the vote is sent to another member
  * @param background runs blocking work
  */
@@ -40,5 +41,6 @@ public record PeerTransportContext(
     BiFunction<Long, ByteBuffer, CompletableFuture<byte[]>> requestHandler,
     Runnable onConnectionClosed,
     BooleanSupplier participating,
+    BooleanSupplier mayCampaign,
     Runnable syncVote,
     Executor background) {}

@@ -69,7 +69,7 @@ final class PeerRequestHandler implements BiFunction<Long, ByteBuffer, Completab
       case PeerMessage.ProbeMember probe ->
           runBlocking(() -> new byte[] {(byte) (node.refusesConnections(probe.member()) ? 1 : 0)});
       case PeerMessage.GetAppliedIndex _ ->
-          CompletableFuture.completedFuture(node.progress().encode());
+          CompletableFuture.completedFuture(node.progressFor(sender).encode());
       case PeerMessage.LeaseRenew _,
           PeerMessage.LeaseRemaining _,
           PeerMessage.GetMembershipStatus _,

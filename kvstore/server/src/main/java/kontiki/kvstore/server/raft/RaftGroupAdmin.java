@@ -21,6 +21,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the Raft group's membership from the latest configuration in the local log, changes it, and
@@ -113,13 +114,22 @@ public final class RaftGroupAdmin {
 
   /** Transfers leadership to {@code member}. The future fails if the transfer does. */
   public CompletableFuture<Void> transferLeadership(long member, Duration timeout) {
+    return transfer(RaftMember.peerId(member), timeout);
+  }
+
+  /** Makes this leader a follower in the same term. The future fails if it is not the leader. */
+  CompletableFuture<Void> stepDown(Duration timeout) {
+    return transfer(null, timeout);
+  }
+
+  private CompletableFuture<Void> transfer(@Nullable RaftPeerId successor, Duration timeout) {
     TransferLeadershipRequest request =
         new TransferLeadershipRequest(
             clientId,
             RaftMember.peerId(self),
             group,
             calls.incrementAndGet(),
-            RaftMember.peerId(member),
+            successor,
             timeout.toMillis());
     return LocalRaftClient.reply(() -> server.transferLeadershipAsync(request))
         .thenAccept(RaftGroupAdmin::requireSuccess);

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 import kontiki.base.metrics.Histogram;
 import kontiki.kvstore.mvcc.StoreState;
+import kontiki.kvstore.server.raft.health.LatencyTracker;
 import kontiki.kvstore.server.raft.storage.LogBytesCounter;
 import kontiki.kvstore.server.raft.storage.LogWatermark;
 import org.apache.ratis.server.RaftServer;
@@ -98,6 +99,10 @@ public final class RaftLogTracker {
   /** Returns the latency histogram of writes to the log's buffer. */
   public Histogram writes() {
     return RatisMeters.logWrites(member);
+  }
+
+  LatencyTracker latency() {
+    return RatisMeters.logLatency(member);
   }
 
   void close() throws IOException {

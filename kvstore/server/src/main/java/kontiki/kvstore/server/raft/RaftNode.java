@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,8 @@ import kontiki.kvstore.server.raft.checkpoint.CheckpointFetcher;
 import kontiki.kvstore.server.raft.checkpoint.CheckpointProvider;
 import kontiki.kvstore.server.raft.checkpoint.SnapshotCatchUpTracker;
 import kontiki.kvstore.server.raft.checkpoint.SnapshotMetrics;
+import kontiki.kvstore.server.raft.health.CallbackProber;
+import kontiki.kvstore.server.raft.health.HealthMonitor;
 import kontiki.kvstore.server.raft.proposal.EntrySubmitter;
 import kontiki.kvstore.server.raft.proposal.ProposalForwarder;
 import kontiki.kvstore.server.raft.proposal.ProposalResult;
@@ -82,6 +85,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   private final RatisLeaderFailureActions failover;
   private final LeaderFailureDetector failureDetector;
   private final LeaderTimeoutDetector timeoutDetector;
+  private final HealthMonitor health;
+  private final CallbackProber callbacks;
 
   /**
    * @param peerHandler handles non-Raft requests about leases and membership; may block
@@ -124,6 +129,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
             requestHandler,
             this::onPeerDisconnected,
             newMemberGate::isConfirmed,
+            () -> health().mayCampaign(),
             this::syncVote,
             setup.background());
     StoreDirectory files =
@@ -151,6 +157,11 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
             this::division,
             () -> store().state(),
             stateMachine.logBytes());
+    Duration election = setup.raft().election();
+    this.health =
+        new HealthMonitor(
+            new RatisHealthActions(this, this::ratisRole, election), log.latency(), election);
+    this.callbacks = new CallbackProber(this::termOf, System::nanoTime, election);
     this.server =
         RaftServer.newBuilder()
             .setServerId(self())
@@ -167,11 +178,12 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
         new RatisLeaderFailureActions(
             this::role,
             members::votingMembers,
+            health::mayCampaign,
             setup.ids().memberId(),
             group.getGroupId(),
             server,
             peerClient);
-    this.timeoutDetector = new LeaderTimeoutDetector(failover, setup.raft().election());
+    this.timeoutDetector = new LeaderTimeoutDetector(failover, election);
     this.failureDetector =
         new LeaderFailureDetector(
             failover, LeaderFailureDetector.Limits.DEFAULT, setup.background());
@@ -181,8 +193,10 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     RaftLogVerifier.verifyVote(
         RaftGroupIds.storageDirectory(setup.directory(), groupIds.current()).resolve("current"));
     server.start();
+    RatisPauseMonitor.stop(server);
     stateMachine.logBytes().startAfter(division().getRaftLog().getNextIndex() - 1);
     Thread.ofPlatform().name("leader-timeout").daemon().start(timeoutDetector::run);
+    health.start();
     proposer.start();
   }
 
@@ -226,8 +240,18 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     return stateMachine.store();
   }
 
+  public HealthMonitor health() {
+    return health;
+  }
+
+  /** A member that a stalled disk has left behind reports no leader, so that its clients move. */
   @Override
   public RaftStatus role() {
+    RaftStatus role = ratisRole();
+    return health.isLeftBehind() ? new RaftStatus(role.term(), 0, role.self(), false) : role;
+  }
+
+  private RaftStatus ratisRole() {
     DivisionInfo info = info();
     RaftPeerId leader = info.getLeaderId();
     return new RaftStatus(
@@ -311,6 +335,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
 
   @Override
   public void close() throws IOException {
+    health.close();
     failureDetector.close();
     timeoutDetector.close();
     stateMachine.markClosing();
@@ -340,9 +365,9 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     return LocalRaftClient.division(server, group.getGroupId());
   }
 
-  MemberProgress progress() {
-    return new MemberProgress(
-        store().state().appliedIndex(), failover.isCold(setup.ids().memberId()));
+  MemberProgress progressFor(long sender) {
+    return health.progress(
+        failover.isCold(setup.ids().memberId()), callbacks.isUnreachable(sender));
   }
 
   /** Returns whether a member's address refuses connections. Blocks briefly. */

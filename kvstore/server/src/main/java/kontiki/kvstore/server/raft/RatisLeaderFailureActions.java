@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import kontiki.kvstore.server.peer.PeerAddress;
 import org.apache.ratis.proto.RaftProtos.FollowerInfoProto;
@@ -36,6 +37,7 @@ final class RatisLeaderFailureActions
 
   private final Supplier<RaftStatus> role;
   private final Supplier<List<RaftMember>> members;
+  private final BooleanSupplier mayCampaign;
   private final long self;
   private final RaftGroupId group;
   private final RaftServer server;
@@ -48,12 +50,14 @@ final class RatisLeaderFailureActions
   RatisLeaderFailureActions(
       Supplier<RaftStatus> role,
       Supplier<List<RaftMember>> members,
+      BooleanSupplier mayCampaign,
       long self,
       RaftGroupId group,
       RaftServer server,
       PeerClient link) {
     this.role = role;
     this.members = members;
+    this.mayCampaign = mayCampaign;
     this.self = self;
     this.group = group;
     this.server = server;
@@ -171,8 +175,9 @@ final class RatisLeaderFailureActions
   /** Acts in the failed leader's name, as only a leader can request an immediate Ratis election. */
   @Override
   public void campaign(long leader, long term) {
-    if (members.get().stream().noneMatch(member -> member.id() == self)) {
-      // This member is a learner or has been removed.
+    if (!mayCampaign.getAsBoolean()
+        || members.get().stream().noneMatch(member -> member.id() == self)) {
+      // This member is unhealthy, is a learner, or has been removed.
       return;
     }
     StartLeaderElectionRequestProto request =

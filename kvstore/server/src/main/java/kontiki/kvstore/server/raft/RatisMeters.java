@@ -8,8 +8,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import kontiki.base.metrics.Histogram;
+import kontiki.kvstore.server.raft.health.LatencyTracker;
 import kontiki.kvstore.server.telemetry.RatisThreadNames;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
@@ -21,12 +23,15 @@ import org.apache.ratis.util.TimeDuration;
 
 /**
  * A minimal metrics registry for Ratis. Ratis takes about ten timings per request; this class
- * records only the log write and sync latencies and makes the rest no-ops. Ratis loads it through
+ * records only the latencies of the log thread and makes the rest no-ops. Ratis loads it through
  * {@link java.util.ServiceLoader}, once for all members in a process. Thread-safe.
  */
 public final class RatisMeters extends MetricRegistries {
   private static final Map<String, Histogram> LOG_SYNCS = new ConcurrentHashMap<>();
   private static final Map<String, Histogram> LOG_WRITES = new ConcurrentHashMap<>();
+  private static final Map<String, LatencyTracker> LOG_LATENCIES = new ConcurrentHashMap<>();
+  private static final String LOG_TASK_SUFFIX =
+      String.format(SegmentedRaftLogMetrics.RAFT_LOG_TASK_EXECUTION_TIME, "");
   private static final String LOG_WRITE_TIME =
       String.format(SegmentedRaftLogMetrics.RAFT_LOG_TASK_EXECUTION_TIME, "writelog");
   private static final Timekeeper.Context NOT_TIMED = () -> 0;
@@ -46,6 +51,11 @@ public final class RatisMeters extends MetricRegistries {
   static Histogram logWrites(String member) {
     return LOG_WRITES.computeIfAbsent(
         member, _ -> Histogram.seconds(Histogram.exponentialBuckets(0.001, 14)));
+  }
+
+  /** Returns the tracker of everything that a member's log thread does on the disk. */
+  static LatencyTracker logLatency(String member) {
+    return LOG_LATENCIES.computeIfAbsent(member, _ -> new LatencyTracker(System::nanoTime));
   }
 
   @Override
@@ -98,16 +108,35 @@ public final class RatisMeters extends MetricRegistries {
   private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
     @Override
     public Timekeeper timer(String name) {
-      boolean isSync = name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME);
-      if (!isSync && !name.equals(LOG_WRITE_TIME)) {
+      String member = info.getPrefix();
+      if (name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME)) {
+        return timing(logSyncs(member)::record);
+      }
+      if (name.equals(SegmentedRaftLogMetrics.RAFT_LOG_FLUSH_TIME)) {
+        return timing(logLatency(member)::record);
+      }
+      if (!name.endsWith(LOG_TASK_SUFFIX)) {
         return () -> NOT_TIMED;
       }
-      Histogram durations = isSync ? logSyncs(info.getPrefix()) : logWrites(info.getPrefix());
+      LatencyTracker latency = logLatency(member);
+      LongConsumer durations = name.equals(LOG_WRITE_TIME) ? logWrites(member)::record : _ -> {};
+      Timekeeper task =
+          timing(nanos -> {
+            latency.finish();
+            durations.accept(nanos);
+          });
+      return () -> {
+        latency.begin();
+        return task.time();
+      };
+    }
+
+    private static Timekeeper timing(LongConsumer durations) {
       return () -> {
         long startNanos = System.nanoTime();
         return () -> {
           long elapsed = System.nanoTime() - startNanos;
-          durations.record(elapsed);
+          durations.accept(elapsed);
           return elapsed;
         };
       };

@@ -22,7 +22,6 @@ final class RatisProperties {
   private static final int FRAME_BYTES = 4 << 10;
   private static final int SERVER_THREADS = 2;
   private static final Duration RETRY_CACHE = Duration.ofSeconds(5);
-  private static final Duration JVM_PAUSE_CLOSE_THRESHOLD = Duration.ofHours(1);
 
   private RatisProperties() {}
 
@@ -50,7 +49,6 @@ final class RatisProperties {
     Rpc.setRequestTimeout(p, time(settings.election().multipliedBy(2)));
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         p, time(settings.election().multipliedBy(2)));
-    RaftServerConfigKeys.setCloseThreshold(p, time(JVM_PAUSE_CLOSE_THRESHOLD));
   }
 
   private static void log(RaftProperties p, RaftSettings settings) {

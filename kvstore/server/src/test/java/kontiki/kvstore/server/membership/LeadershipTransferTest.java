@@ -10,14 +10,16 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the choice of a stopping leader's successor. */
 class LeadershipTransferTest {
-  private static final MemberProgress WARM = new MemberProgress(1000, false);
-  private static final MemberProgress COLD = new MemberProgress(1000, true);
-  private static final MemberProgress BEHIND = new MemberProgress(1, false);
+  private static final MemberProgress WARM = new MemberProgress(1000, false, false, false, 0);
+  private static final MemberProgress COLD = new MemberProgress(1000, true, false, false, 0);
+  private static final MemberProgress BEHIND = new MemberProgress(1, false, false, false, 0);
+  private static final MemberProgress UNFIT = new MemberProgress(1000, false, true, false, 0);
 
   @Test
   void prefersUpToDateAndThenWarmMember() {
     assertThat(choose(COLD, WARM)).isEqualTo(1);
     assertThat(choose(BEHIND, COLD)).isEqualTo(1);
+    assertThat(choose(UNFIT, COLD)).isEqualTo(1);
     assertThat(choose(null, COLD)).isEqualTo(1);
     assertThat(choose(BEHIND, BEHIND)).isZero();
   }
@@ -25,6 +27,7 @@ class LeadershipTransferTest {
   @Test
   void memberOfEarlierVersionIsWarm() {
     assertThat(MemberProgress.decode(ByteBuffer.allocate(8).putLong(0, 1000))).isEqualTo(WARM);
+    assertThat(MemberProgress.decode(ByteBuffer.allocate(9).putLong(0, 1000))).isEqualTo(WARM);
   }
 
   /** A null member never responds. */

@@ -121,6 +121,7 @@ public final class RatisRegister implements ReplicatedRegister {
             (_, _) -> CompletableFuture.failedFuture(new IOException("unexpected request")),
             () -> {},
             () -> true,
+            () -> true,
             () -> {},
             background);
     connections.add(links);
