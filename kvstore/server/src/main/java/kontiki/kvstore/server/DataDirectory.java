@@ -6,14 +6,12 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Properties;
 import kontiki.base.files.DurableFiles;
 import kontiki.base.files.LockFiles;
-import kontiki.kvstore.server.front.SpaceQuota;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,16 +29,9 @@ final class DataDirectory implements AutoCloseable {
   private final Path member;
   private final FileChannel channel;
 
-  /** Cached because the lookup reads the whole mount table, while a query is one system call. */
-  private final FileStore disk;
-
-  private FileStore logDisk;
-
-  private DataDirectory(Path member, FileChannel channel) throws IOException {
+  private DataDirectory(Path member, FileChannel channel) {
     this.member = member;
     this.channel = channel;
-    this.disk = Files.getFileStore(member);
-    this.logDisk = disk;
   }
 
   /**
@@ -164,9 +155,6 @@ final class DataDirectory implements AutoCloseable {
   void prepareLog(@Nullable Path walDirectory) throws IOException {
     try {
       new RaftLogDirectory(member).prepare(walDirectory);
-      if (Files.exists(member.resolve("raft"))) {
-        logDisk = Files.getFileStore(member.resolve("raft"));
-      }
     } catch (EtcdMemberStartException | IOException e) {
       close();
       throw e;
@@ -180,16 +168,6 @@ final class DataDirectory implements AutoCloseable {
 
   Path member() {
     return member;
-  }
-
-  /** Returns the usage of the fuller disk, given the bytes used by the storage engine. */
-  SpaceQuota.DiskUsage space(long usedBytes) {
-    try {
-      FileStore fuller = logDisk.getUsableSpace() < disk.getUsableSpace() ? logDisk : disk;
-      return new SpaceQuota.DiskUsage(usedBytes, fuller.getUsableSpace(), fuller.getTotalSpace());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   @Override

@@ -5,11 +5,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import kontiki.kvstore.mvcc.StoreClosedException;
-import kontiki.kvstore.server.failpoint.Failpoint;
-import kontiki.kvstore.server.failpoint.Failpoints;
 import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.kvstore.server.raft.RaftNode;
-import kontiki.kvstore.server.raft.RaftSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,9 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskMaintenance implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskMaintenance.class);
-  private static final long FLUSH_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final RaftSettings settings;
   private final RaftNode node;
   private final SpaceQuota quota;
   private final ExecutorService thread =
@@ -30,21 +25,10 @@ final class DiskMaintenance implements AutoCloseable {
           Thread.ofPlatform().name("disk-maintenance").daemon().factory());
   private final SpaceCheckSchedule spaceChecks = new SpaceCheckSchedule();
   private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
-  private CompletableFuture<Void> flushing = CompletableFuture.completedFuture(null);
-  private long firstLogIndex;
-  private volatile long flushedIndex;
-  private volatile long nextFlushNanos;
 
-  DiskMaintenance(RaftSettings settings, RaftNode node, SpaceQuota quota) {
-    this.settings = settings;
+  DiskMaintenance(RaftNode node, SpaceQuota quota) {
     this.node = node;
     this.quota = quota;
-  }
-
-  void start() {
-    nextFlushNanos = System.nanoTime();
-    flushedIndex = node.store().state().appliedIndex();
-    firstLogIndex = node.log().firstIndex();
   }
 
   boolean isSpaceLow() {
@@ -78,8 +62,7 @@ final class DiskMaintenance implements AutoCloseable {
 
   private void run(int ticks) {
     try {
-      flush();
-      detectLogPurge();
+      node.truncator().truncateIfDue();
       node.log().updateWatermark();
       long applied = node.store().state().appliedIndex();
       for (int tick = 0; tick < ticks; tick++) {
@@ -90,34 +73,5 @@ final class DiskMaintenance implements AutoCloseable {
     } catch (RuntimeException e) {
       LOG.warn("disk maintenance failed, will retry", e);
     }
-  }
-
-  private void detectLogPurge() {
-    long first = node.log().firstIndex();
-    if (first > firstLogIndex) {
-      firstLogIndex = first;
-      Failpoints.hit(Failpoint.RAFT_AFTER_PURGE);
-    }
-  }
-
-  private void flush() {
-    long applied = node.store().state().appliedIndex();
-    if (node.needsLog()
-        || applied - flushedIndex < settings.flushEntries()
-        || System.nanoTime() - nextFlushNanos < 0
-        || !flushing.isDone()) {
-      return;
-    }
-    flushing =
-        node.flush()
-            .thenAccept(truncated -> {
-              if (truncated) {
-                flushedIndex = applied;
-              } else {
-                // For example, Ratis was busy with another snapshot.
-                LOG.info("failed to truncate the raft log, will retry applied={}", applied);
-                nextFlushNanos = System.nanoTime() + FLUSH_RETRY_NANOS;
-              }
-            });
   }
 }

@@ -13,6 +13,7 @@ import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.server.corruption.CorruptionCheck;
 import kontiki.kvstore.server.front.LeaderMonitor;
+import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.kvstore.server.membership.LearnerPromoter;
 import kontiki.kvstore.server.membership.MembershipReconciler;
 import kontiki.kvstore.server.raft.RaftNode;
@@ -58,7 +59,7 @@ final class EtcdPeriodicTasks implements AutoCloseable {
   EtcdPeriodicTasks(
       EtcdConfig config,
       RaftNode node,
-      DiskMaintenance disk,
+      SpaceQuota quota,
       MembershipReconciler membership,
       LeaderMonitor leaderMonitor,
       CorruptionCheck corruption) {
@@ -67,13 +68,12 @@ final class EtcdPeriodicTasks implements AutoCloseable {
     this.promotion = new LearnerPromoter(node, membership, System::nanoTime);
     this.config = config;
     this.node = node;
-    this.disk = disk;
+    this.disk = new DiskMaintenance(node, quota);
     this.leaderMonitor = leaderMonitor;
     this.thread = Thread.ofPlatform().name("housekeeping").daemon().unstarted(this::run);
   }
 
   void start() {
-    disk.start();
     thread.start();
   }
 
@@ -114,7 +114,8 @@ final class EtcdPeriodicTasks implements AutoCloseable {
     boolean compactsRarely =
         compaction.sampleInterval().compareTo(MIN_SAMPLE_INTERVAL_TO_SKIP) >= 0;
     int ticks;
-    while ((ticks = awaitNextTick(compactsRarely && membership.isAlone() && !disk.isSpaceLow())) > 0) {
+    while ((ticks = awaitNextTick(compactsRarely && membership.isAlone() && !disk.isSpaceLow()))
+        > 0) {
       try {
         leaderMonitor.tick();
         membership.tick();

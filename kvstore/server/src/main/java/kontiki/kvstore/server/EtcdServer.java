@@ -29,6 +29,7 @@ import kontiki.kvstore.server.front.ClusterService;
 import kontiki.kvstore.server.front.CompactionWorker;
 import kontiki.kvstore.server.front.EtcdRequestLimits;
 import kontiki.kvstore.server.front.EtcdRequestLogger;
+import kontiki.kvstore.server.front.GarbageReclaimer;
 import kontiki.kvstore.server.front.GrpcServices;
 import kontiki.kvstore.server.front.HealthService;
 import kontiki.kvstore.server.front.KvService;
@@ -188,7 +189,7 @@ public final class EtcdServer implements AutoCloseable {
             node,
             self.getID(),
             config.limits().quotaBytes(),
-            () -> directory.space(node.store().engine().sizeBytes()));
+            new GarbageReclaimer(node::store, compaction));
     LeaseService leases =
         new LeaseService(
             node,
@@ -200,7 +201,7 @@ public final class EtcdServer implements AutoCloseable {
     dispatcher.connect(node, hub, lessor, compaction, rewriter, leases, tokens);
     DiskMaintenance disk = new DiskMaintenance(config.raft(), node, quota);
     this.housekeeping =
-        new EtcdPeriodicTasks(config, node, disk, membership, leaderMonitor, corruption);
+        new EtcdPeriodicTasks(config, node, quota, membership, leaderMonitor, corruption);
     dispatcher.onApplied(housekeeping::onApplied);
     startRaft();
     HealthService health = new HealthService(() -> node.role().hasLeader());

@@ -113,7 +113,7 @@ class AuthClusterTest {
         token = login(client, "secret");
         kv(client, token).put(PUT);
       }
-      cluster.server(1).node().flush().join();
+      cluster.server(1).node().truncator().truncate();
       cluster.stop(1);
       cluster.start(1);
       cluster.awaitReady(1);

@@ -186,9 +186,18 @@ final class ProcessCluster implements AutoCloseable {
 
   /** Sends SIGSTOP. */
   void freeze(int member) throws IOException, InterruptedException {
+    signal(member, "-STOP");
+  }
+
+  /** Sends SIGCONT. */
+  void resume(int member) throws IOException, InterruptedException {
+    signal(member, "-CONT");
+  }
+
+  private void signal(int member, String signal) throws IOException, InterruptedException {
     String pid = Long.toString(running.get(member).pid());
-    if (new ProcessBuilder("kill", "-STOP", pid).start().waitFor() != 0) {
-      throw new IOException("cannot stop process " + pid);
+    if (new ProcessBuilder("kill", signal, pid).start().waitFor() != 0) {
+      throw new IOException("cannot send " + signal + " to process " + pid);
     }
   }
 

@@ -2,6 +2,7 @@ package kontiki.kvstore.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +43,15 @@ final class SmallDisk implements AutoCloseable {
     assertThat(
             shell("cp \"$1\" \"$1.cut\"; umount \"$0\"; mv \"$1.cut\" \"$1\"; mount \"$1\" \"$0\""))
         .isEmpty();
+  }
+
+  /** Blocks all writes to an ext4 disk until the result is closed. */
+  Closeable freeze() throws IOException, InterruptedException {
+    assertThat(shell("fsfreeze -f \"$0\"")).isEmpty();
+    return () -> {
+      Process thaw = new ProcessBuilder("fsfreeze", "-u", path.toString()).start();
+      assertThat(thaw.onExit().join().exitValue()).isZero();
+    };
   }
 
   /** Overwrites a text on an ext4 disk with zeros. The page cache keeps it, in a clean page. */

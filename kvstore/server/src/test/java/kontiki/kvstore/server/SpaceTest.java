@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +22,6 @@ import kontiki.kvstore.api.pb.AlarmType;
 import kontiki.kvstore.api.pb.CompactionRequest;
 import kontiki.kvstore.api.pb.DefragmentRequest;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
-import kontiki.pki.transport.HttpsClient;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +50,7 @@ class SpaceTest {
         assertThat(error(() -> two.leaseGrant(60, 8))).isEqualTo(EtcdError.NO_SPACE.message());
         assertThat(two.range(KeyRange.single("k")).getCount()).isEqualTo(1);
         assertThat(two.status().getErrorsList()).anyMatch(e -> e.contains("alarm:NOSPACE"));
-        assertThat(health(cluster, 2))
+        assertThat(cluster.get(2, "/health"))
             .isEqualTo("503 {\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}");
         two.delete(DeleteRangeRequest.newBuilder().setKey(KEY).build());
         one.leaseRevoke(7);
@@ -79,7 +76,7 @@ class SpaceTest {
         disarm(one);
         one.put(KEY, KEY);
         assertThat(alarms(one)).isEmpty();
-        assertThat(health(cluster, 1)).startsWith("200 ");
+        assertThat(cluster.get(1, "/health")).startsWith("200 ");
       }
     }
   }
@@ -114,10 +111,10 @@ class SpaceTest {
         KvClient client = cluster.client(1)) {
       client.put(KEY, KEY);
       String alarmMetric = "kontiki_datastore_alarm_active{type=\"%s\"} %d";
-      assertThat(get(cluster, 1, "/metrics").lines()).contains(alarmMetric.formatted("NOSPACE", 0));
+      assertThat(cluster.get(1, "/metrics").lines()).contains(alarmMetric.formatted("NOSPACE", 0));
       Path filler = disk.fill(4 << 20);
       TestCluster.await("the alarm", () -> alarms(client).contains(AlarmType.NOSPACE));
-      assertThat(get(cluster, 1, "/metrics").lines())
+      assertThat(cluster.get(1, "/metrics").lines())
           .contains(alarmMetric.formatted("NOSPACE", 1), alarmMetric.formatted("CORRUPT", 0));
       assertThat(error(() -> client.put(KEY, LARGE))).isEqualTo(EtcdError.NO_SPACE.message());
       assertThat(client.range(KeyRange.single("k")).getKvs(0).getValue()).isEqualTo(KEY);
@@ -199,22 +196,6 @@ class SpaceTest {
   }
 
   private record Interval(long begin, long end) {}
-
-  private static String health(TestCluster cluster, int member)
-      throws IOException, InterruptedException {
-    return get(cluster, member, "/health");
-  }
-
-  private static String get(TestCluster cluster, int member, String path)
-      throws IOException, InterruptedException {
-    try (HttpsClient https = HttpsClient.create(cluster.clientIdentity())) {
-      HttpResponse<String> response =
-          https.send(
-              HttpRequest.newBuilder(cluster.endpoint(member).resolve(path)).build(),
-              HttpResponse.BodyHandlers.ofString());
-      return response.statusCode() + " " + response.body();
-    }
-  }
 
   private static DeleteRangeRequest deletion() {
     return DeleteRangeRequest.newBuilder().setKey(LARGE).build();

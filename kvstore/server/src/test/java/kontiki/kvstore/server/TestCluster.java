@@ -2,6 +2,8 @@ package kontiki.kvstore.server;
 
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +32,7 @@ import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.Admission;
 import kontiki.pki.transport.GrpcChannels;
+import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import org.awaitility.Awaitility;
 
@@ -64,8 +67,10 @@ public final class TestCluster implements AutoCloseable {
     this(root, size, TestPortAllocator.take(size + SPARE_MEMBERS), UnaryOperator.identity());
   }
 
-  private TestCluster(
-      Path root, int size, List<Integer> peerPorts, UnaryOperator<String> initialUrls) {
+  /**
+   * @param initialUrls maps the URL that a member listens on to the one that the others connect to
+   */
+  TestCluster(Path root, int size, List<Integer> peerPorts, UnaryOperator<String> initialUrls) {
     this.root = root;
     this.size = size;
     this.peerPorts = new ArrayList<>(peerPorts);
@@ -228,6 +233,40 @@ public final class TestCluster implements AutoCloseable {
           return found[0] != 0;
         });
     return found[0];
+  }
+
+  /** Makes the member the leader. */
+  void moveLeader(int member) throws InterruptedException {
+    EtcdServer target = running.get(member);
+    await(
+        "m" + member + " to be the leader",
+        () -> {
+          for (EtcdServer server : running.values()) {
+            if (server != target && server.role().isLeader()) {
+              var _ =
+                  server
+                      .node()
+                      .members()
+                      .transferLeadership(target.role().self(), raft.election())
+                      .handle((_, failure) -> failure == null)
+                      .join();
+            }
+          }
+          return target.role().isLeader();
+        });
+  }
+
+  /** Returns the status code, a space, and the body of the response to a GET request. */
+  String get(int member, String path) {
+    try (HttpsClient https = HttpsClient.create(clientIdentity())) {
+      HttpResponse<String> response =
+          https.send(
+              HttpRequest.newBuilder(endpoint(member).resolve(path)).build(),
+              HttpResponse.BodyHandlers.ofString());
+      return response.statusCode() + " " + response.body();
+    } catch (IOException | InterruptedException e) {
+      throw new AssertionError(e);
+    }
   }
 
   /** Returns the index of the first entry still in the member's log. */

@@ -98,8 +98,9 @@ final class EtcdHealthChecks {
       }
     }
     HealthProblem problem = node.health().problem();
-    // A full disk is reported by its alarm, which the caller may have excluded.
-    if (!serializable && problem != null && problem != HealthProblem.FULL_DISK) {
+    boolean isExcluded =
+        problem == HealthProblem.FULL_DISK && excludedAlarms.contains(AlarmType.NOSPACE.name());
+    if (!serializable && problem != null && !isExcluded) {
       return "MEMBER UNHEALTHY: " + problem.description();
     }
     if (!serializable && !node.role().hasLeader()) {

@@ -126,7 +126,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         () -> {
           compaction.whenFinished(node.store().state().compactRevision()).join();
           node.store().reclaim();
-          var _ = node.flush().join();
+          node.truncator().truncate();
           quota.measure();
           return DefragmentResponse.getDefaultInstance();
         },
@@ -194,7 +194,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     var out = (ServerCallStreamObserver<SnapshotResponse>) client;
     SnapshotStream stream;
     try (StoreView view = node.store().view()) {
-      Snapshot snapshot = snapshots.take(view, membership.members());
+      long sizeBytes = node.store().engine().sizeBytes();
+      Snapshot snapshot = snapshots.take(view, membership.members(), sizeBytes);
       stream = new SnapshotStream(snapshot, header(view.state()), out);
     } catch (IOException | RuntimeException e) {
       GrpcResponses.fail(e, client);

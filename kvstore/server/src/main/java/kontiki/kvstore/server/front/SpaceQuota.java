@@ -2,9 +2,9 @@ package kontiki.kvstore.server.front;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.AlarmMember;
 import kontiki.kvstore.api.pb.AlarmType;
@@ -12,9 +12,12 @@ import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.mvcc.Command;
+import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.raft.RaftNode;
+import kontiki.kvstore.server.raft.health.HealthMonitor.Quorum;
+import kontiki.kvstore.server.raft.storage.DiskSpace;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +25,9 @@ import org.slf4j.LoggerFactory;
  * Enforces the storage quota and keeps the disk from filling up. A write that would not fit is
  * rejected before it is proposed, and the member raises the NOSPACE alarm through raft; every
  * member then rejects such writes until the alarm is disarmed. Usage is measured periodically, and
- * writes admitted since the last measurement count as used. Thread-safe.
+ * writes admitted since the last measurement count as used. The quota is not enforced while garbage
+ * is being reclaimed, and a full disk raises no alarm while a majority can serve without this
+ * member. Thread-safe.
  */
 public final class SpaceQuota {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceQuota.class);
@@ -35,38 +40,28 @@ public final class SpaceQuota {
 
   static final long LEASE_OVERHEAD = 64;
 
-  /** Disk space reserved for the raft log and compactions; at most an eighth of the disk. */
-  static final long RESERVED_BYTES = 64 << 20;
+  /** How many measurements a write waits for disk space, which take about five seconds. */
+  private static final int MAX_WAITS = 25;
 
-  /**
-   * A measurement of disk usage.
-   *
-   * @param usedBytes used by the storage engine, on disk and in write buffers
-   * @param freeBytes free on its file system
-   * @param diskBytes the size of that file system
-   */
-  public record DiskUsage(long usedBytes, long freeBytes, long diskBytes) {
-    private long reservedBytes() {
-      return Math.min(RESERVED_BYTES, diskBytes / 8);
-    }
-  }
+  private static final long WAIT_MILLIS = 200;
 
   private final RaftNode node;
   private final AlarmMember alarm;
   private final long quotaBytes;
-  private final Supplier<DiskUsage> measurement;
-  private final AtomicLong remaining = new AtomicLong(Long.MAX_VALUE);
-  private long measuredRevision;
+  private final GarbageReclaimer reclaimer;
+  private final AtomicLong quotaRemaining = new AtomicLong(Long.MAX_VALUE);
+  private final AtomicLong diskRemaining = new AtomicLong(Long.MAX_VALUE);
+  private final AtomicLong measuredRevision = new AtomicLong();
+  private volatile boolean isLow;
 
   /**
    * @param quotaBytes negative for no quota
    */
-  public SpaceQuota(
-      RaftNode node, long memberId, long quotaBytes, Supplier<DiskUsage> measurement) {
+  public SpaceQuota(RaftNode node, long memberId, long quotaBytes, GarbageReclaimer reclaimer) {
     this.node = node;
     this.alarm = AlarmMember.newBuilder().setMemberID(memberId).setAlarm(AlarmType.NOSPACE).build();
     this.quotaBytes = quotaBytes;
-    this.measurement = measurement;
+    this.reclaimer = reclaimer;
   }
 
   /**
@@ -75,13 +70,22 @@ public final class SpaceQuota {
    */
   public CompletableFuture<Outcome> propose(Command command) {
     long cost = cost(command);
-    if (cost == 0) {
-      return node.proposer().propose(command);
-    }
+    return cost == 0 ? node.proposer().propose(command) : propose(command, cost, MAX_WAITS);
+  }
+
+  private CompletableFuture<Outcome> propose(Command command, long cost, int waits) {
     if (isRaised(other -> other.getAlarm() == AlarmType.NOSPACE)) {
       return CompletableFuture.completedFuture(new Outcome.Refused(EtcdError.NO_SPACE));
     }
-    if (remaining.addAndGet(-cost) > 0) {
+    if (diskRemaining.getAndAdd(-cost) <= 0) {
+      // The next measurement follows a truncation of the log. It finds space or raises the alarm.
+      return waits == 0
+          ? CompletableFuture.completedFuture(new Outcome.Refused(EtcdError.TIMEOUT))
+          : CompletableFuture.runAsync(
+                  () -> {}, CompletableFuture.delayedExecutor(WAIT_MILLIS, TimeUnit.MILLISECONDS))
+              .thenCompose(_ -> propose(command, cost, waits - 1));
+    }
+    if (quotaRemaining.addAndGet(-cost) > 0 || reclaimer.start(this::measureAfterReclaim)) {
       return node.proposer().propose(command);
     }
     return raiseAlarm().thenApply(_ -> new Outcome.Refused(EtcdError.NO_SPACE));
@@ -94,27 +98,51 @@ public final class SpaceQuota {
 
   /** Returns whether less than 1 GiB is left. */
   public boolean isLow() {
-    return remaining.get() < 1L << 30;
+    return isLow;
   }
 
-  /** Measures disk usage and raises the alarm if no space is left. Called by one thread. */
+  /** Measures disk usage, and frees space or raises the alarm if none is left. May block. */
   public void measure() {
-    DiskUsage space = measurement.get();
-    long quotaRemaining = quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes - space.usedBytes;
-    long diskRemaining = space.freeBytes - space.reservedBytes();
-    node.health().setDiskFull(diskRemaining <= 0);
-    remaining.set(Math.min(quotaRemaining, diskRemaining));
-    long revision = node.store().state().revision();
-    boolean hasNewWrites = revision > measuredRevision;
-    measuredRevision = revision;
-    if (shouldRaiseAlarm(quotaRemaining, diskRemaining, hasNewWrites) && !isRaised(alarm::equals)) {
+    measure(true);
+  }
+
+  private void measureAfterReclaim() {
+    measure(false);
+  }
+
+  private void measure(boolean mayReclaim) {
+    // Asked first, because a size from before the end of a run must not raise the alarm.
+    boolean isReclaiming = mayReclaim && reclaimer.isRunning();
+    MvccStore store = node.store();
+    long usedBytes = store.engine().sizeBytes();
+    var usage =
+        new GarbageReclaimer.Usage(usedBytes, store.engine().sizeInUseBytes(), node.disks().data());
+    long quotaLeft = quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes - usedBytes;
+    if ((reclaimer.isDue(usage, quotaBytes) || quotaLeft <= 0) && mayReclaim) {
+      isReclaiming |= reclaimer.start(this::measureAfterReclaim);
+    }
+    DiskSpace disk = node.disks().fuller();
+    if (disk.availableBytes() <= 0) {
+      node.truncator().truncateIfDue();
+      disk = node.disks().fuller();
+    }
+    node.health().setDiskFull(disk.availableBytes() <= 0);
+    Quorum quorum = node.health().quorumWithFullDisk();
+    quotaRemaining.set(quotaLeft);
+    diskRemaining.set(quorum == Quorum.WITHOUT_MEMBER ? Long.MAX_VALUE : disk.availableBytes());
+    isLow = Math.min(quotaLeft, disk.availableBytes()) < 1L << 30;
+    long revision = store.state().revision();
+    boolean hasNewWrites = revision > measuredRevision.getAndSet(revision);
+    boolean isDiskFull = quorum == Quorum.NEEDS_MEMBER;
+    if (shouldRaiseAlarm(quotaLeft <= 0 && !isReclaiming, isDiskFull, hasNewWrites)
+        && !isRaised(alarm::equals)) {
       LOG.warn(
           "no space: only reads, deletions and compactions are allowed; {} used_bytes={}"
               + " quota_bytes={} disk_free_bytes={}",
-          diskRemaining <= 0 ? "the disk is nearly full" : "the quota is exceeded",
-          space.usedBytes,
+          isDiskFull ? "the disk is nearly full" : "the quota is exceeded",
+          usedBytes,
           quotaBytes,
-          space.freeBytes);
+          disk.freeBytes());
       var _ = raiseAlarm();
     }
   }
@@ -125,8 +153,8 @@ public final class SpaceQuota {
    *
    * @param hasNewWrites whether anything was written since the last measurement
    */
-  static boolean shouldRaiseAlarm(long quotaRemaining, long diskRemaining, boolean hasNewWrites) {
-    return diskRemaining <= 0 || (quotaRemaining <= 0 && hasNewWrites);
+  static boolean shouldRaiseAlarm(boolean isOverQuota, boolean isDiskFull, boolean hasNewWrites) {
+    return isDiskFull || (isOverQuota && hasNewWrites);
   }
 
   /** Returns etcd's estimate of the bytes that a command adds, or 0. */

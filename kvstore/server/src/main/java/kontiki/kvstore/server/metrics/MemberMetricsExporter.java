@@ -20,6 +20,7 @@ import kontiki.kvstore.server.lease.Lessor;
 import kontiki.kvstore.server.peer.PeerTraffic;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftStatus;
+import kontiki.kvstore.server.raft.health.HealthProblem;
 import kontiki.kvstore.server.watch.WatchHub;
 
 /** Renders all Prometheus metrics of a member. Thread-safe. */
@@ -94,6 +95,15 @@ public final class MemberMetricsExporter {
         "etcd_server_leader_changes_seen_total",
         "Number of leader changes seen.",
         sources.leaders.leaderChanges());
+    HealthProblem problem = sources.node.health().problem();
+    for (HealthProblem reason : HealthProblem.values()) {
+      out.gauge(
+          "kontiki_datastore_member_unhealthy",
+          "Whether this member is unfit to be the leader for this reason.",
+          reason == problem ? 1 : 0,
+          "reason",
+          reason.name());
+    }
     out.gauge("etcd_server_version", "Always 1.", 1, "server_version", EtcdVersion.SERVER);
     out.gauge("etcd_cluster_version", "Always 1.", 1, "cluster_version", EtcdVersion.CLUSTER);
     out.gauge("etcd_server_id", "Always 1.", 1, "server_id", Long.toHexString(role.self()));

@@ -1,7 +1,6 @@
 package kontiki.kvstore.server.raft;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import kontiki.kvstore.server.raft.proposal.ProposalResult;
@@ -10,14 +9,11 @@ import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
-/** Sends log entries and snapshot requests to this member's own Ratis server. Thread-safe. */
+/** Sends log entries to this member's own Ratis server. Thread-safe. */
 final class LocalRaftClient {
-  private static final Duration SNAPSHOT_REQUEST_TIMEOUT = Duration.ofSeconds(10);
-
   private final RaftServer server;
   private final RaftGroupId group;
   private final ClientId clientId = ClientId.randomId();
@@ -59,20 +55,6 @@ final class LocalRaftClient {
           }
           return message.mayBeInLog() ? ProposalResult.UNKNOWN : ProposalResult.NOT_PROPOSED;
         });
-  }
-
-  /** Lets Ratis compact its log up to the flushed state. Completes with whether it succeeded. */
-  CompletableFuture<Boolean> takeSnapshot() {
-    SnapshotManagementRequest request =
-        SnapshotManagementRequest.newCreate(
-            clientId,
-            server.getId(),
-            group,
-            calls.incrementAndGet(),
-            SNAPSHOT_REQUEST_TIMEOUT.toMillis(),
-            1);
-    return reply(() -> server.snapshotManagementAsync(request))
-        .handle((reply, failure) -> failure == null && reply.isSuccess());
   }
 
   static RaftServer.Division division(RaftServer server, RaftGroupId group) {

@@ -82,7 +82,12 @@ final class PeerRequestHandler implements BiFunction<Long, ByteBuffer, Completab
       }
       case PeerMessage.CheckpointOpen _ -> {
         catchUpTracker.recordActivity(sender, false);
-        yield runBlocking(() -> checkpoints.open(sender, node.store()).encode());
+        yield runBlocking(() -> {
+          byte[] manifest = checkpoints.open(sender, node.store()).encode();
+          // The tracker may have dropped the sender meanwhile, and would never delete this one.
+          catchUpTracker.recordActivity(sender, false);
+          return manifest;
+        });
       }
       case PeerMessage.CheckpointRead read -> {
         catchUpTracker.recordActivity(sender, false);

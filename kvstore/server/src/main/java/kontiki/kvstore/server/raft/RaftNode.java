@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -17,7 +16,6 @@ import kontiki.kvstore.server.peer.PeerConnectionPool;
 import kontiki.kvstore.server.peer.PeerRpc;
 import kontiki.kvstore.server.peer.PeerTraffic;
 import kontiki.kvstore.server.peer.PeerTransportContext;
-import kontiki.kvstore.server.raft.checkpoint.CheckpointFetcher;
 import kontiki.kvstore.server.raft.checkpoint.CheckpointProvider;
 import kontiki.kvstore.server.raft.checkpoint.SnapshotCatchUpTracker;
 import kontiki.kvstore.server.raft.checkpoint.SnapshotMetrics;
@@ -32,6 +30,7 @@ import kontiki.kvstore.server.raft.read.ReadIndex;
 import kontiki.kvstore.server.raft.read.VoterConfiguration;
 import kontiki.kvstore.server.raft.storage.CorruptionErrors;
 import kontiki.kvstore.server.raft.storage.LogWatermark;
+import kontiki.kvstore.server.raft.storage.MemberDisks;
 import kontiki.kvstore.server.raft.storage.RaftLogVerifier;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
 import kontiki.kvstore.server.scheduling.TaskScheduler;
@@ -43,23 +42,16 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ExitUtils;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This member's Raft node. Runs Ratis, the state machine, the {@link Proposer} and the {@link
  * ReadIndex}, and serves requests from other members. Thread-safe.
  */
 public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.Cluster {
-  private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
-
   static {
     // Otherwise Ratis exits the process itself, without an error message for the operator.
     ExitUtils.disableSystemExit();
   }
-
-  /** A follower that is at most this many entries behind counts as caught up. */
-  private static final long MAX_CAUGHT_UP_LAG = 100;
 
   private final RaftNodeConfig setup;
   private final RaftGroupIds groupIds;
@@ -80,6 +72,9 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   private final Histogram engineWrites = Histogram.seconds(Histogram.exponentialBuckets(0.001, 14));
   private final SnapshotMetrics snapshotMetrics = new SnapshotMetrics();
   private final RaftLogTracker log;
+  private final MemberDisks disks;
+  private final RaftLogTruncator truncator;
+  private final SnapshotDownloader downloader = new SnapshotDownloader(this);
   private final ProposalForwarder forwarder;
   private final RaftGroupAdmin members;
   private final RatisLeaderFailureActions failover;
@@ -157,6 +152,14 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
             this::division,
             () -> store().state(),
             stateMachine.logBytes());
+    this.disks = new MemberDisks(setup.directory(), raftDirectory);
+    this.truncator =
+        new RaftLogTruncator(
+            this,
+            stateMachine,
+            () -> division().getRaftLog(),
+            logDirectory.resolve("current"),
+            setup.raft());
     Duration election = setup.raft().election();
     this.health =
         new HealthMonitor(
@@ -232,6 +235,14 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     return log;
   }
 
+  public RaftLogTruncator truncator() {
+    return truncator;
+  }
+
+  public MemberDisks disks() {
+    return disks;
+  }
+
   public SnapshotMetrics snapshotMetrics() {
     return snapshotMetrics;
   }
@@ -273,10 +284,13 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   }
 
   /** Returns whether a member that is fetching a snapshot needs the log. Called periodically. */
-  public boolean needsLog() {
-    long caughtUpIndex =
-        appliedIndex() - Math.max(setup.raft().retainedEntries(), MAX_CAUGHT_UP_LAG);
+  boolean needsLog(long caughtUpIndex) {
     return catchUpTracker.needLog(caughtUpIndex, members::commitIndexOf, checkpoints::close);
+  }
+
+  /** Stops keeping the log and checkpoints for the members that are fetching a snapshot. */
+  void abandonFetches() {
+    catchUpTracker.clear().forEach(checkpoints::close);
   }
 
   public long appliedIndex() {
@@ -316,21 +330,6 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   /** Returns the executor for blocking work. */
   public Executor background() {
     return setup.background();
-  }
-
-  /**
-   * Flushes the applied state to disk and lets Ratis compact its log. Completes with whether that
-   * succeeded, which it does not while a follower needs the log. May be slow.
-   */
-  public CompletableFuture<Boolean> flush() {
-    if (needsLog()) {
-      return CompletableFuture.completedFuture(false);
-    }
-    long startNanos = System.nanoTime();
-    TermIndex flushed = stateMachine.flush();
-    snapshotMetrics.recordFlush(System.nanoTime() - startNanos);
-    LOG.debug("storage engine flushed index={}", flushed.getIndex());
-    return local.takeSnapshot();
   }
 
   @Override
@@ -419,19 +418,6 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
   }
 
   private CompletableFuture<TermIndex> fetchSnapshot(long leader, StoreDirectory files) {
-    return requestHandler.runBlocking(() -> {
-      List<Long> others =
-          members.view().all().stream()
-              .filter(member -> member != leader && member != setup.ids().memberId())
-              .toList();
-      snapshotMetrics.download(
-          new CheckpointFetcher(
-              peerClient::request,
-              leader,
-              others,
-              () -> role().hasLeader() && role().leader() != leader),
-          files.newIncoming());
-      return files.incomingPosition();
-    });
+    return requestHandler.runBlocking(() -> downloader.download(leader, files));
   }
 }

@@ -30,7 +30,7 @@ final class RatisProperties {
     RaftServerConfigKeys.setStorageDir(p, List.of(directory.toFile()));
     RaftConfigKeys.Rpc.setType(p, new PeerRpc());
     elections(p, settings);
-    log(p, settings);
+    log(p);
     limits(p, settings);
     // The follower pulls snapshots itself, as storage engine checkpoints.
     Log.Appender.setInstallSnapshotEnabled(p, false);
@@ -51,7 +51,7 @@ final class RatisProperties {
         p, time(settings.election().multipliedBy(2)));
   }
 
-  private static void log(RaftProperties p, RaftSettings settings) {
+  private static void log(RaftProperties p) {
     // The commit index is learned from the leader anyway, and logging it costs a second sync.
     Log.setLogMetadataEnabled(p, false);
     Log.Appender.setWaitTimeMin(p, TimeDuration.valueOf(0, TimeUnit.MILLISECONDS));
@@ -59,9 +59,9 @@ final class RatisProperties {
     Log.setAppendEntriesComposeEnabled(p, false);
     Log.setUnsafeFlushEnabled(p, false);
     Log.setAsyncFlushEnabled(p, false);
-    Log.setPurgeUptoSnapshotIndex(p, true);
+    // RaftLogTruncator decides what to retain.
     Log.setPurgeGap(p, 1);
-    Log.setPurgePreservationLogNum(p, settings.retainedEntries());
+    Log.setPurgePreservationLogNum(p, 0);
     Log.setSegmentSizeMax(p, SizeInBytes.valueOf(SEGMENT));
     Log.setPreallocatedSize(p, SizeInBytes.valueOf(PREALLOCATED));
   }

@@ -69,8 +69,7 @@ final class StoreStateMachine extends BaseStateMachine {
   private volatile @Nullable TermIndex fetched;
   private volatile boolean shouldReplace;
   private volatile CompletableFuture<Void> installed = CompletableFuture.completedFuture(null);
-  // The position flushed to disk, and the position reported to Ratis. They are separate because
-  // Ratis skips a snapshot that it considers already taken.
+  // The position flushed to disk, and the position reported to Ratis.
   private volatile TermIndex flushed = TermIndex.valueOf(0, -1);
   private volatile TermIndex snapshot = flushed;
 
@@ -312,11 +311,17 @@ final class StoreStateMachine extends BaseStateMachine {
     return now;
   }
 
-  /** Returns the index that {@link #flush} has made durable. Ratis may purge its log up to it. */
+  /** Returns the index that {@link #flush} has made durable. The log may be purged up to it. */
   @Override
   public long takeSnapshot() {
     Failpoints.hit(Failpoint.RAFT_BEFORE_PURGE);
-    snapshot = flushed;
+    synchronized (this) {
+      snapshot = flushed;
+      return snapshot.getIndex();
+    }
+  }
+
+  long snapshotIndex() {
     return snapshot.getIndex();
   }
 

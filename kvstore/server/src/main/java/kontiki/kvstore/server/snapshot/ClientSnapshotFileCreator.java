@@ -2,17 +2,22 @@ package kontiki.kvstore.server.snapshot;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.StoreView;
+import kontiki.kvstore.server.raft.storage.DiskSpace;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates snapshot files for clients in a dedicated directory. The first page of a bbolt file
@@ -20,16 +25,22 @@ import kontiki.kvstore.mvcc.StoreView;
  * serving meanwhile. Thread-safe.
  */
 public final class ClientSnapshotFileCreator {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientSnapshotFileCreator.class);
+
   /** The maximum number of concurrent snapshots. Each uses as much disk space as the data. */
   static final int MAX_CONCURRENT = 2;
 
+  private static final long BYTES_BETWEEN_CHECKS = 256 << 10;
+
   private final Path directory;
+  private final FileStore disk;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT);
 
   /** Removes anything that a crash left in {@code directory}. */
   public ClientSnapshotFileCreator(Path directory) throws IOException {
     this.directory = directory;
     Files.createDirectories(directory);
+    this.disk = Files.getFileStore(directory);
     try (Stream<Path> leftovers = Files.list(directory)) {
       for (Iterator<Path> files = leftovers.iterator(); files.hasNext(); ) {
         Files.delete(files.next());
@@ -40,14 +51,23 @@ public final class ClientSnapshotFileCreator {
   /**
    * Writes the view to a file that is deleted when its channel is closed. Blocks.
    *
-   * @throws RefusedException if too many snapshots are in progress
+   * @param estimatedBytes the size of the data in RocksDB
+   * @throws RefusedException if too many snapshots are in progress, or the disk has no space
    */
-  public Snapshot take(StoreView view, List<Member> members) throws IOException {
+  public Snapshot take(StoreView view, List<Member> members, long estimatedBytes)
+      throws IOException {
     if (!permits.tryAcquire()) {
       throw new RefusedException(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
     FileChannel file = null;
     try {
+      SpaceCheck space = new SpaceCheck();
+      if (!space.fits(estimatedBytes)) {
+        // The estimate includes garbage.
+        LongAdder bytes = new LongAdder();
+        view.history(version -> bytes.add((long) version.name().length + version.value().length));
+        space.require(bytes.sum());
+      }
       Path path = Files.createTempFile(directory, "snapshot-", ".db");
       file =
           FileChannel.open(
@@ -55,7 +75,7 @@ public final class ClientSnapshotFileCreator {
               StandardOpenOption.READ,
               StandardOpenOption.WRITE,
               StandardOpenOption.DELETE_ON_CLOSE);
-      EtcdSnapshotWriter.write(view, members, file);
+      EtcdSnapshotWriter.write(view, members, file, space::beforeWrite);
       return new Snapshot(file, file.size(), permits);
     } catch (IOException | RuntimeException e) {
       if (file != null) {
@@ -63,6 +83,39 @@ public final class ClientSnapshotFileCreator {
       }
       permits.release();
       throw e;
+    }
+  }
+
+  /**
+   * Keeps a snapshot from causing NOSPACE. The file is not compressed, and the store keeps writing,
+   * so the check is repeated. A small snapshot is possible even on a nearly full disk.
+   */
+  private final class SpaceCheck {
+    private final long minFreeBytes;
+    private long uncheckedBytes;
+
+    SpaceCheck() {
+      DiskSpace space = DiskSpace.of(disk);
+      minFreeBytes = Math.min(space.reservedBytes() * 3 / 2, space.freeBytes() / 8 * 7);
+    }
+
+    boolean fits(long bytes) {
+      return DiskSpace.of(disk).freeBytes() - bytes >= minFreeBytes;
+    }
+
+    void require(long bytes) {
+      if (!fits(bytes)) {
+        LOG.warn("refusing a snapshot, because its file does not fit in {}", directory);
+        throw new RefusedException(EtcdError.NO_SPACE);
+      }
+    }
+
+    void beforeWrite(long bytes) {
+      uncheckedBytes += bytes;
+      if (uncheckedBytes >= BYTES_BETWEEN_CHECKS) {
+        uncheckedBytes = 0;
+        require(bytes);
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import kontiki.kvstore.api.bolt.BoltWriter;
 import kontiki.kvstore.api.pb.AlarmMember;
@@ -31,14 +32,21 @@ final class EtcdSnapshotWriter {
   private static final byte[] EMPTY = new byte[0];
 
   private final BoltWriter out;
+  private final LongConsumer beforeWrite;
 
-  private EtcdSnapshotWriter(FileChannel file) throws IOException {
+  private EtcdSnapshotWriter(FileChannel file, LongConsumer beforeWrite) throws IOException {
+    this.beforeWrite = beforeWrite;
     this.out = new BoltWriter(file);
   }
 
-  /** The file must be empty. */
-  static void write(StoreView view, List<Member> members, FileChannel file) throws IOException {
-    EtcdSnapshotWriter database = new EtcdSnapshotWriter(file);
+  /**
+   * @param file must be empty
+   * @param beforeWrite gets the size of each key's version, and may throw to stop the writer
+   */
+  static void write(
+      StoreView view, List<Member> members, FileChannel file, LongConsumer beforeWrite)
+      throws IOException {
+    EtcdSnapshotWriter database = new EtcdSnapshotWriter(file, beforeWrite);
     database.alarms(view.alarms());
     database.auth(view.auth());
     database.out.bucket("cluster");
@@ -83,6 +91,7 @@ final class EtcdSnapshotWriter {
   }
 
   private void version(HistoryRecord version) {
+    beforeWrite.accept((long) version.name().length + version.value().length);
     try {
       out.add(version.name(), version.value());
     } catch (IOException e) {

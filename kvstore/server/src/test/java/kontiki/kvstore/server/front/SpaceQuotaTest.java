@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 class SpaceQuotaTest {
   @Test
   void disarmedAlarmStaysOffUntilNextWrite() {
-    assertThat(SpaceQuota.shouldRaiseAlarm(-1, 1, false)).isFalse();
-    assertThat(SpaceQuota.shouldRaiseAlarm(-1, 1, true)).isTrue();
-    assertThat(SpaceQuota.shouldRaiseAlarm(1, 1, true)).isFalse();
+    assertThat(SpaceQuota.shouldRaiseAlarm(true, false, false)).isFalse();
+    assertThat(SpaceQuota.shouldRaiseAlarm(true, false, true)).isTrue();
+    assertThat(SpaceQuota.shouldRaiseAlarm(false, false, true)).isFalse();
   }
 
   @Test
   void fullDiskAlwaysRaisesAlarm() {
-    assertThat(SpaceQuota.shouldRaiseAlarm(1, 0, false)).isTrue();
+    assertThat(SpaceQuota.shouldRaiseAlarm(false, true, false)).isTrue();
   }
 }

@@ -16,6 +16,7 @@ public final class StallingProxy implements AutoCloseable {
   private final CountDownLatch connected = new CountDownLatch(1);
   private final CountDownLatch open = new CountDownLatch(1);
   private final AtomicInteger connections = new AtomicInteger();
+  private volatile boolean isDropping;
 
   /**
    * @param port the target port
@@ -32,6 +33,11 @@ public final class StallingProxy implements AutoCloseable {
 
   public void open() {
     open.countDown();
+  }
+
+  /** Discards all data from now on, and closes no connection. */
+  public void dropData() {
+    isDropping = true;
   }
 
   void awaitConnection() throws InterruptedException {
@@ -70,11 +76,16 @@ public final class StallingProxy implements AutoCloseable {
     }
   }
 
-  private static void copy(Socket from, Socket to) {
+  private void copy(Socket from, Socket to) {
     try {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
-      in.transferTo(out);
+      byte[] buffer = new byte[8192];
+      for (int length; (length = in.read(buffer)) >= 0; ) {
+        if (!isDropping) {
+          out.write(buffer, 0, length);
+        }
+      }
       to.shutdownOutput();
     } catch (IOException oneSideLeft) {
       // The other direction closes by itself.

@@ -5,6 +5,7 @@ import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.server.raft.PeerMessage;
+import kontiki.kvstore.server.raft.storage.DiskSpace;
 
 /**
  * Downloads a checkpoint from another member in chunks. A chunk whose response is lost is retried,
@@ -57,11 +59,30 @@ public final class CheckpointFetcher {
     this.hasNewLeader = hasNewLeader;
   }
 
-  /** Downloads the checkpoint into the empty {@code directory}. */
+  /** The checkpoint does not fit on this member's disk. */
+  public static final class NoSpaceException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    NoSpaceException(long neededBytes, long availableBytes) {
+      super("it needs " + neededBytes + " bytes, and the disk has " + availableBytes + " to spare");
+    }
+  }
+
+  /**
+   * Downloads the checkpoint into the empty {@code directory}.
+   *
+   * @throws NoSpaceException before it writes anything, if that would fill the disk
+   */
   public void fetchInto(Path directory) throws IOException, InterruptedException {
     notifyOthers(false);
     CheckpointManifest manifest =
         CheckpointManifest.decode(request(new PeerMessage.CheckpointOpen()));
+    long needed = manifest.files().stream().mapToLong(CheckpointManifest.File::size).sum();
+    long available = Math.max(0, DiskSpace.of(Files.getFileStore(directory)).availableBytes());
+    if (needed > available) {
+      request(new PeerMessage.CheckpointClose(manifest.id()));
+      throw new NoSpaceException(needed, available);
+    }
     for (int i = 0; i < manifest.files().size(); i++) {
       copy(manifest, i, directory.resolve(manifest.files().get(i).name()));
     }

@@ -1,7 +1,9 @@
 package kontiki.kvstore.server.raft.checkpoint;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -54,8 +56,23 @@ public final class SnapshotCatchUpTracker {
    * @param committed returns the commit index of a member, given its ID
    * @param onFinished called for each member that no longer needs the log
    */
-  public synchronized boolean needLog(
-      long caughtUpIndex, LongUnaryOperator committed, LongConsumer onFinished) {
+  public boolean needLog(long caughtUpIndex, LongUnaryOperator committed, LongConsumer onFinished) {
+    List<Long> finished = new ArrayList<>();
+    boolean isNeeded = removeFinished(caughtUpIndex, committed, finished);
+    // Outside the lock, which an event loop takes: the callback uses the disk.
+    finished.forEach(onFinished::accept);
+    return isNeeded;
+  }
+
+  /** Drops all members and returns their IDs. */
+  public synchronized List<Long> clear() {
+    List<Long> members = List.copyOf(followers.keySet());
+    followers.clear();
+    return members;
+  }
+
+  private synchronized boolean removeFinished(
+      long caughtUpIndex, LongUnaryOperator committed, List<Long> finished) {
     long now = nanoTime.getAsLong();
     for (Iterator<Map.Entry<Long, FollowerProgress>> it = followers.entrySet().iterator();
         it.hasNext(); ) {
@@ -76,7 +93,7 @@ public final class SnapshotCatchUpTracker {
                 ? "caught up after fetching a snapshot"
                 : "became inactive while fetching a snapshot");
         it.remove();
-        onFinished.accept(member);
+        finished.add(member);
       }
     }
     return !followers.isEmpty();

@@ -34,6 +34,9 @@ public final class HealthMonitor implements AutoCloseable {
   /** A write to the log that takes this many election timeouts is a stall in any cluster. */
   private static final int STALL_TIMEOUTS = 3;
 
+  /** One slow response must not make a full disk stop the writes of the whole cluster. */
+  private static final int COMPARISONS_WITHOUT_MAJORITY = 3;
+
   private static final int MAX_QUEUED_MESSAGES = 16;
 
   /** The cluster operations that the monitor needs. None of them may block. */
@@ -54,6 +57,14 @@ public final class HealthMonitor implements AutoCloseable {
     CompletableFuture<?> resign(long successor);
   }
 
+  /** Whether the cluster can serve without a member whose disk is full. */
+  public enum Quorum {
+    /** The disk is not full, or the other members have not responded yet. */
+    UNDECIDED,
+    WITHOUT_MEMBER,
+    NEEDS_MEMBER
+  }
+
   private final Cluster cluster;
   private final Duration timeout;
   private final LatencyTracker logWrites;
@@ -70,6 +81,7 @@ public final class HealthMonitor implements AutoCloseable {
           new ThreadPoolExecutor.DiscardOldestPolicy());
   private volatile @Nullable HealthProblem problem;
   private volatile boolean isDiskFull;
+  private volatile Quorum quorum = Quorum.UNDECIDED;
 
   // Confined to the monitor's thread.
   private final HealthEvaluator evaluator;
@@ -77,6 +89,7 @@ public final class HealthMonitor implements AutoCloseable {
   private long problemSeenNanos;
   private long comparedNanos = System.nanoTime();
   private boolean wasStalled;
+  private int comparisonsWithoutMajority;
 
   public HealthMonitor(Cluster cluster, LatencyTracker logWrites, Duration electionTimeout) {
     this.cluster = cluster;
@@ -107,6 +120,14 @@ public final class HealthMonitor implements AutoCloseable {
   /** Reports whether too little disk space is left to accept writes. */
   public void setDiskFull(boolean isFull) {
     isDiskFull = isFull;
+  }
+
+  public Quorum quorumWithFullDisk() {
+    if (!isDiskFull) {
+      return Quorum.UNDECIDED;
+    }
+    Collection<Long> voters = cluster.voters();
+    return others(voters).size() < majority(voters) ? Quorum.NEEDS_MEMBER : quorum;
   }
 
   /** Returns what other members compare themselves with. */
@@ -150,11 +171,15 @@ public final class HealthMonitor implements AutoCloseable {
       logStall();
       Collection<Long> voters = cluster.voters();
       RaftStatus role = cluster.role();
-      Collection<Long> others = voters.stream().filter(id -> id != role.self()).toList();
-      int majority = voters.size() / 2 + 1;
+      Collection<Long> others = others(voters);
+      int majority = majority(voters);
+      if (!isDiskFull) {
+        quorum = Quorum.UNDECIDED;
+        comparisonsWithoutMajority = 0;
+      }
       if (others.size() < majority) {
         update(null);
-        return HOLD_TIMEOUTS * timeout.toNanos();
+        return holdNanos();
       }
       // Only other members can tell a leader that it is unreachable.
       boolean isDue =
@@ -174,11 +199,26 @@ public final class HealthMonitor implements AutoCloseable {
     return timeout.toNanos() / CHECKS_PER_TIMEOUT;
   }
 
+  private Collection<Long> others(Collection<Long> voters) {
+    long self = cluster.role().self();
+    return voters.stream().filter(id -> id != self).toList();
+  }
+
+  private static int majority(Collection<Long> voters) {
+    return voters.size() / 2 + 1;
+  }
+
   private void compare(Collection<Long> others, int majority) {
     comparedNanos = System.nanoTime();
     Map<Long, MemberProgress> responses = request(others);
     HealthProblem found = evaluator.evaluate(sample(), responses.values(), majority);
     update(found);
+    if (responses.values().stream().filter(other -> !other.isUnfit()).count() >= majority) {
+      comparisonsWithoutMajority = 0;
+      quorum = isDiskFull ? Quorum.WITHOUT_MEMBER : Quorum.UNDECIDED;
+    } else if (isDiskFull && ++comparisonsWithoutMajority >= COMPARISONS_WITHOUT_MAJORITY) {
+      quorum = Quorum.NEEDS_MEMBER;
+    }
     RaftStatus role = cluster.role();
     if (found != null && role.leader() == role.self() && resigning.isDone()) {
       long successor = successor(responses);
@@ -236,10 +276,19 @@ public final class HealthMonitor implements AutoCloseable {
         logger.execute(() -> LOG.warn("this member is unhealthy: {}", found.description()));
       }
       problem = found;
-    } else if (problem != null && now - problemSeenNanos > HOLD_TIMEOUTS * timeout.toNanos()) {
+    } else if (problem != null && (hasCaughtUp() || now - problemSeenNanos > holdNanos())) {
       problem = null;
       logger.execute(() -> LOG.info("this member may become the leader again"));
     }
+  }
+
+  /** A member that was only behind, as after a restart, may lead as soon as it is not. */
+  private boolean hasCaughtUp() {
+    return problem == HealthProblem.SLOW_APPLY && cluster.appliedIndex() >= cluster.commitIndex();
+  }
+
+  private long holdNanos() {
+    return HOLD_TIMEOUTS * timeout.toNanos();
   }
 
   private void logStall() {

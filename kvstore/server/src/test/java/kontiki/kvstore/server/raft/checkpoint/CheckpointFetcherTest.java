@@ -94,6 +94,24 @@ class CheckpointFetcherTest {
   }
 
   @Test
+  void doesNotStartDownloadThatWouldFillTheDisk() throws IOException {
+    long free = Files.getFileStore(incoming).getUsableSpace();
+    var manifest = new CheckpointManifest(1, List.of(new CheckpointManifest.File("a", 2 * free)));
+    List<PeerMessage> sent = new ArrayList<>();
+    CheckpointFetcher.PeerRequester leader =
+        (_, message) -> {
+          sent.add(message);
+          return CompletableFuture.completedFuture(ByteBuffer.wrap(manifest.encode()));
+        };
+    var fetcher = new CheckpointFetcher(leader, LEADER, List.of(), () -> false);
+    assertThatThrownBy(() -> fetcher.fetchInto(incoming))
+        .isInstanceOf(CheckpointFetcher.NoSpaceException.class);
+    assertThat(incoming).isEmptyDirectory();
+    assertThat(sent)
+        .containsExactly(new PeerMessage.CheckpointOpen(), new PeerMessage.CheckpointClose(1));
+  }
+
+  @Test
   void downloadIsTimed() throws IOException, InterruptedException {
     fetch();
     assertThat(metricsText())
