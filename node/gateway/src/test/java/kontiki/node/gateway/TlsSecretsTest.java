@@ -306,13 +306,22 @@ class TlsSecretsTest {
   }
 
   @Test
+  void servesAndAcceptsEd25519Keys() throws Exception {
+    Identity host = Identity.of("shop", "Ed25519", ROOT);
+    serve(host.pem(), host.key());
+    assertThat(certificateCache.state("default/tls").problem()).isEmpty();
+    SSLContext client = client(Identity.of("client", "Ed25519", ROOT));
+    assertThat(request(client, "closed.test", "closed.test")).isEqualTo("302");
+  }
+
+  @Test
   void invalidSecretIsReportedAndKeepsLastValidCertificate() throws Exception {
     serve("-----BEGIN CERTIFICATE-----END CERTIFICATE-----", SHOP.key());
     assertThat(certificateCache.state("default/tls").isUsable()).isFalse();
-    Identity edwards = Identity.of("shop", "Ed25519", ROOT);
-    serve(edwards.pem(), edwards.key());
+    Identity ed448 = Identity.of("shop", "Ed448", ROOT);
+    serve(ed448.pem(), ed448.key());
     assertThat(certificateCache.state("default/tls").problem().orElseThrow())
-        .contains("use ECDSA, or RSA");
+        .contains("not EC, RSA or Ed25519");
 
     serve(SHOP.pem() + INTERMEDIATE.pem(), SHOP.key());
     serve(SHOP.pem() + INTERMEDIATE.pem(), OTHER.key());

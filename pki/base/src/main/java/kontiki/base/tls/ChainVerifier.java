@@ -35,6 +35,10 @@ public final class ChainVerifier {
     Usage(String oid) {
       this.oid = oid;
     }
+
+    public String oid() {
+      return oid;
+    }
   }
 
   private static final int MAX_SIGNATURE_CHECKS = 100;

@@ -2,6 +2,7 @@ package kontiki.pki.transport;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
@@ -16,7 +17,9 @@ import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
+import kontiki.base.tls.ChainVerifier.Usage;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.internal.tls.PeerSignatureAlgorithms;
 import kontiki.pki.transport.internal.tls.TlsAlertTrustManager;
 import kontiki.pki.transport.internal.tls.TlsMaterial;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class ReloadingSslContext extends SslContext {
   /** The post-quantum hybrid comes first, so that recorded traffic cannot be decrypted later. */
   private static final String[] GROUPS = {"X25519MLKEM768", "X25519", "P-256"};
+
+  static {
+    PeerSignatureAlgorithms.prepare();
+  }
 
   /** Creates the context for a generation. */
   interface ContextFactory {
@@ -47,37 +54,70 @@ final class ReloadingSslContext extends SslContext {
     this.current = create(identity.material());
   }
 
+  /**
+   * @throws PkiException if the certificate cannot serve
+   */
   static ReloadingSslContext forServer(
       TlsIdentity identity, ClientAuth auth, List<String> protocols) {
-    return new ReloadingSslContext(
-        identity,
-        material -> {
-          if (material.key() == null) {
-            throw new PkiException("a server needs a certificate and a key");
-          }
-          if (!OpenSsl.isAvailable()) {
-            return jdkServerContext(identity, auth, protocols);
-          }
-          return configure(
-                  SslContextBuilder.forServer(material.key(), material.chain()),
-                  material,
-                  identity.parameters(),
-                  protocols)
-              .clientAuth(auth)
-              .build();
-        });
+    identity.usedAs(Usage.SERVER);
+    TlsParameters parameters = identity.parameters();
+    var context =
+        new ReloadingSslContext(
+            identity,
+            material -> serverContext(material, parameters, auth, protocols, identity.origin()));
+    if (!OpenSsl.isAvailable()) {
+      return context; // A cold trial with the JDK would delay the start.
+    }
+    // A server may start with cipher suites that do not fit its key.
+    if (parameters.equals(TlsParameters.DEFAULT)) {
+      TrialHandshake.run(context.current.context, identity.origin());
+    } else {
+      tryHandshake(identity.material(), TlsParameters.DEFAULT, identity.origin());
+    }
+    return context;
   }
 
   static ReloadingSslContext forClient(TlsIdentity identity, List<String> protocols) {
+    identity.usedAs(Usage.CLIENT);
     return new ReloadingSslContext(
         identity,
         material -> {
-          SslContextBuilder builder = SslContextBuilder.forClient();
-          if (material.key() != null) {
-            builder.keyManager(material.key(), material.chain());
-          }
-          return configure(builder, material, identity.parameters(), protocols).build();
+          SslContextBuilder builder =
+              material.key() == null
+                  ? SslContextBuilder.forClient()
+                  : NettyTls.forClient(material.key(), material.chain());
+          return NettyTls.build(configure(builder, material, identity.parameters(), protocols));
         });
+  }
+
+  /**
+   * @throws PkiException if no handshake is possible with this certificate and these parameters
+   */
+  static void tryHandshake(TlsMaterial material, TlsParameters parameters, String origin) {
+    List<String> protocols = List.of(ApplicationProtocolNames.HTTP_2);
+    try {
+      TrialHandshake.run(
+          serverContext(material, parameters, ClientAuth.NONE, protocols, origin), origin);
+    } catch (SSLException e) {
+      throw unusable(origin, e);
+    }
+  }
+
+  private static SslContext serverContext(
+      TlsMaterial material,
+      TlsParameters parameters,
+      ClientAuth auth,
+      List<String> protocols,
+      String origin)
+      throws SSLException {
+    if (material.key() == null) {
+      throw new PkiException("a server needs a certificate and a key");
+    }
+    if (!OpenSsl.isAvailable()) {
+      return jdkServerContext(material, parameters, auth, protocols);
+    }
+    SslContextBuilder builder = NettyTls.forServer(material.key(), material.chain(), origin);
+    return NettyTls.build(configure(builder, material, parameters, protocols).clientAuth(auth));
   }
 
   private static SslContextBuilder configure(
@@ -101,15 +141,15 @@ final class ReloadingSslContext extends SslContext {
 
   /** Avoids Netty's builder, whose self-test loads all algorithms of Bouncy Castle. */
   private static SslContext jdkServerContext(
-      TlsIdentity identity, ClientAuth auth, List<String> protocols) {
+      TlsMaterial material, TlsParameters parameters, ClientAuth auth, List<String> protocols) {
     return new JdkSslContext(
-        identity.sslContext(),
+        material.jdkContext(),
         /* isClient= */ false,
-        identity.parameters().enabledSuites(),
+        parameters.enabledSuites(),
         SupportedCipherSuiteFilter.INSTANCE,
         alpn(protocols),
         auth,
-        identity.parameters().protocols().toArray(String[]::new),
+        parameters.protocols().toArray(String[]::new),
         /* startTls= */ false);
   }
 
@@ -141,8 +181,15 @@ final class ReloadingSslContext extends SslContext {
     try {
       return new Generation(material.generation(), factory.create(material));
     } catch (SSLException e) {
-      throw new PkiException("cannot create a TLS context: " + e.getMessage(), e);
+      throw material.key() == null
+          ? new PkiException("cannot create a TLS context: " + e.getMessage(), e)
+          : unusable(identity.origin(), e);
     }
+  }
+
+  private static PkiException unusable(String origin, SSLException e) {
+    return new PkiException(
+        origin + ": TLS cannot load the certificate or its key: " + e.getMessage(), e);
   }
 
   @Override

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509CRL;
@@ -16,21 +15,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
+import kontiki.base.tls.ChainVerifier.Usage;
 import kontiki.base.tls.ForeignCertificates;
 import kontiki.base.tls.InsecureTrustManager;
 import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.Revocations;
+import kontiki.pki.transport.internal.tls.FileStamp;
 import kontiki.pki.transport.internal.tls.IdentityKeyManager;
 import kontiki.pki.transport.internal.tls.IdentityTrustManager;
+import kontiki.pki.transport.internal.tls.OwnCertificateChecks;
 import kontiki.pki.transport.internal.tls.PeerCertificateCheck;
 import kontiki.pki.transport.internal.tls.ServerNameTrustManager;
 import kontiki.pki.transport.internal.tls.TlsMaterial;
@@ -45,9 +47,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An identity loaded from files reloads them. At most once per {@link #RECHECK}, a handshake
  * checks their modification time, size and inode, and reads them if they changed. Inconsistent
- * files (a partial rotation, a corrupt file) are rejected with a warning, and the last good version
- * stays in use. Open connections continue; new ones use the new files and do not resume old
- * sessions. A CRL file next to a CA bundle ({@link Revocations}) is reloaded too.
+ * files (a partial rotation, a corrupt file) and certificates that cannot serve are rejected with a
+ * warning, and the last good version stays in use. Open connections continue; new ones use the new
+ * files and do not resume old sessions. A CRL file next to a CA bundle ({@link Revocations}) is
+ * reloaded too.
  *
  * <p>Thread-safe. A handshake sees one generation from start to end.
  */
@@ -63,7 +66,13 @@ public final class TlsIdentity {
   private final X509ExtendedKeyManager keyManager = new IdentityKeyManager(this::material);
   private final X509ExtendedTrustManager trustManager = new IdentityTrustManager(this::material);
 
+  private final Set<Usage> usages = new CopyOnWriteArraySet<>();
+
   private volatile TlsMaterial current;
+
+  /** When to read unchanged files again, because their certificate becomes valid. */
+  private Instant retryAt = Instant.MAX;
+
   private TrustBundles trusted = TrustBundles.NONE;
   private volatile long nextCheckNanos;
   private List<FileStamp> stamps;
@@ -88,18 +97,6 @@ public final class TlsIdentity {
         implements Source {}
   }
 
-  /** The file attributes that change when a file is replaced or rewritten. */
-  private record FileStamp(Path file, long modified, long size, @Nullable Object inode) {
-    static FileStamp of(Path file) throws IOException {
-      BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-      return new FileStamp(
-          file,
-          attributes.lastModifiedTime().to(TimeUnit.NANOSECONDS),
-          attributes.size(),
-          attributes.fileKey());
-    }
-  }
-
   private TlsIdentity(Source source) {
     this(source, TlsParameters.DEFAULT);
   }
@@ -121,7 +118,7 @@ public final class TlsIdentity {
    *
    * @param trust files with the CAs trusted for peers; together they form the bundle
    * @throws PkiException if a file is missing or unreadable, or the key does not match the
-   *     certificate
+   *     certificate or has a type that TLS does not support
    */
   public static TlsIdentity load(Path chain, Path key, Path... trust) {
     return load(Admission.EVERYBODY, chain, key, trust);
@@ -183,6 +180,20 @@ public final class TlsIdentity {
     return parameters;
   }
 
+  /**
+   * Records that a Netty context presents the certificate, so that a reload must keep it usable.
+   */
+  void usedAs(Usage usage) {
+    usages.add(usage);
+  }
+
+  /** Returns the source of the certificate, for messages. */
+  String origin() {
+    return source instanceof Source.FromFiles files
+        ? Objects.toString(files.chain)
+        : "client certificate";
+  }
+
   /** Returns the certificate chain, leaf first; empty if there is none. */
   public List<X509Certificate> certificateChain() {
     return material().chain();
@@ -213,19 +224,11 @@ public final class TlsIdentity {
     try {
       SSLContext created = context;
       if (created == null || contextGeneration != material.generation()) {
-        KeyManager[] keys = {new IdentityKeyManager(() -> material)};
-        if (material.anchors().stream().anyMatch(ForeignCertificates::isNameless)) {
-          created = ForeignCertificates.clientContext(keys, material.trust());
-        } else {
-          created = SSLContext.getInstance("TLS");
-          created.init(keys, new TrustManager[] {material.trust()}, null);
-        }
+        created = material.jdkContext();
         context = created;
         contextGeneration = material.generation();
       }
       return created;
-    } catch (GeneralSecurityException e) {
-      throw new PkiException("cannot create a TLS context", e);
     } finally {
       reloadLock.unlock();
     }
@@ -302,20 +305,42 @@ public final class TlsIdentity {
 
   private boolean reloadIfChanged() {
     nextCheckNanos = System.nanoTime() + RECHECK.toNanos();
+    TrustBundles inUse = trusted;
     try {
       List<FileStamp> seen = stamps();
-      if (seen.equals(stamps)) {
+      Instant now = InstantSource.system().instant();
+      if (seen.equals(stamps) && now.isBefore(retryAt)) {
         return false;
       }
       // Record the stamps even if loading fails, so that the same broken files are reported once.
       stamps = seen;
-      current = read(current.generation() + 1);
+      retryAt = Instant.MAX;
+      TlsMaterial next = read(current.generation() + 1);
+      if (!next.chain().equals(current.chain()) || !Objects.equals(next.key(), current.key())) {
+        checkReplacement(next, now);
+      }
+      current = next;
       LOG.info("reloaded identity subject={} files={}", subject(current), seen.size());
       return true;
     } catch (IOException | PkiException e) {
+      trusted = inUse;
       String reason = e instanceof IOException io ? errorMessage(io) : e.getMessage();
       LOG.warn("cannot reload the TLS identity, keeping the current one: reason=\"{}\"", reason);
       return false;
+    }
+  }
+
+  private void checkReplacement(TlsMaterial next, Instant now) {
+    X509Certificate leaf = next.chain().getFirst();
+    Instant notBefore = leaf.getNotBefore().toInstant();
+    if (now.isBefore(notBefore)) {
+      retryAt = notBefore;
+    }
+    OwnCertificateChecks.requireNoWorse(current.chain().getFirst(), leaf, usages, now, origin());
+    if (!usages.isEmpty()) {
+      // Cipher suites restrict only the key of a server.
+      ReloadingSslContext.tryHandshake(
+          next, usages.contains(Usage.SERVER) ? parameters : TlsParameters.DEFAULT, origin());
     }
   }
 
@@ -373,8 +398,11 @@ public final class TlsIdentity {
         }
       }
     }
-    if (key != null && !Pem.matches(chain.getFirst(), key)) {
-      throw new PkiException(describe() + ": the key does not match the certificate");
+    if (key != null) {
+      OwnCertificateChecks.requireSupportedKey(chain.getFirst(), origin());
+      if (!Pem.matches(chain.getFirst(), key)) {
+        throw new PkiException(describe() + ": the key does not match the certificate");
+      }
     }
     trusted = bundles;
     return source instanceof Source.FromFiles files && files.trust == null

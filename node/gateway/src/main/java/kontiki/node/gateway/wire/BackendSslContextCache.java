@@ -14,6 +14,7 @@ import javax.net.ssl.SSLException;
 import kontiki.node.gateway.route.BackendTls;
 import kontiki.node.gateway.route.BackendTls.Trust;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.NettyTls;
 import kontiki.pki.transport.ServerVerification;
 
 /** A thread-safe cache of backend TLS contexts, one per trust setting and protocol. */
@@ -59,7 +60,7 @@ final class BackendSslContextCache {
                       customCas.caBundle(), "the CAs of a BackendTLSPolicy"));
         };
     try {
-      return trusting.build();
+      return NettyTls.build(trusting);
     } catch (SSLException e) {
       throw new PkiException("cannot create the TLS context for backends: " + e.getMessage(), e);
     }

@@ -15,7 +15,6 @@ import io.netty.util.AttributeKey;
 import io.netty.util.Mapping;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.ECKey;
 import java.security.interfaces.RSAKey;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +26,7 @@ import javax.net.ssl.SSLException;
 import kontiki.node.gateway.route.GatewayClientCertPolicy;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.NettyTls;
 import kontiki.pki.transport.ServerVerification;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +83,7 @@ public final class SniCertificateSelector implements Mapping<String, SslContext>
     List<X509Certificate> chain = chain(certificates, privateKey, origin);
     boolean useBoringSsl = OpenSsl.isAvailable();
     SslContextBuilder builder =
-        SslContextBuilder.forServer(privateKey, chain)
+        NettyTls.forServer(privateKey, chain, origin)
             // The default, PKCS #12, rejects a chain that is not in order.
             .keyStoreType("JKS")
             .sslProvider(useBoringSsl ? SslProvider.OPENSSL : SslProvider.JDK)
@@ -107,7 +107,7 @@ public final class SniCertificateSelector implements Mapping<String, SslContext>
       builder.clientAuth(ClientAuth.OPTIONAL).trustManager(InsecureTrustManagerFactory.INSTANCE);
     }
     try {
-      SslContext context = builder.build();
+      SslContext context = NettyTls.build(builder);
       context.attributes().attr(CLIENT_CAS).set(clientCas);
       return context;
     } catch (SSLException e) {
@@ -117,12 +117,11 @@ public final class SniCertificateSelector implements Mapping<String, SslContext>
 
   private static PrivateKey supportedKey(String pem, String origin) {
     PrivateKey key = Pem.privateKey(pem, origin);
-    if (key instanceof ECKey
-        || (key instanceof RSAKey rsa && rsa.getModulus().bitLength() <= MAX_RSA_BITS)) {
+    if (!(key instanceof RSAKey rsa) || rsa.getModulus().bitLength() <= MAX_RSA_BITS) {
       return key;
     }
     throw new PkiException(
-        "%s: the key is not supported: use ECDSA, or RSA with at most %d bits"
+        "%s: the key is not supported: use ECDSA, Ed25519, or RSA with at most %d bits"
             .formatted(origin, MAX_RSA_BITS));
   }
 

@@ -3,6 +3,7 @@ package kontiki.pki.ca.internal.inspect;
 import java.security.Key;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECKey;
+import java.security.interfaces.EdECKey;
 import java.security.interfaces.RSAKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -140,6 +141,7 @@ public final class CertificateDescriber {
     return switch (key) {
       case RSAKey rsa -> "RSA, " + rsa.getModulus().bitLength() + " bits";
       case ECKey ec -> "EC, " + ec.getParams().getOrder().bitLength() + " bits";
+      case EdECKey edwards -> edwards.getParams().getName();
       default -> key.getAlgorithm();
     };
   }

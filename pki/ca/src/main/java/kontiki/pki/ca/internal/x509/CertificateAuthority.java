@@ -303,7 +303,12 @@ public final class CertificateAuthority {
   }
 
   private static ContentSigner signer(PrivateKey key) throws GeneralSecurityException {
-    String algorithm = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
+    String algorithm =
+        switch (key.getAlgorithm()) {
+          case "RSA" -> "SHA256withRSA";
+          case "EdDSA" -> "Ed25519";
+          default -> "SHA256withECDSA";
+        };
     try {
       return key instanceof ECPrivateKey ec && P256Keys.isCurveOf(ec)
           ? P256Keys.signer(ec, RANDOM)

@@ -71,6 +71,24 @@ class PkiImportCommandTest {
   }
 
   @Test
+  void signsWithImportedEd25519Ca() throws Exception {
+    Path corp = tempDir.resolve("corp.crt");
+    Path key = tempDir.resolve("corp.key");
+    String generate =
+        "req -x509 -newkey ed25519 -nodes -days 900 -subj /CN=corp -keyout %s -out %s";
+    succeeds(PkiCliRunner.openssl((Object[]) generate.formatted(key, corp).split(" ")));
+    PkiCliRunner cli = new PkiCliRunner(tempDir.resolve("pki"));
+    succeeds(cli.run("import", "store-peer", "--authority", corp, "--key", key));
+    succeeds(init(cli));
+    succeeds(cli.run("revoke", "store-peer/m1"));
+    Path member = cli.directory().certificate(CertificateSet.STORE_PEER, "m1");
+    Path crl = member.resolveSibling("ca.crl");
+    succeeds(
+        PkiCliRunner.openssl("verify", "-CAfile", corp, "-crl_check", "-CRLfile", crl, member));
+    succeeds(cli.run("verify"));
+  }
+
+  @Test
   void supportsExternalCaWithoutKey() throws Exception {
     PkiCliRunner elsewhere = PkiCliRunner.init(tempDir.resolve("elsewhere"));
     PkiDirectory there = elsewhere.directory();

@@ -36,7 +36,12 @@ final class ForeignTrustManager extends X509ExtendedTrustManager {
   private void verifyServer(
       X509Certificate[] chain, SSLParameters parameters, @Nullable String host)
       throws CertificateException {
-    X509Certificate leaf = verify(chain, Usage.SERVER);
+    verifyHost(verify(chain, Usage.SERVER), parameters, host);
+  }
+
+  /** Checks the server's name, if the connection's parameters ask for that. */
+  static void verifyHost(X509Certificate leaf, SSLParameters parameters, @Nullable String host)
+      throws CertificateException {
     String algorithm = parameters.getEndpointIdentificationAlgorithm();
     if (algorithm != null
         && !algorithm.isEmpty()

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.CertPathTrustManagerParameters;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -52,6 +54,21 @@ public record TlsMaterial(
         isForeign ? foreignTrustManager(anchors) : trustManager(anchors, admission));
   }
 
+  /** Creates a JDK context that always uses this generation. */
+  public SSLContext jdkContext() {
+    KeyManager[] keys = {new IdentityKeyManager(() -> this)};
+    try {
+      if (anchors.stream().anyMatch(ForeignCertificates::isNameless)) {
+        return ForeignCertificates.clientContext(keys, trust);
+      }
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(keys, new TrustManager[] {trust}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new PkiException("cannot create a TLS context", e);
+    }
+  }
+
   /** Returns a trust manager for the anchors, or for the JDK's default CAs if there are none. */
   public static X509ExtendedTrustManager trustManager(
       List<X509Certificate> anchors, PeerCertificateCheck admission) {
@@ -64,7 +81,7 @@ public record TlsMaterial(
       }
       for (TrustManager manager : factory.getTrustManagers()) {
         if (manager instanceof X509ExtendedTrustManager extended) {
-          return new DiagnosticTrustManager(extended, admission);
+          return new DiagnosticTrustManager(new Ed25519CaTrustManager(extended), admission);
         }
       }
       throw new IllegalStateException("no PKIX trust manager is available in this JDK");

@@ -1,0 +1,96 @@
+package kontiki.pki.transport.internal.tls;
+
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.EdECPublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import kontiki.base.tls.ChainVerifier.Usage;
+import kontiki.pki.ca.PkiException;
+
+/** Checks a certificate that this process is to present. Depends only on the JDK. Stateless. */
+public final class OwnCertificateChecks {
+  private static final int MIN_RSA_BITS = 1024;
+  private static final String ANY_USAGE = "2.5.29.37.0";
+
+  private OwnCertificateChecks() {}
+
+  /**
+   * @throws PkiException if TLS cannot sign with the certificate's type of key
+   */
+  public static void requireSupportedKey(X509Certificate leaf, String origin) {
+    boolean supported =
+        switch (leaf.getPublicKey()) {
+          case RSAPublicKey rsa ->
+              rsa.getAlgorithm().equals("RSA") && rsa.getModulus().bitLength() >= MIN_RSA_BITS;
+          case ECPublicKey ec -> hasNistCurve(ec);
+          case EdECPublicKey edwards -> edwards.getParams().getName().equals("Ed25519");
+          default -> false;
+        };
+    if (!supported) {
+      throw new PkiException(
+          origin
+              + ": TLS does not support this "
+              + leaf.getPublicKey().getAlgorithm()
+              + " key: use ECDSA with P-256, P-384 or P-521, Ed25519, or RSA with at least "
+              + MIN_RSA_BITS
+              + " bits");
+    }
+  }
+
+  /** Looks for the OIDs of an EC key and of its curve, which are adjacent. */
+  private static boolean hasNistCurve(ECPublicKey key) {
+    String encoded = HexFormat.of().formatHex(key.getEncoded());
+    return encoded.contains("2a8648ce3d020106082a8648ce3d030107")
+        || encoded.contains("2a8648ce3d020106052b81040022")
+        || encoded.contains("2a8648ce3d020106052b81040023");
+  }
+
+  /**
+   * Rejects a replacement that peers would refuse for a reason that the current certificate does
+   * not give them.
+   *
+   * @param usages what the certificate is being used for
+   */
+  public static void requireNoWorse(
+      X509Certificate current,
+      X509Certificate replacement,
+      Set<Usage> usages,
+      Instant now,
+      String origin) {
+    if (isValidAt(current, now) && !isValidAt(replacement, now)) {
+      throw new PkiException(
+          "%s: the certificate is valid only from %s to %s"
+              .formatted(
+                  origin,
+                  replacement.getNotBefore().toInstant(),
+                  replacement.getNotAfter().toInstant()));
+    }
+    for (Usage usage : usages) {
+      if (allows(current, usage, origin) && !allows(replacement, usage, origin)) {
+        throw new PkiException(
+            origin
+                + ": the certificate's extended key usage lacks "
+                + (usage == Usage.SERVER ? "serverAuth" : "clientAuth"));
+      }
+    }
+  }
+
+  private static boolean isValidAt(X509Certificate certificate, Instant now) {
+    return !now.isBefore(certificate.getNotBefore().toInstant())
+        && !now.isAfter(certificate.getNotAfter().toInstant());
+  }
+
+  private static boolean allows(X509Certificate certificate, Usage usage, String origin) {
+    try {
+      List<String> usages = certificate.getExtendedKeyUsage();
+      return usages == null || usages.contains(usage.oid()) || usages.contains(ANY_USAGE);
+    } catch (CertificateParsingException e) {
+      throw new PkiException(origin + ": the certificate's extended key usage is malformed", e);
+    }
+  }
+}
