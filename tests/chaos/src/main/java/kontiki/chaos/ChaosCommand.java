@@ -31,6 +31,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "  kontiki chaos run --members 3 --time 60 --faults all",
       "  kontiki chaos run --faults kill-leader,partition --seed 42",
+      "  sudo kontiki chaos run --faults stalled-disk-leader,huge-delete --max-pause 3000",
       "  kontiki chaos run --executable /usr/bin/etcd",
       "  kontiki chaos run --containers --members 5",
       "  kontiki chaos run --endpoints HOST:2379 --cacert ca.crt --cert c.crt --key c.key",
@@ -70,6 +71,7 @@ public final class ChaosCommand extends GroupCommand {
       out.println("Checkers for locks: locks");
       out.println("Checkers for kubernetes: objects, watches");
       out.println("Checkers for every run: revisions, work");
+      out.println("Checkers for --max-pause: pauses");
       out.println("Checkers for a full cluster (--target cluster): objects, watches, leases,");
       out.println("  pod-names, convergence, service, names, work");
       out.flush();

@@ -22,7 +22,14 @@ import picocli.CommandLine.ParseResult;
  */
 final class ChaosExternalEtcdOptions {
   private static final List<String> MANAGED_STORE_OPTIONS =
-      List.of("--members", "--faults", "--calm", "--executable", "--containers", "--target");
+      List.of(
+          "--members",
+          "--faults",
+          "--calm",
+          "--executable",
+          "--containers",
+          "--target",
+          "--max-pause");
 
   @Option(
       names = "--endpoints",

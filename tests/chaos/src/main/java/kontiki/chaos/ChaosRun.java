@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGeneratorFactory;
@@ -17,6 +18,7 @@ import kontiki.chaos.fault.StoreFaultDriver;
 import kontiki.chaos.history.HistoryEvent;
 import kontiki.chaos.history.HistoryFile;
 import kontiki.chaos.workload.ChaosWorkload;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One chaos run: injects faults while clients send requests, heals the cluster, reads the final
@@ -38,11 +40,21 @@ public final class ChaosRun {
       long seed, Duration time, List<FaultKind> faults, Duration quietPeriod, Path history) {}
 
   private final Plan plan;
+  private final @Nullable Duration maxPause;
   private final PrintWriter out;
   private final CompletableFuture<Void> stopRequested = new CompletableFuture<>();
 
   public ChaosRun(Plan plan, PrintWriter out) {
+    this(plan, null, out);
+  }
+
+  /**
+   * @param maxPause the longest allowed pause in writes, or null to not measure them. With a limit,
+   *     faults do not overlap, because two faults together may leave no healthy majority.
+   */
+  ChaosRun(Plan plan, @Nullable Duration maxPause, PrintWriter out) {
     this.plan = plan;
+    this.maxPause = maxPause;
     this.out = out;
   }
 
@@ -57,7 +69,9 @@ public final class ChaosRun {
     long start = System.nanoTime();
     cluster.awaitReady(READY_TIMEOUT);
     log("%d members ready after %.1f s", cluster.members().size(), secondsSince(start));
+    WritePauses pauses;
     try (var history = HistoryFile.create(plan.history())) {
+      pauses = new WritePauses(history::nanos);
       history.append(
           new HistoryEvent.Started(
               history.nanos(),
@@ -65,8 +79,8 @@ public final class ChaosRun {
               String.join(",", cluster.members()),
               InstantSource.system().millis()));
       workload.start(cluster, history);
-      try {
-        injectFaults(cluster, workload, history);
+      try (var _ = maxPause == null ? null : new WriteProbe(cluster, pauses)) {
+        injectFaults(cluster, workload, history, pauses);
       } finally {
         workload.stop();
         cluster.recover();
@@ -78,8 +92,15 @@ public final class ChaosRun {
     }
     var recorded = HistoryFile.read(plan.history());
     AvailabilitySummary.lines(recorded).forEach(out::println);
+    if (maxPause != null) {
+      pauses.lines().forEach(out::println);
+    }
     out.flush();
-    return HistoryCheckers.check(recorded);
+    var verdicts = new ArrayList<>(HistoryCheckers.check(recorded));
+    if (maxPause != null) {
+      verdicts.add(pauses.check(maxPause));
+    }
+    return verdicts;
   }
 
   /** Stops the clients early, so that the run goes on to its checks. Any thread may call this. */
@@ -87,22 +108,23 @@ public final class ChaosRun {
     stopRequested.complete(null);
   }
 
-  private void injectFaults(ChaosEtcdCluster cluster, ChaosWorkload workload, HistoryFile history)
+  private void injectFaults(
+      ChaosEtcdCluster cluster, ChaosWorkload workload, HistoryFile history, WritePauses pauses)
       throws IOException, InterruptedException {
     var random = RandomGeneratorFactory.of("L64X128MixRandom").create(plan.seed());
     var phase = new FaultPhase(history, () -> workload.progress().toString(), out);
     var _ = stopRequested.thenRun(phase::stop);
     phase.run(
         plan.time(),
-        (note, stopped) ->
-            plan.faults().isEmpty()
-                ? () -> {}
-                : new StoreFaultDriver(
-                        cluster,
-                        new FaultSchedule(random, plan.faults(), plan.quietPeriod()),
-                        note,
-                        stopped)
-                    ::run);
+        (note, stopped) -> {
+          if (plan.faults().isEmpty()) {
+            return () -> {};
+          }
+          var schedule = new FaultSchedule(random, plan.faults(), plan.quietPeriod());
+          var driver =
+              new StoreFaultDriver(cluster, schedule, note.andThen(pauses::onStep), stopped);
+          return () -> driver.run(/* mayOverlap= */ maxPause == null);
+        });
   }
 
   private void log(String format, Object... arguments) {

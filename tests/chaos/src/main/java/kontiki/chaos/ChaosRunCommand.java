@@ -79,6 +79,14 @@ final class ChaosRunCommand implements Callable<Integer> {
   private int quietSeconds;
 
   @Option(
+      names = "--max-pause",
+      paramLabel = "MS",
+      description =
+          "Fail if a fault that leaves a healthy majority pauses writes for longer; 3000 is three"
+              + " election timeouts. Faults then do not overlap (default: no limit).")
+  private @Nullable Integer maxPauseMillis;
+
+  @Option(
       names = "--workload",
       split = ",",
       paramLabel = "NAME",
@@ -217,6 +225,12 @@ final class ChaosRunCommand implements Callable<Integer> {
     if (delayMillis < 0) {
       throw new IllegalArgumentException("--delay must not be negative");
     }
+    if (maxPauseMillis != null && maxPauseMillis < 1) {
+      throw new IllegalArgumentException("--max-pause must be at least 1 ms");
+    }
+    if (maxPauseMillis != null && members == 1) {
+      throw new IllegalArgumentException("--max-pause requires --members 3 or 5");
+    }
     if (quietSeconds < 0 || quietSeconds > seconds) {
       throw new IllegalArgumentException(
           "--calm must be between 0 and --time seconds, not " + quietSeconds);
@@ -240,7 +254,7 @@ final class ChaosRunCommand implements Callable<Integer> {
     var missing = missingRequirements();
     if (faults.equals(List.of("all"))) {
       return Arrays.stream(FaultKind.values())
-          .filter(kind -> kind != FaultKind.REPLACE_50)
+          .filter(FaultKind::isInAll)
           .filter(kind -> kind.needs().stream().noneMatch(missing::containsKey))
           .toList();
     }
@@ -298,7 +312,8 @@ final class ChaosRunCommand implements Callable<Integer> {
       var shutdownHook = new Thread(cluster::close, "end-members");
       Runtime.getRuntime().addShutdownHook(shutdownHook);
       try {
-        return new ChaosRun(plan, spec.commandLine().getOut()).run(cluster, work);
+        var maxPause = maxPauseMillis == null ? null : Duration.ofMillis(maxPauseMillis);
+        return new ChaosRun(plan, maxPause, spec.commandLine().getOut()).run(cluster, work);
       } finally {
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
       }

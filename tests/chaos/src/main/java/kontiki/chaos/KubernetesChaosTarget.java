@@ -15,7 +15,7 @@ import picocli.CommandLine.ParseResult;
 /** Implements {@code --target cluster}: runs against all of Kubernetes, not only a store. */
 final class KubernetesChaosTarget {
   private static final List<String> STORE_ONLY_OPTIONS =
-      List.of("--workload", "--executable", "--delay");
+      List.of("--workload", "--executable", "--delay", "--max-pause");
 
   private KubernetesChaosTarget() {}
 

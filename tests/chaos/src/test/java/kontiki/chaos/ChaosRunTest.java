@@ -54,6 +54,29 @@ class ChaosRunTest {
         .anyMatch(REVERT_STEPS::contains);
   }
 
+  /** The limit is one that no election can meet. */
+  @Test
+  void failsRunWhoseWritesPauseTooLong() {
+    assumeTrue(Files.isExecutable(ETCD), "etcd is not installed");
+    var output = new StringWriter();
+    int code =
+        new CommandLine(new ChaosCommand())
+            .setOut(new PrintWriter(output))
+            .setErr(new PrintWriter(output))
+            .execute(
+                "run",
+                "--executable=" + ETCD,
+                "--faults=kill-leader",
+                "--max-pause=50",
+                "--time=10",
+                "--seed=4",
+                "--dir=" + directory.resolve("run"));
+    assertThat(code).as("%s", output).isEqualTo(1);
+    assertThat(output.toString())
+        .containsPattern("after kill-leader .* longest pause in writes")
+        .containsPattern("INVALID +pauses .*\\([1-9]\\d* writes\\)");
+  }
+
   @Test
   void etcdIsValidUnderKubernetesWorkload() throws Exception {
     var workloads = List.of(ChaosWorkloadKind.KUBERNETES);

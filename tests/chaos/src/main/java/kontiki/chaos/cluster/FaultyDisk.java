@@ -54,6 +54,7 @@ public final class FaultyDisk implements AutoCloseable {
   private final Path image;
   private @Nullable StallInjector stallInjector;
   private boolean broken;
+  private boolean stalled;
 
   private FaultyDisk(Path mountPoint, Path image) {
     this.mountPoint = mountPoint;
@@ -150,6 +151,20 @@ public final class FaultyDisk implements AutoCloseable {
     stallInjector = new StallInjector();
   }
 
+  /** Blocks all writes until the disk is healed. */
+  synchronized void stall() throws IOException {
+    control(FREEZE, "freeze");
+    stalled = true;
+  }
+
+  /** Reverts {@link #stall}. Any thread may call this. */
+  synchronized void endStall() throws IOException {
+    if (stalled) {
+      control(THAW, "thaw");
+      stalled = false;
+    }
+  }
+
   /** Makes reads and writes beyond the given offset fail until the disk is healed. */
   void failBeyond(long bytes) throws IOException {
     broken = true;
@@ -162,6 +177,7 @@ public final class FaultyDisk implements AutoCloseable {
    * #restorePower}.
    */
   void heal() throws IOException {
+    endStall();
     if (broken) {
       LoopDevice.forMountPoint(mountPoint).setSizeLimit(LoopDevice.NO_LIMIT);
       broken = false;

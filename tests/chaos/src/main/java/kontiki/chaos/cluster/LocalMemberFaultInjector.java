@@ -105,6 +105,11 @@ final class LocalMemberFaultInjector implements MemberFaultInjector {
   }
 
   @Override
+  public void stallDisk(String member) throws IOException {
+    files.disk(member).stall();
+  }
+
+  @Override
   public void breakDisk(String member, long soundBytes) throws IOException {
     files.disk(member).failBeyond(soundBytes);
   }

@@ -51,6 +51,9 @@ public interface MemberFaultInjector {
   /** Stalls a member's writes repeatedly until its disk is healed. */
   void slowDisk(String member) throws IOException;
 
+  /** Blocks all writes to a member's disk until it is healed. The member cannot exit meanwhile. */
+  void stallDisk(String member) throws IOException;
+
   /**
    * Makes reads and writes beyond the given offset of a member's disk fail until it is healed.
    * Cached data can still be read.

@@ -29,7 +29,13 @@ import kontiki.pki.transport.TlsIdentity;
  * flags. Kills only the processes that it started.
  */
 public final class ProcessCluster implements ChaosEtcdCluster {
+  private static final String JVM_OPTIONS = "KONTIKI_JVM_OPTIONS";
+
+  /** The default in a container of 512 MiB. */
+  private static final String SMALL_HEAP = "-Xmx128m";
+
   private final Path directory;
+  private final boolean hasSmallHeap;
   private final List<String> executable;
   private final List<String> names;
   private final MemberRuntime site;
@@ -54,6 +60,7 @@ public final class ProcessCluster implements ChaosEtcdCluster {
       this.executable.add("--max-learners=" + (members - 1));
     }
     this.site = site;
+    this.hasSmallHeap = prepared.contains(FaultKind.HUGE_DELETE);
     this.names = IntStream.rangeClosed(1, members).mapToObj(i -> "m" + i).toList();
     this.probe = new ChaosMemberStatusClient(names, this::channel);
     var plan =
@@ -145,8 +152,12 @@ public final class ProcessCluster implements ChaosEtcdCluster {
     command.add("--initial-cluster-state=" + clusterState);
     command.addAll(faults.flags(name));
     command.addAll(moreFlags);
-    return site.member(
-        name, command, environment.environment(name), directory.resolve(name + ".log"));
+    var variables = new LinkedHashMap<>(environment.environment(name));
+    if (hasSmallHeap) {
+      // The user's options come last, so they override this one.
+      variables.put(JVM_OPTIONS, SMALL_HEAP + " " + System.getenv().getOrDefault(JVM_OPTIONS, ""));
+    }
+    return site.member(name, command, variables, directory.resolve(name + ".log"));
   }
 
   private List<String> flags(String name) {
@@ -311,6 +322,7 @@ public final class ProcessCluster implements ChaosEtcdCluster {
   @Override
   public void close() {
     environment.close();
+    faults.endStalls();
     site.close();
     channels.values().forEach(ManagedChannel::shutdownNow);
     faults.close();

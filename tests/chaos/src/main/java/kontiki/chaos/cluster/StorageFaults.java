@@ -141,6 +141,17 @@ final class StorageFaults implements AutoCloseable {
     }
   }
 
+  /** A process that is blocked on a stalled disk cannot be killed. */
+  void endStalls() {
+    for (FaultyDisk disk : disks.values()) {
+      try {
+        disk.endStall();
+      } catch (IOException e) {
+        LOG.warn("cannot thaw a disk; the next run will clean it up", e);
+      }
+    }
+  }
+
   /**
    * Appends a torn entry to the log. Does nothing if a segment was just closed and the next one
    * does not exist yet.

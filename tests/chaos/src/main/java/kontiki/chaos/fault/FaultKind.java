@@ -44,7 +44,12 @@ public enum FaultKind {
       "drop and duplicate packets between all members", Requirement.PEERS, Requirement.PACKETS),
   POWER_CUT("cut power to all members, losing unsynced data", Requirement.DISKS),
   FULL_DISK("fill a random member's disk, free the space, disarm the alarm", Requirement.DISKS),
+  FULL_DISK_LEADER("the same for the leader's disk, for 8 to 14 s", Requirement.DISKS),
   SLOW_DISK("stall a random member's disk repeatedly", Requirement.DISKS),
+  STALLED_DISK(
+      "stall a random member's disk for 8 to 14 s: the others must accept writes",
+      Requirement.DISKS),
+  STALLED_DISK_LEADER("the same for the leader's disk", Requirement.DISKS),
   DISK_ERROR("inject I/O errors into all or part of a random member's disk", Requirement.DISKS),
   TORN_LOG("kill -9 a random member, append a partial entry to its log"),
   ROTATE_CERTIFICATES("rotate all keys and certificates without a restart"),
@@ -62,6 +67,7 @@ public enum FaultKind {
       Requirement.KONTIKI),
   FLIPPED_BIT("flip a bit in a member's log: it must refuse to start", Requirement.KONTIKI),
   DEFRAGMENT("defragment a random member repeatedly"),
+  HUGE_DELETE("delete 200,000 keys at once, on members with a small heap; runs only if named"),
   API_AWAY(
       "kill -9 every API server that starts, for half of --time, at most 5 min",
       Requirement.CLUSTER),
@@ -115,6 +121,17 @@ public enum FaultKind {
 
   public boolean needs(Requirement need) {
     return needs.contains(need);
+  }
+
+  /** Returns whether {@code --faults all} includes this fault where it is available. */
+  public boolean isInAll() {
+    return this != REPLACE_50 && this != HUGE_DELETE;
+  }
+
+  /** Returns whether a ready cluster of three or more can keep accepting writes meanwhile. */
+  public boolean leavesHealthyMajority() {
+    return !List.of(KILL_ALL, FORCE_NEW_CLUSTER, PARTITION_ALL, LOSSY_LINKS, POWER_CUT)
+        .contains(this);
   }
 
   /** Returns the name used on the command line, such as {@code kill-leader}. */

@@ -37,9 +37,6 @@ public final class StoreFaultDriver {
   private static final int JUMPS = 1_000;
   private static final List<Double> DRIFTS = List.of(0.5, 0.9, 1.1, 2.0);
 
-  /** Less than the space that a member reserves for its log. */
-  private static final long LOW_SPACE_BYTES = 16 << 20;
-
   /** A file system block group, so that often only a member's log, or only its data, fails. */
   private static final long DISK_GROUP_BYTES = 128 << 20;
 
@@ -60,6 +57,8 @@ public final class StoreFaultDriver {
   private final NetworkFaults links;
   private final RecoveryFaults recoveryFaults;
   private final MembershipFaults membershipFaults;
+  private final DiskFaults disks;
+  private int hugeDeletions;
 
   /**
    * @param recorder called before each fault is injected and before it is reverted
@@ -74,16 +73,21 @@ public final class StoreFaultDriver {
     this.schedule = schedule;
     this.recorder = recorder;
     this.stopped = stopped;
+    this.disks = new DiskFaults(cluster, recorder);
     this.links = new NetworkFaults(cluster, recorder);
     this.recoveryFaults = new RecoveryFaults(cluster, recorder);
     this.membershipFaults = new MembershipFaults(cluster, recorder);
   }
 
   /**
+   * @param mayOverlap whether a fault may start before all members have recovered from the last
    * @throws IOException if a member could not be started or signalled
    */
-  public void run() throws IOException, InterruptedException {
+  public void run(boolean mayOverlap) throws IOException, InterruptedException {
     while (true) {
+      if (!mayOverlap) {
+        cluster.awaitReady(READY_TIMEOUT);
+      }
       var step = schedule.next();
       if (stopped.await(step.quietMillis(), TimeUnit.MILLISECONDS)) {
         return;
@@ -124,8 +128,14 @@ public final class StoreFaultDriver {
       case FORCE_NEW_CLUSTER -> membershipFaults.forceNewCluster(any, step);
       case ROTATE_CERTIFICATES, ROTATE_AUTHORITIES -> rotateCertificates(step);
       case POWER_CUT -> cutPower(members, step);
-      case FULL_DISK -> fillDisk(any, step);
-      case SLOW_DISK -> slowDisk(any, step);
+      case FULL_DISK -> disks.fill(any, step);
+      case FULL_DISK_LEADER -> disks.fill(leaderOr(any), step);
+      case SLOW_DISK -> disks.slow(any, step);
+      case STALLED_DISK, STALLED_DISK_LEADER -> {
+        cluster.awaitReady(READY_TIMEOUT);
+        disks.stall(step.kind() == FaultKind.STALLED_DISK ? any : leaderOr(any), step);
+      }
+      case HUGE_DELETE -> deleteManyKeys(any, step);
       case DISK_ERROR -> failDisk(any, step);
       case TORN_LOG ->
           stopAndRestart(
@@ -285,18 +295,6 @@ public final class StoreFaultDriver {
     }
   }
 
-  private void slowDisk(String member, FaultSchedule.Step step)
-      throws IOException, InterruptedException {
-    recorder.accept("slow-disk " + member);
-    cluster.environment().slowDisk(member);
-    try {
-      step.hold();
-    } finally {
-      recorder.accept("heal-disk " + member);
-      cluster.environment().healDisk(member);
-    }
-  }
-
   /**
    * Injects I/O errors. A member that survives them runs for a while on the healed disk, and is
    * then restarted to verify what it wrote.
@@ -318,17 +316,14 @@ public final class StoreFaultDriver {
     restart(List.of(member));
   }
 
-  private void fillDisk(String member, FaultSchedule.Step step)
+  private void deleteManyKeys(String member, FaultSchedule.Step step)
       throws IOException, InterruptedException {
-    boolean completely = detail(step) % 2 == 0;
-    recorder.accept("full-disk " + member + (completely ? "" : " nearly"));
-    cluster.environment().fillDisk(member, completely ? 0 : LOW_SPACE_BYTES);
-    step.hold();
-    var alarms = new ChaosEtcdAlarmClient(cluster);
-    String state = cluster.isRunning(member) ? alarms.describeActive() : "it has ended";
-    cluster.environment().healDisk(member);
-    recorder.accept("room " + member + " (" + state + ")");
-    alarms.disarm();
+    if (hugeDeletions < HugeDeletion.MAX_PER_RUN) {
+      cluster.awaitReady(READY_TIMEOUT);
+      try (var deletion = new HugeDeletion(cluster, recorder, hugeDeletions++)) {
+        deletion.run(member, step);
+      }
+    }
   }
 
   private void skewClock(String member, Duration offset, double speed, FaultSchedule.Step step)

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,21 @@ class FaultyDiskTest {
       assertThat(new ProcessBuilder("sync", "-f", place.toString()).start().waitFor()).isZero();
       disk.restorePower();
       assertThat(state()).containsPattern("Filesystem state: +clean\n");
+    }
+  }
+
+  @Test
+  void blocksWritesUntilStallIsHealed() throws Exception {
+    String refusal = FaultyDisk.unsupportedReason().orElse("");
+    assumeTrue(refusal.isEmpty(), () -> "no disk can be made to fail here: " + refusal);
+    Path file = directory.resolve("disk/file");
+    try (FaultyDisk disk = FaultyDisk.mount(file.getParent(), directory, MEBIBYTES)) {
+      disk.stall();
+      Process writer = new ProcessBuilder("touch", file.toString()).start();
+      assertThat(writer.waitFor(1, TimeUnit.SECONDS)).isFalse();
+      disk.heal();
+      assertThat(writer.waitFor()).isZero();
+      assertThat(file).exists();
     }
   }
 
