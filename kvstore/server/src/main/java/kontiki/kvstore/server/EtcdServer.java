@@ -199,7 +199,6 @@ public final class EtcdServer implements AutoCloseable {
             quota,
             new LeaseIdGenerator(self.getID(), clock)::next);
     dispatcher.connect(node, hub, lessor, compaction, rewriter, leases, tokens);
-    DiskMaintenance disk = new DiskMaintenance(config.raft(), node, quota);
     this.housekeeping =
         new EtcdPeriodicTasks(config, node, quota, membership, leaderMonitor, corruption);
     dispatcher.onApplied(housekeeping::onApplied);

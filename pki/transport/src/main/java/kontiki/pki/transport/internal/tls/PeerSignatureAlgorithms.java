@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes BoringSSL accept peers with Ed25519 and P-521 keys, which it implements but does not offer
  * by default. Netty has no option for that, and its library does not export the function, so this
- * class finds it in the library's symbol table. See docs/decisions/0062-ed25519.md. Thread-safe.
+ * class finds it in the library's symbol table. See docs/decisions/0065-ed25519.md. Thread-safe.
  */
 public final class PeerSignatureAlgorithms {
   private static final Logger LOG = LoggerFactory.getLogger(PeerSignatureAlgorithms.class);
