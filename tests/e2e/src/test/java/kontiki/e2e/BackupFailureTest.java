@@ -81,6 +81,25 @@ class BackupFailureTest {
     cluster.down();
   }
 
+  @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void theWholeBackupOfAReleaseRestoresWithItsVolumes() {
+    host = testbed.addHost("alpha");
+    host.write("/var/lib/phrase", "released\n");
+    Path archive = LocalCommands.ROOT.resolve("tests/released/1a760ac7/whole-backup.tar.gz");
+    host.run("mkdir", "-p", DESTINATION).succeeds();
+    host.run("tar", "xzf", archive.toString(), "-C", DESTINATION).succeeds();
+    cluster = new Cluster(host);
+
+    host.kontiki(RESTORE).succeeds();
+
+    host.kubectl("-n keep get secret pass -o", "go-template={{.data.key | base64decode}}")
+        .succeeds("^s3cret$");
+    assertThat(host.shell("cat " + Host.DATA_DIR + "/nodes/kn1/kubelet/disks/*/file").output())
+        .isEqualTo("kept\nkept");
+    cluster.down();
+  }
+
   private Duration takeFirstBackup() {
     testbed.step("the first backup says what it has, and what it leaves out");
     host.write("/var/lib/phrase", "correct horse battery staple\n");

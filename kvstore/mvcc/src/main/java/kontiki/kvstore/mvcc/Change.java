@@ -46,6 +46,10 @@ public final class Change {
     return version.key();
   }
 
+  boolean isCreation() {
+    return version.version() == 1;
+  }
+
   public boolean isDelete() {
     return version.isTombstone();
   }

@@ -35,7 +35,7 @@ public final class MvccStore implements AutoCloseable {
 
   MvccStore(Engine engine, HeaderIds ids, MemoryLimits limits) {
     this.engine = engine;
-    this.context = new StoreContext(ids, limits, new PageCountCache());
+    this.context = new StoreContext(ids, limits, new KeyCountCache(limits.changeBytes() / 16));
     undoPartialEntry();
     EngineView view = engine.view();
     this.isFormat6 = StoreState.isFormat6(view);
@@ -86,6 +86,7 @@ public final class MvccStore implements AutoCloseable {
               new PendingWrites(engine, before.engine(), context.limits().spillBytes())) {
         EntryApplier application = new EntryApplier(before, pending, index, term, buildResponses);
         Applied applied = application.run(entry, needsPreviousValues.getAsBoolean());
+        context.keyCounts().applied(before.state().revision(), applied);
         write(pending.writes(), applied.state(), application.auth(), application.alarms());
         return applied;
       }

@@ -1,5 +1,6 @@
 package kontiki.kvstore.mvcc;
 
+import com.google.protobuf.ByteString;
 import kontiki.kvstore.api.pb.EncodedRangeResponse;
 import kontiki.kvstore.api.pb.RangeRequest;
 
@@ -13,9 +14,11 @@ public final class RangeChunks implements AutoCloseable {
   private final StoreView view;
   private final RangeRequest request;
   private final int chunkBytes;
+  private final RangeScan range;
   private final IndexIterator scan;
   private final long limit;
   private long read;
+  private ByteString last = ByteString.EMPTY;
   private boolean finished;
 
   /**
@@ -33,7 +36,8 @@ public final class RangeChunks implements AutoCloseable {
     this.limit =
         request.getCountOnly() ? 0 : request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
     try {
-      this.scan = view.scan(request).iterator();
+      this.range = view.scan(request);
+      this.scan = range.iterator();
     } catch (RuntimeException e) {
       view.close();
       throw e;
@@ -53,6 +57,7 @@ public final class RangeChunks implements AutoCloseable {
     IndexEntry entry;
     while (read < limit && bytes < chunkBytes && (entry = scan.next()) != null) {
       read++;
+      last = entry.key();
       bytes += entry.responseBytes(request.getKeysOnly());
       if (request.getKeysOnly()) {
         chunk.addKvs(entry.keyOnly().toByteString());
@@ -62,7 +67,7 @@ public final class RangeChunks implements AutoCloseable {
     }
     values.finish();
     boolean isFull = read < limit && bytes >= chunkBytes;
-    return isFull ? chunk.build() : lastChunk(chunk, read + scan.countRemaining());
+    return isFull ? chunk.build() : lastChunk(chunk, read + range.countRest(scan, read, last));
   }
 
   private EncodedRangeResponse lastChunk(EncodedRangeResponse.Builder chunk, long count) {

@@ -174,14 +174,20 @@ final class RangeScan {
     return new Totals(false, count);
   }
 
-  private long countRest(IndexIterator keys, long counted, ByteString last) {
-    if (stableRevision == 0 || counted == 0) {
+  /** Returns the number of keys after {@code last}, which is the last of those counted. */
+  long countRest(IndexIterator keys, long counted, ByteString last) {
+    if (stableRevision == 0) {
       return keys.countRemaining();
     }
-    Long total = context.pageCounts().get(range, stableRevision);
+    KeyCountCache cache = context.keyCounts();
+    Long total = cache.get(range, stableRevision);
     long rest = total == null ? keys.countRemaining() : total - counted;
-    KeyRange nextPage = new KeyRange(last.concat(KeyRange.ZERO), range.end());
-    context.pageCounts().put(nextPage, stableRevision, rest);
+    if (rest > 0) {
+      cache.put(range, stableRevision, counted + rest);
+    }
+    if (rest > 0 && counted > 0) {
+      cache.put(new KeyRange(last.concat(KeyRange.ZERO), range.end()), stableRevision, rest);
+    }
     return rest;
   }
 

@@ -84,6 +84,29 @@ class LargeEntryTest {
     assertThat(crashes).isGreaterThan(100);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {1_000, 8_000, 1 << 20})
+  void cachedCountsAreRightAtEveryRevision(long changeBytes) {
+    RandomCommandGenerator commands = new RandomCommandGenerator(new Random(changeBytes));
+    MemoryLimits limits = new MemoryLimits(300, changeBytes, 700, 400);
+    try (MvccStore store = new MvccStore(new MemoryEngine(), IDS, limits)) {
+      for (int index = 0; index < 2_000; index++) {
+        store.apply(index, 1, commands.entry(store.state()), false);
+        RangeRequest drawn = commands.range(store.state());
+        long revision = Math.max(drawn.getRevision(), store.state().compactRevision());
+        RangeRequest request =
+            ALL.toBuilder()
+                .setKey(drawn.getCountOnly() ? drawn.getKey() : ALL.getKey())
+                .setRevision(index % 2 == 0 ? 0 : revision)
+                .build();
+        try (StoreView view = store.view()) {
+          assertThat(view.range(request.toBuilder().setLimit(1).build()).getCount())
+              .isEqualTo(view.range(request).getKvsCount());
+        }
+      }
+    }
+  }
+
   private static void assertRecovers(Engine disk, List<String> expected, boolean crashAgain) {
     RecordingEngine engine = new RecordingEngine(disk);
     if (crashAgain) {

@@ -82,6 +82,20 @@ class OperationWorkTest {
     assertThat(engine.operations).isLessThan(5L * keys);
   }
 
+  @Test
+  void aRepeatedCountDoesNotScanTheRangeAgain() {
+    load(2_000, 10, 1);
+    engine.reset();
+    for (int added = 1; added <= 100; added++) {
+      apply(put(name(2_000 + added), 1));
+      try (StoreView view = store.view()) {
+        assertThat(view.range(all().setCountOnly(true).build()).getCount())
+            .isEqualTo(2_000 + added);
+      }
+    }
+    assertThat(engine.operations).isLessThan(2 * 2_000);
+  }
+
   @ParameterizedTest
   @CsvSource({"true, 3000", "false, 3000", "true, 30000", "false, 30000"})
   void deletionsReadNoValuesAndWriteInBoundedBatches(boolean byLease, int keys) {

@@ -53,6 +53,7 @@ public final class RocksEngine implements Engine {
   private static final double BLOOM_BITS = 10;
   private static final long LOG_FILE_BYTES = 4 << 20;
   private static final int LOG_FILES = 2;
+  private static final long INDEX_LEVEL_BYTES = 4 << 20;
 
   /**
    * Each shard has its share of a cache's capacity. The default of 64 shards makes it too small.
@@ -100,6 +101,12 @@ public final class RocksEngine implements Engine {
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setWriteBufferSize(settings.writeBufferBytes())
             .setLevelCompactionDynamicLevelBytes(true);
+    // A flush adds little to the other tables, at scattered keys. With the default sizes, each few
+    // flushes would rewrite a first level of up to 256 MiB.
+    ColumnFamilyOptions index =
+        own(new ColumnFamilyOptions(family))
+            .setMaxBytesForLevelBase(INDEX_LEVEL_BYTES)
+            .setTargetFileSizeBase(INDEX_LEVEL_BYTES);
     this.dbOptions =
         own(new DBOptions())
             .setCreateIfMissing(true)
@@ -114,7 +121,8 @@ public final class RocksEngine implements Engine {
             .setMaxLogFileSize(LOG_FILE_BYTES)
             .setKeepLogFileNum(LOG_FILES);
     for (Table table : Table.values()) {
-      descriptors.add(new ColumnFamilyDescriptor(familyName(table), family));
+      descriptors.add(
+          new ColumnFamilyDescriptor(familyName(table), table == Table.HISTORY ? family : index));
     }
     this.families = new ArrayList<>();
     this.db = RocksDB.open(dbOptions, directory.toString(), descriptors, families);
