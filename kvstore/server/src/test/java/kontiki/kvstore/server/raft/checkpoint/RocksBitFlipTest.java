@@ -119,7 +119,8 @@ class RocksBitFlipTest {
       for (Table table : Table.values()) {
         byte[] value = new byte[200];
         random.nextBytes(value);
-        writes.put(table, new byte[] {index}, value);
+        // In the history, this key sorts before all revisions, so opening does not undo it.
+        writes.put(table, new byte[] {0, 0, 0, 0, 0, 0, 0, index}, value);
       }
       store.engine().write(writes);
       store.skip(index, 1);
