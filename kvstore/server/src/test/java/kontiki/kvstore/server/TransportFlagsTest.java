@@ -327,6 +327,21 @@ class TransportFlagsTest {
         .isInstanceOf(IOException.class);
   }
 
+  @Test
+  void oneAddressServesBothTlsAndPlaintext() throws Exception {
+    cluster.startAll(
+        member(1, "http://127.0.0.1:$4")
+            + "--initial-cluster m1=http://127.0.0.1:$4 "
+            + CLIENT_CERT
+            + "--trusted-ca-file $DIR/pki/store-client/ca.crt "
+            + "--listen-client-urls http://127.0.0.1:$1,https://127.0.0.1:$1");
+    cluster.assertReplicates(1, 1);
+    assertThat(cluster.http(1, "GET /version", "")).contains("etcdserver");
+    assertThat(request("TLSv1.3", null, CertificateSet.STORE_CLIENT)).contains("etcdserver");
+    assertThatThrownBy(() -> request("TLSv1.2", null, CertificateSet.STORE_PEER))
+        .isInstanceOf(IOException.class);
+  }
+
   private String request(String protocol, @Nullable String suite, CertificateSet set)
       throws IOException {
     String name = set == CertificateSet.STORE_CLIENT ? "kv" : "m1";

@@ -24,7 +24,6 @@ public final class PlainProtocol extends ByteToMessageDecoder {
 
   private final Install install;
   private final Duration timeout;
-  private boolean decided;
 
   public PlainProtocol(Install install, Duration timeout) {
     this.install = install;
@@ -37,7 +36,7 @@ public final class PlainProtocol extends ByteToMessageDecoder {
         ctx.executor()
             .schedule(
                 () -> {
-                  if (!decided) {
+                  if (!ctx.isRemoved()) {
                     var _ = ctx.close();
                   }
                 },
@@ -56,7 +55,6 @@ public final class PlainProtocol extends ByteToMessageDecoder {
       if (http2 && seen < preface.readableBytes()) {
         return; // still ambiguous
       }
-      decided = true;
       install.run(ctx, http2, null);
       ctx.pipeline().remove(this);
     } finally {

@@ -1,9 +1,12 @@
 package kontiki.pki.transport;
 
 import com.google.common.base.Throwables;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -40,6 +43,9 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
 
   /** Set on connections to plaintext ports. */
   static final AttributeKey<Boolean> PLAIN = AttributeKey.valueOf("kontiki-plain");
+
+  /** Set on connections to ports that accept both plaintext and TLS. */
+  static final AttributeKey<Boolean> TLS_OR_PLAIN = AttributeKey.valueOf("kontiki-tls-or-plain");
 
   private final @Nullable ReloadingSslContext tls;
   private final TransportLimits limits;
@@ -86,19 +92,22 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
       assert closing != null;
       return;
     }
-    if (channel.hasAttr(PLAIN)) {
-      channel
-          .pipeline()
-          .addLast(new LingeringClose(), new PlainProtocol(this::install, limits.handshake()));
-      return;
+    ChannelPipeline pipeline = channel.pipeline().addLast(new LingeringClose());
+    if (channel.hasAttr(TLS_OR_PLAIN)) {
+      pipeline.addLast(new TlsDetector(), new PlainProtocol(this::install, limits.handshake()));
+    } else if (channel.hasAttr(PLAIN)) {
+      pipeline.addLast(new PlainProtocol(this::install, limits.handshake()));
+    } else {
+      pipeline.addLast(new PlainHttpDetector());
+      addTls(channel);
     }
+  }
+
+  private void addTls(Channel channel) {
     SslHandler sslHandler =
         Objects.requireNonNull(tls, "no identity").currentContext().newHandler(channel.alloc());
     sslHandler.setHandshakeTimeoutMillis(limits.handshake().toMillis());
-    channel
-        .pipeline()
-        .addLast(
-            new LingeringClose(), new PlainHttpDetector(), sslHandler, new AlpnHandler(sslHandler));
+    channel.pipeline().addLast(sslHandler, new AlpnHandler(sslHandler));
   }
 
   /**
@@ -134,6 +143,20 @@ final class ServerChannelInitializer extends ChannelInitializer<Channel> {
     } else {
       LOG.debug("refused HTTP/1.1, only gRPC is served here: remote={}", peer.remote());
       var _ = ctx.close();
+    }
+  }
+
+  /** Replaces the plaintext handler if the first byte starts a TLS handshake. */
+  private final class TlsDetector extends ByteToMessageDecoder {
+    private static final byte HANDSHAKE_RECORD = 22;
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
+      if (in.getByte(in.readerIndex()) == HANDSHAKE_RECORD) {
+        ctx.pipeline().remove(PlainProtocol.class);
+        addTls(ctx.channel());
+      }
+      ctx.pipeline().remove(this);
     }
   }
 

@@ -168,7 +168,8 @@ public final class TlsServer implements AutoCloseable {
 
     /**
      * Adds plaintext listen addresses. Traffic is not encrypted and clients are not authenticated
-     * by certificate. Use it only when the operator has explicitly asked for that.
+     * by certificate. Use it only when the operator has explicitly asked for that. An address that
+     * is also a TLS address accepts both, unless its port is 0.
      */
     public Builder listenPlain(SocketAddress... more) {
       plain.addAll(List.of(more));
@@ -273,17 +274,28 @@ public final class TlsServer implements AutoCloseable {
       List<Channel> listeners = new ArrayList<>();
       try {
         for (SocketAddress address : addresses) {
-          listeners.add(bind(address, bootstrap(address).childHandler(initializer)));
+          ServerBootstrap bootstrap = bootstrap(address).childHandler(initializer);
+          if (acceptsBoth(address)) {
+            bootstrap.childAttr(ServerChannelInitializer.TLS_OR_PLAIN, true);
+          }
+          listeners.add(bind(address, bootstrap));
         }
         for (SocketAddress address : plain) {
-          ServerBootstrap bootstrap = bootstrap(address).childHandler(initializer);
-          listeners.add(bind(address, bootstrap.childAttr(ServerChannelInitializer.PLAIN, true)));
+          if (!acceptsBoth(address)) {
+            ServerBootstrap bootstrap = bootstrap(address).childHandler(initializer);
+            listeners.add(bind(address, bootstrap.childAttr(ServerChannelInitializer.PLAIN, true)));
+          }
         }
       } catch (IOException bindFailure) {
         listeners.forEach(listener -> listener.close().syncUninterruptibly());
         throw bindFailure;
       }
       return List.copyOf(listeners);
+    }
+
+    private boolean acceptsBoth(SocketAddress address) {
+      boolean isAnyPort = address instanceof InetSocketAddress inet && inet.getPort() == 0;
+      return !isAnyPort && addresses.contains(address) && plain.contains(address);
     }
 
     private static Channel bind(SocketAddress address, ServerBootstrap bootstrap)
