@@ -152,6 +152,16 @@ final class Http1Exchange implements HttpServerExchangeTransport {
   }
 
   @Override
+  public void writeResponse(int status, Headers headers, ByteBuf body) {
+    connection
+        .queue()
+        .add(() -> {
+          writeHead(status, headers, false);
+          writeContent(body, true, () -> {});
+        });
+  }
+
+  @Override
   public void writeResponseHead(int status, Headers headers, boolean end) {
     connection.queue().add(() -> writeHead(status, headers, end));
   }
@@ -195,20 +205,20 @@ final class Http1Exchange implements HttpServerExchangeTransport {
 
   @Override
   public void writeBody(ByteBuf data, boolean end, Runnable written) {
-    connection
-        .queue()
-        .add(() -> {
-          if (closed) {
-            data.release();
-            written.run();
-            return;
-          }
-          ChannelFuture sent = connection.context().write(wrapContent(data, end));
-          var _ = sent.addListener(done -> written.run());
-          if (end) {
-            endResponse();
-          }
-        });
+    connection.queue().add(() -> writeContent(data, end, written));
+  }
+
+  private void writeContent(ByteBuf data, boolean end, Runnable written) {
+    if (closed) {
+      data.release();
+      written.run();
+      return;
+    }
+    ChannelFuture sent = connection.context().write(wrapContent(data, end));
+    var _ = sent.addListener(done -> written.run());
+    if (end) {
+      endResponse();
+    }
   }
 
   private Object wrapContent(ByteBuf data, boolean end) {
