@@ -220,6 +220,7 @@ class GatewayTest {
       assertThat(get(client, url.resolve("/livez"))).isEqualTo("200 ok\n");
       assertThat(get(client, url.resolve("/metrics")))
           .contains("\netcd_server_has_leader 1\n", "etcd_server_version{server_version=\"3.7.1\"")
+          .contains("etcd_cluster_version{cluster_version=\"3.7\"} 1")
           .contains(
               "grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Alarm\","
                   + "grpc_service=\"etcdserverpb.Maintenance\",grpc_type=\"unary\"} 1\n");

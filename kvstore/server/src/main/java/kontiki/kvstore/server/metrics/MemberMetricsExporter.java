@@ -105,7 +105,8 @@ public final class MemberMetricsExporter {
           reason.name());
     }
     out.gauge("etcd_server_version", "Always 1.", 1, "server_version", EtcdVersion.SERVER);
-    out.gauge("etcd_cluster_version", "Always 1.", 1, "cluster_version", EtcdVersion.CLUSTER);
+    String majorMinor = EtcdVersion.CLUSTER.substring(0, EtcdVersion.CLUSTER.lastIndexOf('.'));
+    out.gauge("etcd_cluster_version", "Always 1.", 1, "cluster_version", majorMinor);
     out.gauge("etcd_server_id", "Always 1.", 1, "server_id", Long.toHexString(role.self()));
   }
 
