@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -26,13 +27,19 @@ import kontiki.kvstore.server.scheduling.TaskScheduler;
 final class WatchCatchUpWorker implements AutoCloseable {
   private static final int MIN_FRAGMENT_BYTES = 16 << 10;
 
+  /** Watchers that arrive in a burst start in groups, instead of each reading the history. */
+  private static final long START_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
   private final WatchLimits limits;
   private final HeaderIds ids;
   private final Supplier<MvccStore> store;
   private final BiConsumer<Watcher, Result> onDone;
   private final ReentrantLock lock = new ReentrantLock();
   private final Set<Watcher> unsynced = new LinkedHashSet<>();
+  private final Set<Watcher> arrived = new LinkedHashSet<>();
+  private final TaskScheduler scheduler;
   private final PollDriver driver;
+  private long nextStartNanos;
 
   /** The reason a watcher is released to the hub. */
   sealed interface Result {
@@ -52,6 +59,8 @@ final class WatchCatchUpWorker implements AutoCloseable {
     this.ids = ids;
     this.store = store;
     this.onDone = onDone;
+    this.scheduler = scheduler;
+    this.nextStartNanos = scheduler.nanoTime();
     this.driver = scheduler.newDriver("watch-catch-up", this::poll);
   }
 
@@ -62,7 +71,7 @@ final class WatchCatchUpWorker implements AutoCloseable {
   void add(Watcher watcher) {
     lock.lock();
     try {
-      unsynced.add(watcher);
+      arrived.add(watcher);
       driver.wake();
     } finally {
       lock.unlock();
@@ -79,7 +88,7 @@ final class WatchCatchUpWorker implements AutoCloseable {
   int size() {
     lock.lock();
     try {
-      return unsynced.size();
+      return unsynced.size() + arrived.size();
     } finally {
       lock.unlock();
     }
@@ -92,13 +101,22 @@ final class WatchCatchUpWorker implements AutoCloseable {
 
   private long poll() {
     List<Watcher> round;
+    long waitNanos = PollDriver.UNTIL_WOKEN;
     lock.lock();
     try {
+      long now = scheduler.nanoTime();
+      if (!arrived.isEmpty() && nextStartNanos - now > 0) {
+        waitNanos = nextStartNanos - now;
+      } else if (!arrived.isEmpty()) {
+        unsynced.addAll(arrived);
+        arrived.clear();
+        nextStartNanos = now + START_INTERVAL_NANOS;
+      }
       round = List.copyOf(unsynced);
     } finally {
       lock.unlock();
     }
-    return serve(round) ? 0 : PollDriver.UNTIL_WOKEN;
+    return serve(round) ? 0 : waitNanos;
   }
 
   /** Returns true if any watcher can be served again immediately. */

@@ -29,8 +29,8 @@ import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.simulation.SimulatedProcess;
 import kontiki.kvstore.server.simulation.SimulationClock;
 import kontiki.kvstore.server.simulation.SingleThreadEngine;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With tiny limits, the deletion of a few keys takes the paths of a very large revision. */
@@ -132,8 +132,9 @@ class WatchDeliveryTest {
     assertThat(clients.stream().mapToInt(client -> client.fragmentCount).sum()).isPositive();
   }
 
-  @Test
-  void watchersThatCatchUpTogetherShareOneReadOfTheHistory() {
+  @ParameterizedTest
+  @CsvSource({"0, 15000", "1, 35000"})
+  void watchersThatArriveInABurstShareReadsOfTheHistory(int millisApart, long maxSteps) {
     WatchHub hub = start(WatchLimits.DEFAULT);
     for (int round = 0; round < 10; round++) {
       apply(hub, new Random(round).ints(500, 0, 100).mapToObj(key -> put(key, 10)).toList());
@@ -144,9 +145,10 @@ class WatchDeliveryTest {
     for (int key = 0; key < 100; key++) {
       var request = WatchCreateRequest.newBuilder().setKey(key(key)).setStartRevision(1 + key);
       create(hub, client, request.setWatchId(1 + key).build());
+      clock.advance(millisApart);
     }
     clock.advance(1_000);
-    assertThat(engine.cursorSteps() - stepsBefore).isBetween(5_000L, 15_000L);
+    assertThat(engine.cursorSteps() - stepsBefore).isBetween(5_000L, maxSteps);
     client.requests.forEach(
         (id, request) -> assertThat(client.events.get(id)).isEqualTo(expected(request)));
   }
