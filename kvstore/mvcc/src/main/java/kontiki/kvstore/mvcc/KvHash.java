@@ -20,7 +20,8 @@ final class KvHash {
   static int of(EngineView view, StoreState state, long revision) {
     RangeScan.checkRevision(state, revision);
     long last = revision <= 0 ? state.revision() : revision;
-    long keptUpTo = hasKeys(view, last) ? last : state.compactRevision();
+    long keptUpTo =
+        state.compactRevision() > 0 && hasKeys(view, last) ? last : state.compactRevision();
     SupersededVersions superseded = new SupersededVersions(view, state.compactRevision(), keptUpTo);
     CRC32C crc = new CRC32C();
     crc.update(BUCKET);

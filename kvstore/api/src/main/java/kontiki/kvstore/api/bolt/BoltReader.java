@@ -160,12 +160,12 @@ public final class BoltReader {
     if (++visited > pages) {
       throw damaged(number, "the pages form a cycle");
     }
-    ByteBuffer header = read(number * pageSize, BoltFormat.HEADER);
-    long bytes = (1 + Integer.toUnsignedLong(header.getInt(12))) * pageSize;
-    if (header.getLong(0) != number || bytes > MAX_PAGE_BYTES) {
-      throw damaged(number, "its header is invalid and has page number " + header.getLong(0));
+    ByteBuffer first = read(number * pageSize, pageSize);
+    long bytes = (1 + Integer.toUnsignedLong(first.getInt(12))) * pageSize;
+    if (first.getLong(0) != number || bytes > MAX_PAGE_BYTES) {
+      throw damaged(number, "its header is invalid and has page number " + first.getLong(0));
     }
-    return read(number * pageSize, (int) bytes);
+    return bytes == pageSize ? first : read(number * pageSize, (int) bytes);
   }
 
   private ByteBuffer read(long position, int length) throws IOException {

@@ -1,8 +1,11 @@
 package kontiki.kvstore.api.bolt;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,8 +21,10 @@ public final class BoltWriter {
   private static final int FREE_LIST_PAGE = 2;
   private static final int FIRST_PAGE = 3;
   private static final int META_PAGES = 2;
+  private static final int BUFFER_BYTES = 256 << 10;
 
   private final FileChannel file;
+  private final OutputStream treePages;
   private final TreeBuilder buckets = new TreeBuilder();
   private @Nullable TreeBuilder keys;
   private byte[] bucket = new byte[0];
@@ -34,6 +39,7 @@ public final class BoltWriter {
   public BoltWriter(FileChannel file) throws IOException {
     this.file = file;
     file.position((long) FIRST_PAGE * BoltFormat.PAGE);
+    treePages = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
   }
 
   /** Starts a bucket and finishes the previous one. */
@@ -62,6 +68,7 @@ public final class BoltWriter {
   public void finish() throws IOException {
     endBucket();
     long root = buckets.finish();
+    treePages.flush();
     ByteBuffer free = page(BoltFormat.PAGE, FREE_LIST_PAGE, BoltFormat.FREE_LIST, 0);
     write(free.clear(), (long) FREE_LIST_PAGE * BoltFormat.PAGE);
     for (int i = 0; i < META_PAGES; i++) {
@@ -179,7 +186,7 @@ public final class BoltWriter {
       byte[] first = elements.isEmpty() ? new byte[0] : elements.getFirst().key();
       elements.clear();
       bytes = BoltFormat.HEADER;
-      BoltWriter.this.write(out.clear(), number * BoltFormat.PAGE);
+      treePages.write(out.array());
       return new Element(first, new byte[0], 0, number);
     }
   }
