@@ -111,7 +111,7 @@ public final class CostBenchCommand extends AbstractKvCommand {
             TerminalDetector.isStderrTerminal(),
             true,
             CostClient.TIMEOUT,
-            "its servers may still run, in temporary directories named kontiki-cost-*")) {
+            MeasuredServer.LEFTOVERS)) {
       try {
         for (Dimension dimension :
             dimensions.isEmpty() ? List.of(Dimension.values()) : dimensions) {

@@ -28,6 +28,7 @@ import kontiki.kvstore.api.pb.AuthRoleListRequest;
 import kontiki.kvstore.api.pb.AuthUserDeleteRequest;
 import kontiki.kvstore.api.pb.AuthUserListRequest;
 import kontiki.kvstore.api.pb.AuthenticateRequest;
+import kontiki.kvstore.api.pb.ClusterGrpc;
 import kontiki.kvstore.api.pb.CompactionRequest;
 import kontiki.kvstore.api.pb.DefragmentRequest;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
@@ -214,6 +215,10 @@ final class CostClient implements AutoCloseable {
 
   MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
     return withTimeout(MaintenanceGrpc.newBlockingStub(root));
+  }
+
+  ClusterGrpc.ClusterBlockingStub cluster() {
+    return withTimeout(ClusterGrpc.newBlockingStub(root));
   }
 
   AuthGrpc.AuthBlockingStub auth() {

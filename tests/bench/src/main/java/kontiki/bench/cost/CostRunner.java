@@ -54,6 +54,7 @@ final class CostRunner implements AutoCloseable {
     progress.begin(dimension + ": starting and warming up");
     for (var command : commands.entrySet()) {
       servers.add(new MeasuredServer(command.getKey(), command.getValue()));
+      servers.getLast().start();
     }
     together(server -> {
       server.awaitReady();

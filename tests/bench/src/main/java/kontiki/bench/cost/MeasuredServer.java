@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import kontiki.base.files.DurableFiles;
+import org.jspecify.annotations.Nullable;
 
 /** A single member in a child process, on loopback and in a temporary directory. */
 final class MeasuredServer implements AutoCloseable {
@@ -21,44 +23,88 @@ final class MeasuredServer implements AutoCloseable {
   private static final int MAX_IDLE_POLLS = 100;
   private static final long IDLE_NANOS_PER_POLL = POLL_INTERVAL.toNanos() / 20;
 
+  /** What remains if a benchmark cannot clean up. */
+  static final String LEFTOVERS =
+      "its servers may still run, in temporary directories named kontiki-cost-*";
+
   final String name;
+  final String peerUrl;
   final CostClient client;
   private final Path directory;
-  private final Process process;
+  private final List<String> arguments;
+  private @Nullable Process started;
 
-  /** Starts the command, with etcd's flags appended. */
+  /** Prepares to run the command, with etcd's flags appended. */
   MeasuredServer(String name, List<String> command) throws IOException {
     this.name = name;
     String clientUrl;
-    String peerUrl;
     try (var first = new Socket();
         var second = new Socket()) {
       clientUrl = freeUrl(first);
       peerUrl = freeUrl(second);
     }
     directory = Files.createTempDirectory("kontiki-cost-");
-    var arguments = new ArrayList<>(command);
+    arguments = new ArrayList<>(command);
     arguments.addAll(
         List.of(
-            "--name=cost",
-            "--data-dir=" + directory.resolve("data"),
+            "--name=" + memberName(),
+            "--data-dir=" + data(),
             "--listen-client-urls=" + clientUrl,
             "--advertise-client-urls=" + clientUrl,
             "--listen-peer-urls=" + peerUrl,
             "--initial-advertise-peer-urls=" + peerUrl,
-            "--initial-cluster=cost=" + peerUrl,
             "--bcrypt-cost=4",
             "--log-level=error"));
-    var builder = new ProcessBuilder(arguments).redirectErrorStream(true);
+    client = new CostClient(URI.create(clientUrl));
+  }
+
+  /** Starts the only member of a cluster. */
+  void start() throws IOException {
+    launch("--initial-cluster=" + memberName() + "=" + peerUrl);
+  }
+
+  /** Starts a member that was added to the other's cluster. */
+  void join(MeasuredServer other) throws IOException {
+    launch(
+        "--initial-cluster=%s=%s,%s=%s"
+            .formatted(other.memberName(), other.peerUrl, memberName(), peerUrl),
+        "--initial-cluster-state=existing");
+  }
+
+  private String memberName() {
+    return String.valueOf(directory.getFileName());
+  }
+
+  private void launch(String... flags) throws IOException {
+    var builder = new ProcessBuilder(new ArrayList<>(arguments)).redirectErrorStream(true);
+    builder.command().addAll(List.of(flags));
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
     builder.environment().put("KONTIKI_TMPDIR", directory.toString());
-    try {
-      process = builder.redirectOutput(directory.resolve("log").toFile()).start();
-    } catch (IOException e) {
-      DurableFiles.deleteTree(directory);
-      throw e;
+    started = builder.redirectOutput(directory.resolve("log").toFile()).start();
+  }
+
+  /** Shuts the member down gracefully, and keeps its data. */
+  void stop() throws IOException, InterruptedException {
+    process().destroy();
+    if (!hasExitedAfter(START_TIMEOUT)) {
+      throw new IOException("the server did not stop after SIGTERM");
     }
-    client = new CostClient(URI.create(clientUrl));
+  }
+
+  boolean hasExitedAfter(Duration wait) throws InterruptedException {
+    return process().waitFor(wait);
+  }
+
+  ProcessHandle handle() {
+    return process().toHandle();
+  }
+
+  Path data() {
+    return directory.resolve("data");
+  }
+
+  private Process process() {
+    return Objects.requireNonNull(started, "the server was not started");
   }
 
   private static String freeUrl(Socket socket) throws IOException {
@@ -69,26 +115,26 @@ final class MeasuredServer implements AutoCloseable {
   void awaitReady() throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (!client.isReady()) {
-      if (process.waitFor(POLL_INTERVAL) || System.nanoTime() - start > START_TIMEOUT.toNanos()) {
+      if (hasExitedAfter(POLL_INTERVAL) || System.nanoTime() - start > START_TIMEOUT.toNanos()) {
         String log = Files.readString(directory.resolve("log"), StandardCharsets.ISO_8859_1);
         throw new IOException(
             "the server did not start; its output ends with: "
                 + log.substring(Math.max(0, log.length() - 500)).strip());
       }
     }
-    if (process.children().findAny().isPresent()) {
+    if (process().children().findAny().isPresent()) {
       throw new IOException("child processes are not measured: start the server with exec");
     }
   }
 
   CpuSample cpu() throws IOException {
-    return CpuSample.of(process.toHandle());
+    return CpuSample.of(handle());
   }
 
   /** Waits a bounded time for background work to finish, and returns the CPU time by then. */
   CpuSample awaitIdle() throws IOException, InterruptedException {
     CpuSample now = cpu();
-    for (int poll = 0; poll < MAX_IDLE_POLLS && !process.waitFor(POLL_INTERVAL); poll++) {
+    for (int poll = 0; poll < MAX_IDLE_POLLS && !hasExitedAfter(POLL_INTERVAL); poll++) {
       CpuSample before = now;
       now = cpu();
       if (now.workSince(before) < IDLE_NANOS_PER_POLL) {
@@ -100,7 +146,7 @@ final class MeasuredServer implements AutoCloseable {
 
   /** Returns the peak resident memory since the last call. */
   long takePeakMemoryBytes() throws IOException {
-    Path proc = Path.of("/proc/" + process.pid());
+    Path proc = Path.of("/proc/" + process().pid());
     for (String line : Files.readAllLines(proc.resolve("status"), StandardCharsets.ISO_8859_1)) {
       if (line.startsWith("VmHWM:")) {
         Files.writeString(proc.resolve("clear_refs"), "5"); // Resets the peak: see proc(5).
@@ -111,11 +157,11 @@ final class MeasuredServer implements AutoCloseable {
   }
 
   long diskBytes() {
-    return size(directory.resolve("data").toFile());
+    return size(data().toFile());
   }
 
   /** Unlike {@code Files.walk}, this tolerates files that the server deletes meanwhile. */
-  private static long size(File file) {
+  static long size(File file) {
     File[] children = file.listFiles();
     return children == null
         ? file.length()
@@ -125,8 +171,10 @@ final class MeasuredServer implements AutoCloseable {
   @Override
   public void close() throws IOException {
     client.close();
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
-    process.destroyForcibly().onExit().join();
+    if (started != null) {
+      started.descendants().forEach(ProcessHandle::destroyForcibly);
+      started.destroyForcibly().onExit().join();
+    }
     DurableFiles.deleteTree(directory);
   }
 }

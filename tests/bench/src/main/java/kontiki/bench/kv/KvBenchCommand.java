@@ -2,6 +2,7 @@ package kontiki.bench.kv;
 
 import kontiki.base.cli.GroupCommand;
 import kontiki.bench.cost.CostBenchCommand;
+import kontiki.bench.cost.LargeDataBenchCommand;
 import picocli.CommandLine.Command;
 
 /** {@code kontiki kv bench}: groups the benchmark subcommands. */
@@ -17,6 +18,7 @@ import picocli.CommandLine.Command;
       WatchLatencyBenchCommand.class,
       LeaseBenchCommand.class,
       CostBenchCommand.class,
+      LargeDataBenchCommand.class,
     },
     footerHeading = "%nExamples:%n",
     footer = {

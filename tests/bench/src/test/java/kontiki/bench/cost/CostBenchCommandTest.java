@@ -42,8 +42,12 @@ class CostBenchCommandTest {
             "kontiki.kvstore.server.MemberMain");
   }
 
-  /** Returns the output, followed by the error message if the command fails. */
   private static String cost(String... arguments) {
+    return bench("cost", arguments);
+  }
+
+  /** Returns the output, followed by the error message if the command fails. */
+  private static String bench(String command, String... arguments) {
     var out = new ByteArrayOutputStream();
     var error = new StringBuilder();
     var line = new CommandLine(new KvCommand(InputStream.nullInputStream(), out).spec());
@@ -51,7 +55,7 @@ class CostBenchCommandTest {
       error.append("error: ").append(failure.getMessage());
       return 1;
     });
-    var all = new ArrayList<>(List.of("bench", "cost"));
+    var all = new ArrayList<>(List.of("bench", command));
     all.addAll(List.of(arguments));
     line.execute(all.toArray(String[]::new));
     return out.toString(StandardCharsets.UTF_8) + error;
@@ -61,6 +65,7 @@ class CostBenchCommandTest {
   void everyCaseRunsOnTheStateOfItsDimension() throws Exception {
     var sizes = new HashMap<String, Long>();
     try (var server = new MeasuredServer("member", member)) {
+      server.start();
       server.awaitReady();
       CpuSample start = server.cpu();
       for (Dimension dimension : Dimension.values()) {
@@ -132,6 +137,18 @@ class CostBenchCommandTest {
     // Noise may flag a case, even between equal servers.
     assertThat(output.endsWith("of 2 cases are flagged"))
         .isEqualTo(output.contains("\"flags\":[\""));
+  }
+
+  @Test
+  @Tag("long")
+  void largeDataRunsEveryStep() {
+    String server = "--server=" + String.join(" ", member);
+    assertThat(bench("large-data", server, "--restore=true", "--keys=10050"))
+        .containsPattern("list .* 10050 keys\nwatch .* 10050 events\n")
+        .containsPattern("replace +[0-9.]+ +[0-9.]+ +[1-9][0-9]* +[1-9][0-9]* .* 10050 keys\n")
+        .endsWith("10050 deleted, then 0 keys\n");
+    assertThat(bench("large-data", server, "--restore=false", "--keys=1"))
+        .contains("error: the step 'restore' failed");
   }
 
   @ParameterizedTest
