@@ -57,6 +57,11 @@ final class IndexIterator implements AutoCloseable {
     return oldFirst ? old : current;
   }
 
+  /** Returns whether the range had any key. Must be the only call on this iterator. */
+  boolean findsAny() {
+    return readLatest() != null || (superseded != null && readSuperseded(superseded) != null);
+  }
+
   /** Moves to the end, and returns the number of keys that it passed. */
   long countRemaining() {
     long count = (nextLatest == null ? 0 : 1) + (nextSuperseded == null ? 0 : 1);

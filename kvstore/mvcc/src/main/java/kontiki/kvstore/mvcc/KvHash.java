@@ -68,7 +68,7 @@ final class KvHash {
    */
   private static boolean hasKeys(EngineView view, long revision) {
     try (IndexIterator keys = new IndexIterator(view, KeyRange.all(), revision)) {
-      return keys.next() != null;
+      return keys.findsAny();
     }
   }
 }

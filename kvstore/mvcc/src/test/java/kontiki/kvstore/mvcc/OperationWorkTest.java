@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Counts the engine's work for generated operations, on states that grow tenfold along one
@@ -126,6 +127,28 @@ class OperationWorkTest {
     apply(new Command.Txn(txn.build()));
     assertThat(engine.bytesWritten).isBetween(10_000L, 10_300L);
     assertThat(engine.bytesRead).isLessThan(101 * INDEX_ENTRY_BYTES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 3 * SupersededVersions.LOOKUPS_BEFORE_FILTER, 3_000})
+  void aHashTakesOnePassOverTheHistoryBeforeAndAfterItsRemoval(int compactRevision) {
+    load(1_000, 10, 5);
+    apply(new Command.Compact(compactRevision));
+    engine.reset();
+    int hash;
+    try (StoreView view = store.view()) {
+      hash = view.hashKv(0);
+    }
+    assertThat(engine.operations).isLessThan(compactRevision < 10 ? 5_100 : 13_000);
+    Compactor compactor = new Compactor(engine);
+    for (boolean finished = false; !finished; ) {
+      finished = compactor.step(1_000);
+    }
+    // A view is taken after each entry.
+    apply(new Command.LeaseGrant(LEASE + 1, 60));
+    try (StoreView view = store.view()) {
+      assertThat(view.hashKv(0)).isEqualTo(hash);
+    }
   }
 
   private static RangeRequest.Builder all() {
