@@ -2,9 +2,11 @@ package kontiki.bench.cost;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.List;
 import kontiki.bench.ProgressReporter;
 import kontiki.kvstore.cli.AbstractKvCommand;
+import kontiki.kvstore.cli.DurationConverter;
 import kontiki.kvstore.cli.KvCommandException;
 import kontiki.kvstore.cli.output.TerminalDetector;
 import picocli.CommandLine.Command;
@@ -15,8 +17,8 @@ import picocli.CommandLine.Option;
     name = "large-data",
     description = {
       "Measure the time, memory and disk use of a server with many keys.",
-      "Starts a member on loopback, and loads, lists, watches and compacts the keys. Then it"
-          + " restarts the member, replaces it, saves and restores a snapshot, and deletes all"
+      "Starts a member on loopback, and loads, lists and watches the keys. Then it restarts the"
+          + " member, compacts, replaces the member, saves and restores a snapshot, and deletes all"
           + " keys in one request. The temporary directory needs four times the size of the data."
     },
     footerHeading = "%nExamples:%n",
@@ -48,6 +50,15 @@ public final class LargeDataBenchCommand extends AbstractKvCommand {
       description = "Number of keys, each with 1,000 random bytes (default: ${DEFAULT-VALUE}).")
   private int keys;
 
+  @Option(
+      names = "--read-time",
+      paramLabel = "TIME",
+      defaultValue = "10m",
+      converter = DurationConverter.class,
+      description =
+          "Time after which the list and the watch each stop (default: ${DEFAULT-VALUE}).")
+  private Duration readTime = Duration.ZERO;
+
   @Override
   public void execute() throws IOException {
     if (keys < 1 || server.isBlank() || restore.isBlank()) {
@@ -65,8 +76,10 @@ public final class LargeDataBenchCommand extends AbstractKvCommand {
                 MeasuredServer.LEFTOVERS);
         var steps =
             new LargeDataSteps(
-                words(server), words(restore), new StepMeter(progress, this::print))) {
-      steps.run(keys);
+                words(server), words(restore), readTime, new StepMeter(progress, this::print))) {
+      if (!steps.run(keys)) {
+        throw KvCommandException.failed("the list or the watch is incomplete");
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");

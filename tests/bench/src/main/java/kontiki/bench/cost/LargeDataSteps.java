@@ -20,13 +20,13 @@ import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.CompactionRequest;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
+import kontiki.kvstore.api.pb.KeyValue;
 import kontiki.kvstore.api.pb.MemberAddRequest;
 import kontiki.kvstore.api.pb.MemberAddResponse;
 import kontiki.kvstore.api.pb.MemberPromoteRequest;
 import kontiki.kvstore.api.pb.MemberRemoveRequest;
 import kontiki.kvstore.api.pb.MoveLeaderRequest;
 import kontiki.kvstore.api.pb.RangeRequest;
-import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.SnapshotRequest;
 import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
@@ -45,32 +45,38 @@ final class LargeDataSteps implements AutoCloseable {
 
   private final List<String> serverCommand;
   private final List<String> restoreCommand;
+  private final Duration readTime;
   private final StepMeter meter;
   private final List<MeasuredServer> servers = new ArrayList<>();
+  private boolean complete = true;
 
-  LargeDataSteps(List<String> serverCommand, List<String> restoreCommand, StepMeter meter) {
+  LargeDataSteps(
+      List<String> serverCommand, List<String> restoreCommand, Duration readTime, StepMeter meter) {
     this.serverCommand = new ArrayList<>(serverCommand);
     this.serverCommand.add("--quota-backend-bytes=" + (1L << 40));
     this.restoreCommand = restoreCommand;
+    this.readTime = readTime;
     this.meter = meter;
   }
 
-  void run(int keys) throws IOException, InterruptedException {
+  /** Returns false if the list or the watch was cut short. */
+  boolean run(int keys) throws IOException, InterruptedException {
     servers.add(new MeasuredServer("first", serverCommand));
     server().start();
     server().awaitReady();
     measure("load", () -> load(keys));
     measure("list", () -> list(keys));
     measure("watch", () -> watch(keys));
-    measure("compact", this::compact);
     server().stop();
     server().start();
     measure("restart", () -> awaitKeys(keys));
+    measure("compact", this::compact);
     replaceMember(keys);
     Path snapshot = server().data().resolveSibling("snapshot.db");
     measure("snapshot", () -> save(snapshot));
     restore(snapshot);
     measure("delete", this::delete);
+    return complete;
   }
 
   private MeasuredServer server() {
@@ -104,29 +110,44 @@ final class LargeDataSteps implements AutoCloseable {
     return keys + " keys";
   }
 
-  private String list(int keys) {
+  private String list(int keys) throws Exception {
     var request = all().setLimit(PAGE_KEYS).setRevision(client().revision());
-    long listed = 0;
-    for (boolean more = true; more; ) {
-      RangeResponse page = client().kv().range(request.build());
-      listed += page.getKvsCount();
-      more = page.getMore();
-      request.setKey(page.getKvsList().getLast().getKey().concat(ByteString.copyFrom(new byte[1])));
-    }
-    if (listed != keys) {
-      throw new IllegalStateException("listed " + listed + " of " + keys + " keys");
-    }
-    return listed + " keys";
+    return read(
+        keys,
+        "keys",
+        () -> {
+          List<KeyValue> page = client().kv().range(request.build()).getKvsList();
+          request.setKey(page.getLast().getKey().concat(ByteString.copyFrom(new byte[1])));
+          return page.size();
+        });
   }
 
-  private String watch(int keys) throws InterruptedException {
+  private String watch(int keys) throws Exception {
     KeyRange all = CostClient.ALL;
     var create = WatchCreateRequest.newBuilder().setKey(all.key()).setRangeEnd(all.end());
     create.setStartRevision(1).setFragment(true);
     client().watches.send(0, WatchRequest.newBuilder().setCreateRequest(create));
-    client().watches.awaitEvents(keys, 0);
-    client().watches.closeAll();
-    return keys + " events";
+    try {
+      return read(keys, "events", () -> client().watches.next().getEventsCount());
+    } finally {
+      client().watches.closeAll();
+    }
+  }
+
+  /** A read that fails or takes too long is reported, and does not prevent the later steps. */
+  private String read(int wanted, String unit, Callable<Integer> nextCount) throws Exception {
+    long startNanos = System.nanoTime();
+    long count = 0;
+    String problem = "--read-time has passed";
+    try {
+      while (count < wanted && System.nanoTime() - startNanos < readTime.toNanos()) {
+        count += nextCount.call();
+      }
+    } catch (StatusRuntimeException | IllegalStateException e) {
+      problem = String.valueOf(e.getMessage());
+    }
+    complete &= count == wanted;
+    return count + " " + unit + (count == wanted ? "" : " of " + wanted + ": " + problem);
   }
 
   private String compact() {

@@ -83,11 +83,11 @@ final class MeasuredServer implements AutoCloseable {
     started = builder.redirectOutput(directory.resolve("log").toFile()).start();
   }
 
-  /** Shuts the member down gracefully, and keeps its data. */
-  void stop() throws IOException, InterruptedException {
+  /** Stops the member and keeps its data. It is killed if it does not shut down in time. */
+  void stop() throws InterruptedException {
     process().destroy();
     if (!hasExitedAfter(START_TIMEOUT)) {
-      throw new IOException("the server did not stop after SIGTERM");
+      process().destroyForcibly().waitFor();
     }
   }
 

@@ -147,7 +147,8 @@ class CostBenchCommandTest {
         .containsPattern("list .* 10050 keys\nwatch .* 10050 events\n")
         .containsPattern("replace +[0-9.]+ +[0-9.]+ +[1-9][0-9]* +[1-9][0-9]* .* 10050 keys\n")
         .endsWith("10050 deleted, then 0 keys\n");
-    assertThat(bench("large-data", server, "--restore=false", "--keys=1"))
+    assertThat(bench("large-data", server, "--restore=false", "--keys=1", "--read-time=1ns"))
+        .contains("0 events of 1: --read-time has passed")
         .contains("error: the step 'restore' failed");
   }
 
