@@ -4,7 +4,7 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a scan of the history which versions had been replaced by some revision. After many
+ * Checks, during a history scan, whether a version was superseded at a revision. After many
  * lookups, one pass over {@link Table#SUPERSEDED} fills a filter of fixed size, which saves most
  * further ones.
  */
