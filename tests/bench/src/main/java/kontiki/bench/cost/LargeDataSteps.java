@@ -32,7 +32,7 @@ import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
 import kontiki.kvstore.api.pb.WatchRequest;
 
-/** The steps of {@link LargeDataBenchCommand}. Each one checks its result. Single-use. */
+/** The steps of {@link LargeDataBenchCommand}. The restored data is not checked. Single-use. */
 final class LargeDataSteps implements AutoCloseable {
   private static final Duration STEP_TIMEOUT = Duration.ofHours(2);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
