@@ -89,6 +89,25 @@ class UnhealthyMemberTest {
   }
 
   @Test
+  void memberThatCannotStoreANewTermExitsAndStartsAgain() throws Exception {
+    try (SmallDisk disk = SmallDisk.mount(directory.resolve("m1"), 64);
+        TestCluster cluster = TestCluster.started(directory, 3)) {
+      cluster.moveLeader(2);
+      Path filler = disk.fill(0);
+      cluster.moveLeader(3);
+      assertThat(cluster.awaitFault(1)).hasStackTraceContaining("No space left");
+      cluster.stop(1);
+      Files.delete(filler);
+
+      cluster.start(1);
+      // A leader would not resend entries that the member had wrongly acknowledged.
+      long committed = cluster.server(3).node().store().state().appliedIndex();
+      TestCluster.await(
+          "the entries", () -> cluster.server(1).node().reads().hasApplied(committed));
+    }
+  }
+
+  @Test
   void leaderThatOthersCannotConnectToGivesWay() throws Exception {
     List<Integer> ports = TestPortAllocator.take(3);
     String direct = "127.0.0.1:" + ports.getFirst();

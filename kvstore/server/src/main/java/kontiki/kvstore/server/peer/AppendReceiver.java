@@ -59,7 +59,8 @@ public final class AppendReceiver {
   private CompletableFuture<?> register(long term) {
     CompletableFuture<?> own = new CompletableFuture<>();
     CompletableFuture<?> all = written.merge(term, own, CompletableFuture::allOf);
-    var _ = all.whenComplete((_, _) -> written.remove(term, all));
+    // A failure stays, because the entries that were not written stay in Ratis' memory.
+    var _ = all.thenRun(() -> written.remove(term, all));
     return own;
   }
 

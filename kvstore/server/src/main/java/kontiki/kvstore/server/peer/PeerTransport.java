@@ -249,7 +249,7 @@ final class PeerTransport implements RaftServerRpc, FrameHandler {
         checkRecipient(request.getServerRequest());
         yield runBlocking(() -> {
           RequestVoteReplyProto reply = withLock(termLock, () -> server.requestVote(request));
-          network.syncVote().run();
+          network.beforeVote().run();
           return reply;
         });
       }

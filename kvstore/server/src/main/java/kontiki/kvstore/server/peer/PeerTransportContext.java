@@ -25,7 +25,7 @@ import kontiki.pki.transport.TlsIdentity;
  * @param participating whether this member participates in Raft; until then it only serves non-Raft
  *     requests and cannot win an election
  * @param mayCampaign whether this member is healthy enough to become the leader
- * @param syncVote makes a vote durable; called before the vote is sent to another member
+ * @param beforeVote called before a vote is sent to another member; may block
  * @param background runs blocking work
  */
 public record PeerTransportContext(
@@ -42,5 +42,5 @@ public record PeerTransportContext(
     Runnable onConnectionClosed,
     BooleanSupplier participating,
     BooleanSupplier mayCampaign,
-    Runnable syncVote,
+    Runnable beforeVote,
     Executor background) {}

@@ -125,7 +125,7 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
             this::onPeerDisconnected,
             newMemberGate::isConfirmed,
             () -> health().mayCampaign(),
-            this::syncVote,
+            this::beforeVote,
             setup.background());
     StoreDirectory files =
         new StoreDirectory(
@@ -408,9 +408,8 @@ public final class RaftNode implements AutoCloseable, EntrySubmitter, ReadIndex.
     return isRemoved ? Optional.of(MembershipStatus.REMOVED.encode()) : Optional.empty();
   }
 
-  private void syncVote() {
+  private void beforeVote() {
     newMemberGate.awaitConfirmation(setup.raft().election());
-    stateMachine.syncVote();
   }
 
   private void onPeerDisconnected() {

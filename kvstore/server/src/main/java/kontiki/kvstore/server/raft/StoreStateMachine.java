@@ -2,6 +2,7 @@ package kontiki.kvstore.server.raft;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.mvcc.Applied;
 import kontiki.kvstore.mvcc.Entry;
 import kontiki.kvstore.mvcc.MvccStore;
@@ -27,6 +27,7 @@ import kontiki.kvstore.server.raft.storage.RaftLogVerifier;
 import kontiki.kvstore.server.raft.storage.StoreDirectory;
 import kontiki.kvstore.server.telemetry.RatisThreadNames;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -107,6 +108,7 @@ final class StoreStateMachine extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage)
       throws IOException {
     super.initialize(server, groupId, storage);
+    VoteFile.install(storage, listener::fault);
     files.clean();
     getLifeCycle().startAndTransition(this::open);
     Path current = storage.getStorageDir().getCurrentDir().toPath();
@@ -223,24 +225,18 @@ final class StoreStateMachine extends BaseStateMachine {
   public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
     if (!member.getPeerId().equals(leader)) {
       listener.onNotLeader();
-    } else {
-      // This member voted for itself and is about to act as the leader.
-      syncVote();
     }
     proposer.wake();
   }
 
-  /**
-   * Makes this member's vote durable. Ratis writes the vote to a new file and renames it, but does
-   * not sync the directory. After a power failure the old file could reappear, and the member could
-   * vote twice in one term.
-   */
-  void syncVote() {
-    Path directory = Objects.requireNonNull(log);
-    try {
-      DurableFiles.sync(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot sync the vote in " + directory, e);
+  /** After a failed write, Ratis only logs an error, and leaves the file of the members empty. */
+  @Override
+  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+    File file = Objects.requireNonNull(log).resolve("raft-meta.conf").toFile();
+    if (file.exists() && file.length() == 0) {
+      var failure = new IOException("cannot write " + file + ": check the disk's free space");
+      listener.fault(failure);
+      throw new UncheckedIOException(failure);
     }
   }
 
