@@ -28,6 +28,8 @@ tests:
   - {series: 'kontiki_backup_overdue_at_timestamp_seconds{cluster="weekly"}', values: 612000x600}
   - {series: 'kontiki_backup_overdue_at_timestamp_seconds{cluster="overdue"}', values: 7200x600}
   - {series: 'kontiki_backup_snapshot_failing_hosts{cluster="full"}', values: 1x9}
+  - {series: 'kontiki_backup_damaged{cluster="damaged"}', values: 1x9}
+  - {series: 'kontiki_backup_suspended{cluster="restored"}', values: 1x9}
   promql_expr_test:
   - expr: count by (alertname, cluster) (ALERTS)
     eval_time: 10m
@@ -35,6 +37,8 @@ tests:
     - {value: 1, labels: '{alertname="KontikiBackupFailed",cluster="never"}'}
     - {value: 1, labels: '{alertname="KontikiBackupFailed",cluster="failed"}'}
     - {value: 1, labels: '{alertname="KontikiSnapshotFailed",cluster="full"}'}
+    - {value: 1, labels: '{alertname="KontikiBackupDamaged",cluster="damaged"}'}
+    - {value: 1, labels: '{alertname="KontikiBackupSuspended",cluster="restored"}'}
   - expr: count by (alertname, cluster) (ALERTS)
     eval_time: 49h
     exp_samples:

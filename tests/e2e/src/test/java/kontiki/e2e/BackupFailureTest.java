@@ -158,17 +158,22 @@ class BackupFailureTest {
   }
 
   private void failHook() {
-    testbed.step("a volume whose hook fails keeps its last copy, also when that backup expires");
+    testbed.step("a volume whose hook fails keeps its last copy, and no complete backup expires");
     cluster.kubectl("exec hooked -- touch /tmp/fail").succeeds();
     for (int i = 0; i < 3; i++) {
       host.kontiki("backup create").fails("pre hook of pod default/hooked exited with code 1");
     }
-    assertThat(host.kontiki("backup ls").output().lines().filter(line -> line.contains("complete")))
-        .hasSize(2)
-        .allMatch(line -> line.endsWith("incomplete"));
+    String list =
+        host.kontiki("backup ls")
+            .succeeds("default/hooked +\\S+ ago .* failed: the pre hook")
+            .output();
+    assertThat(list.lines().filter(line -> line.endsWith("complete")))
+        .map(line -> line.endsWith("incomplete"))
+        .containsExactly(false, false, true, true);
     host.kontiki("backup verify").succeeds("Has default/hooked from the earlier backup");
     host.kontiki("status").succeeds("Warning: the last backup failed .* pre hook");
-    assertThat(host.kontiki("ctl problems -A").stdout()).contains("KontikiBackupFailed");
+    assertThat(host.kontiki("ctl problems -A").stdout())
+        .contains("KontikiBackupFailed", "KontikiVolumeNotBackedUp");
     cluster.kubectl("exec hooked -- rm /tmp/fail").succeeds();
   }
 
@@ -196,7 +201,8 @@ class BackupFailureTest {
     cluster.kubectl("delete secret before").succeeds();
     host.kontiki("backup restore " + snapshot).fails("the cluster is running");
     host.kontiki("down --keep-data --grace-period 0").succeeds();
-    host.kontiki("backup restore " + snapshot).succeeds("restored the datastore");
+    host.kontiki("backup restore " + snapshot)
+        .succeeds("restored the datastore", "Backups are suspended");
     cluster.kubectl("get secret before").succeeds();
     within(120, () -> cluster.kubectl("exec hooked -- cat /data/dump").succeeds("^hooked$"));
   }
@@ -211,7 +217,10 @@ class BackupFailureTest {
     Duration restoreTime = Duration.ofNanos(System.nanoTime() - start);
     assertThat(host.kontiki("status").output())
         .as("the failure before the restored backup is not reported again")
-        .doesNotContain("backup");
+        .doesNotContain("backup failed")
+        .contains("backups are suspended");
+    host.kontiki("backup configure --resume").succeeds();
+    assertThat(host.kontiki("status").output()).doesNotContain("backup");
     host.kontiki("pki revoke apiserver/eve").succeeds();
     assertVolumesAreComplete();
     for (int kills = 0; kills < KILLS; ) {
@@ -238,11 +247,20 @@ class BackupFailureTest {
                 .formatted(DESTINATION))
         .succeeds();
     host.kontiki("backup verify").fails("verifying .* failed");
-    host.kontiki("backup restore -n default --as copy").fails("no pod was created");
-    cluster.kubectl("get pods -n copy").succeeds("No resources found");
+    host.kontiki("status").succeeds("the stored backups are damaged");
+    host.kontiki("backup restore -n default --as copy").fails("persistentvolumeclaims/counter");
+    within(
+        120, () -> cluster.kubectl("-n copy exec hooked -- cat /data/dump").succeeds("^hooked$"));
+    within(
+        60, () -> cluster.kubectl("-n copy describe pod counter").succeeds("is missing on node"));
     String disks = Host.DATA_DIR + "/nodes/kn1/kubelet/disks";
     assertThat(host.run("find", disks, "-name", "middle", "-o", "-name", ".restore").output())
         .as("only the original has the damaged file")
         .hasLineCount(1);
+
+    cluster.down();
+    host.kontiki(RESTORE).fails("default/counter is not restored");
+    within(120, () -> cluster.kubectl("exec hooked -- cat /data/dump").succeeds("^hooked$"));
+    assertThat(host.run("find", disks, "-name", "middle", "-o", "-name", "sum").output()).isEmpty();
   }
 }

@@ -3,12 +3,15 @@ package kontiki.e2e;
 import static kontiki.e2e.fixture.Poll.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;
@@ -22,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Two hosts run PostgreSQL under writes, and are backed up on a schedule to SeaweedFS. Both are
- * destroyed, and restored with one command each.
+ * Two hosts run PostgreSQL under writes, and are backed up on a schedule to MinIO, where the worker
+ * can only add. Both are destroyed, and restored with one command each.
  */
 @Tag("cluster")
 class WholeBackupTest {
@@ -34,7 +37,7 @@ class WholeBackupTest {
   private static final List<String> PODS = List.of("db-0", "db-1");
 
   /** pgbench adds each amount to three tables and to its history, in one transaction. */
-  private static final String BALANCES_AGREE =
+  static final String BALANCES_AGREE =
       """
       select count(distinct total) from (select sum(abalance) as total from pgbench_accounts
         union all select sum(tbalance) from pgbench_tellers
@@ -46,10 +49,11 @@ class WholeBackupTest {
 
   private Cluster cluster;
   private String destination;
+  private Function<String, Result> asWorker;
 
   @Test
   @Timeout(value = 40, unit = TimeUnit.MINUTES)
-  void bothHostsAreRestoredWithTheirDatabases() {
+  void bothHostsAreRestoredWithTheirDatabases() throws IOException {
     Host alpha = addHost(testbed.addHost("alpha"));
     Host beta = addHost(testbed.addHost("beta"));
     Host storage = testbed.addHost("storage");
@@ -84,12 +88,19 @@ class WholeBackupTest {
     assertRestored("copy", id, committed);
     assertThat(nodeOf("copy", "db-0")).isNotEqualTo(nodeOf("shop", "db-0"));
 
+    testbed.step("the control plane deletes the worker's expired data");
+    alpha.kontiki("backup configure --images=false --resume --keep 1").succeeds();
+    cluster.kubectl("delete namespace copy").succeeds();
+    String before = asWorker.apply("ls worker/backups/shop/nodes/beta/snapshots").output();
+    alpha.kontiki("backup create").succeeds("deleted backup " + id);
+    assertThat(asWorker.apply("ls worker/backups/shop/nodes/beta/snapshots").output().lines())
+        .isNotEmpty()
+        .doesNotContainAnyElementsOf(before.lines().toList());
+
     testbed.step("a lost node and an unreachable destination are reported");
-    alpha.kontiki("backup configure --images=false").succeeds();
     beta.powerOff();
     Result incomplete = alpha.kontiki("backup create").fails("the volumes of node beta");
-    assertThat(incomplete.stdout())
-        .containsPattern("kept the copy of shop/data-db-. from backup " + id);
+    assertThat(incomplete.stdout()).containsPattern("kept the copy of shop/data-db-. from backup ");
     storage.powerOff();
     alpha.kontiki("backup create").fails("opening s3:.* (timed out|failed)");
     alpha.kontiki("status").succeeds("Warning: the last backup failed .* opening s3:");
@@ -103,13 +114,29 @@ class WholeBackupTest {
     return host;
   }
 
-  private void startS3(Host host) {
-    String weed = LocalCommands.condaProgram("seaweedfs", "weed");
+  /** The worker's keys get the policy from the manual. */
+  private void startS3(Host host) throws IOException {
     String server =
-        "mkdir /var/lib/s3; AWS_ACCESS_KEY_ID=backup AWS_SECRET_ACCESS_KEY=not-for-logs exec %s server -s3 -dir /var/lib/s3 -ip %s -master.volumeSizeLimitMB 256 -master.telemetry=false"
-            .formatted(weed, host.address());
+        "MINIO_ROOT_USER=backup MINIO_ROOT_PASSWORD=not-for-logs MINIO_UPDATE=off exec %s server --certs-dir /var/lib/certs /var/lib/s3"
+            .formatted(LocalCommands.condaProgram("minio-server", "minio"));
     new DetachedCommand(host, "s3", List.of("sh", "-c", server));
-    destination = "s3:http://" + host.address() + ":8333/backups/shop";
+    String url = "http://" + host.address() + ":9000";
+    destination = "s3:" + url + "/backups/shop";
+    String manual = Files.readString(LocalCommands.ROOT.resolve("docs/backup-security.md"));
+    String policy = manual.split("```(json)?", -1)[1];
+    host.write("/var/lib/policy", policy.replace("BUCKET", "backups").replace("PREFIX", "shop"));
+    String mc = LocalCommands.condaProgram("minio-client", "mc") + " -C /var/lib/mc ";
+    within(60, () -> host.shell(mc + "alias set s3 " + url + " backup not-for-logs").succeeds());
+    for (String command :
+        List.of(
+            "mb --with-versioning s3/backups",
+            "admin user add s3 worker not-for-logs",
+            "admin policy create s3 add-only /var/lib/policy",
+            "admin policy attach s3 add-only --user worker",
+            "alias set worker " + url + " worker not-for-logs")) {
+      host.shell(mc + command).succeeds();
+    }
+    asWorker = command -> host.shell(mc + command);
   }
 
   private void startDatabases(Host alpha, Host beta) {
@@ -154,8 +181,12 @@ class WholeBackupTest {
     alpha
         .kontiki("backup configure " + destination + ACCESS.replace("s3.env", "wrong.env"))
         .fails("signature");
+    alpha.write("/var/lib/worker.env", KEYS.replace("=backup", "=worker"));
     alpha
-        .kontiki("backup configure --images " + destination + ACCESS)
+        .kontiki(
+            "backup configure --images --worker-env-file /var/lib/worker.env "
+                + destination
+                + ACCESS)
         .succeeds("with loaded images");
     LocalTime soon = LocalTime.now(ZoneOffset.UTC).plusSeconds(90);
     alpha
@@ -163,13 +194,21 @@ class WholeBackupTest {
         .succeeds("Whole backups: .* \\(UTC\\)");
     within(
         600,
-        () -> cluster.kubectl("-n kube-system get cm kontiki-backups -o yaml").succeeds("last-"));
+        () ->
+            cluster
+                .kubectl("-n kube-system get cm kontiki-backups -o yaml")
+                .succeeds("last-(success|failure)"));
     String list = alpha.kontiki("backup ls").succeeds(" 2 +complete").output();
 
     testbed.step("the worker cannot read the settings, and the backup verifies");
     String asNode = "--kubeconfig " + Host.DATA_DIR + "/kubeconfig/beta-kubelet.kubeconfig";
     beta.kontiki("ctl " + asNode + " -n kube-system get secret kontiki-backup-settings")
         .fails("(?i)forbidden");
+    for (String repository : List.of("cluster", "nodes/beta")) {
+      asWorker
+          .apply("rm --recursive --force worker/backups/shop/" + repository + "/snapshots")
+          .fails("(?i)denied|permission");
+    }
     alpha.kontiki("backup verify").succeeds("is intact");
     return list.lines().toList().getLast().split(" ", 2)[0];
   }

@@ -134,7 +134,10 @@ final class HandlerComponents {
             .add(core::writeMetrics)
             .add(flowControl::writeMetrics)
             .add(audit::writeMetrics)
-            .add(new BackupMetrics(registry.cache("configmaps"))::write)
+            .add(
+                new BackupMetrics(
+                        registry.cache("configmaps"), registry.cache("persistentvolumeclaims"))
+                    ::write)
             .add(certificates::write);
     this.routes = new ResourceRoutes(registry, special.subresources(), responses, tables, random);
   }

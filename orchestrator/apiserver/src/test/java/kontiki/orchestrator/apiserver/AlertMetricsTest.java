@@ -21,13 +21,25 @@ class AlertMetricsTest {
         TestClient admin = new TestClient(server)) {
       String results =
           "{'metadata':{'name':'kontiki-backups'},'data':{'last-success':'%s','last-failure':'%s',"
-              + "'overdue-at':'20','snapshot-error.a':'full'}}";
+              + "'overdue-at':'20','snapshot-error.a':'full','check-error':'damaged'}}";
+      String claim =
+          "{'metadata':{'name':'%s','annotations':{'backup.kontiki.io/last-good-copy':'%s'}},"
+              + "'spec':{'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'1'}}}}";
+      String claims = "/api/v1/namespaces/default/persistentvolumeclaims";
+      admin.post(claims, claim.formatted("a", "1970-01-01T00:01:00Z")).ok();
+      admin.post(claims, claim.formatted("b", "soon")).ok();
+      String copy =
+          "kontiki_backup_volume_last_good_copy_timestamp_seconds{namespace=\"default\",persistentvolumeclaim=\"%s\"}"
+              + " %d";
       admin.post("/api/v1/namespaces/default/configmaps", results.formatted("1", "2")).ok();
       admin.post("/api/v1/namespaces/kube-system/configmaps", results.formatted("17", "NaN")).ok();
 
       assertThat(admin.text("/metrics").lines())
           .filteredOn(line -> line.startsWith("kontiki_backup"))
-          .containsExactly(
+          .containsExactlyInAnyOrder(
+              copy.formatted("a", 60),
+              copy.formatted("b", 0),
+              "kontiki_backup_damaged 1",
               "kontiki_backup_last_success_timestamp_seconds 17",
               "kontiki_backup_overdue_at_timestamp_seconds 20",
               "kontiki_backup_snapshot_failing_hosts 1");

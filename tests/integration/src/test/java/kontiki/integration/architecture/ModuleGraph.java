@@ -100,7 +100,7 @@ final class ModuleGraph {
               PKI + CLIENT + "kvstore/api orchestrator/controllers node/kubelet node/proxy"),
           hostModule(
               "node/setup/host",
-              "machine firewall outbound images registry service",
+              "system machine firewall outbound images registry service",
               PKI + CLIENT + "node/cri node/kubelet node/proxy node/setup/spec"),
           hostModule(
               "node/setup/supervisor",
@@ -118,8 +118,9 @@ final class ModuleGraph {
               "backup secrets trust upgrade",
               PKI
                   + CLIENT
-                  + "kvstore/api kvstore/cli node/cri node/kubelet node/setup/spec node/setup/host"
-                  + " node/setup/supervisor node/setup/bootstrap"),
+                  + "kvstore/api kvstore/cli orchestrator/apiserver node/cri node/kubelet"
+                  + " node/proxy node/setup/spec node/setup/host node/setup/supervisor"
+                  + " node/setup/bootstrap"),
           hostModule(
               "node/setup/doctor",
               "doctor network",

@@ -3,7 +3,6 @@ package kontiki.integration.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -18,7 +17,9 @@ import java.util.concurrent.TimeUnit;
 import kontiki.node.host.backup.BackupLease;
 import kontiki.node.host.backup.BackupSettings;
 import kontiki.node.host.backup.BackupStatus;
+import kontiki.node.host.backup.ClusterApi;
 import kontiki.node.host.backup.Destination;
+import kontiki.node.host.backup.HttpClusterApi;
 import kontiki.node.host.backup.Manifest;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.problems.checks.BackupProblem;
@@ -40,7 +41,8 @@ class BackupScheduleTest {
           10,
           false,
           BackupSettings.DEFAULT.snapshots(),
-          1);
+          1,
+          BackupSettings.DEFAULT.namespaceLimits());
 
   private static long claims(BackupStatus status, Instant now) throws Exception {
     Callable<Boolean> claim = () -> status.claimScheduledRun(NIGHTLY, now);
@@ -55,7 +57,8 @@ class BackupScheduleTest {
 
   @Test
   void oneControlPlaneTakesEachBackupAlsoAfterADowntime(TestControlPlane cluster) throws Exception {
-    try (ApiClient api = cluster.admin()) {
+    try (ApiClient client = cluster.admin()) {
+      ClusterApi api = new HttpClusterApi(client);
       NIGHTLY.write(api);
       assertThat(BackupSettings.read(api)).isEqualTo(NIGHTLY);
       BackupStatus status = new BackupStatus(api);
@@ -77,12 +80,14 @@ class BackupScheduleTest {
 
   @Test
   void aRestoredClusterReportsTheResultOfItsBackup(TestControlPlane cluster) throws Exception {
-    try (ApiClient api = cluster.admin()) {
+    try (ApiClient client = cluster.admin()) {
+      ClusterApi api = new HttpClusterApi(client);
       NIGHTLY.write(api);
       BackupStatus status = new BackupStatus(api);
       Instant yesterday = NOON.minus(Duration.ofDays(1));
       status.schedule(NIGHTLY, yesterday);
-      status.recordFailure(yesterday, "the disk was full");
+      status.recordResult(yesterday, "the disk was full");
+      status.recordFileResult(NOON, "");
       assertThat(problemsAtNoon(api)).hasSize(2);
 
       status.recordRestored(lastNightsBackup());
@@ -91,29 +96,33 @@ class BackupScheduleTest {
       status.recordRestored(lastNightsBackup("a hook failed"));
       assertThat(problemsAtNoon(api))
           .containsExactly("the last backup failed 9h ago: a hook failed");
-      status.recordSuccess(NOON);
+      status.recordResult(NOON, "");
     }
   }
 
   private static Manifest lastNightsBackup(String... failures) {
     return new Manifest(
-        1, "20260131-030000", Map.of(), List.of(), List.of(), List.of(), List.of(failures));
+        1,
+        "20260131-030000",
+        Map.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(failures),
+        List.of(),
+        Map.of());
   }
 
-  private static List<String> problemsAtNoon(ApiClient api) {
-    JsonObject status = new JsonObject();
-    api.resource(ConfigMap.class)
-        .inNamespace("kube-system")
-        .get("kontiki-backups")
-        .getData()
-        .forEach(status::put);
+  private static List<String> problemsAtNoon(ClusterApi api) {
+    JsonObject status = new BackupStatus(api).data();
     return BackupProblem.of(status, NOON).stream().map(BackupProblem::cause).toList();
   }
 
   @Test
   void oneHostWritesAtATimeAndMayRepeatItsKilledBackup(TestControlPlane cluster) throws Exception {
     List<String> warnings = new CopyOnWriteArrayList<>();
-    try (ApiClient api = cluster.admin()) {
+    try (ApiClient client = cluster.admin()) {
+      ClusterApi api = new HttpClusterApi(client);
       try (var _ = BackupLease.acquire(api, "alpha", warnings::add)) {
         assertThatThrownBy(() -> BackupLease.acquire(api, "beta", warnings::add))
             .hasMessageContaining("another backup is running on alpha");

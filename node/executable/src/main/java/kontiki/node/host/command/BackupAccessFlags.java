@@ -13,7 +13,10 @@ import kontiki.node.host.backup.BackupRepository.Entry;
 import kontiki.node.host.backup.BackupSettings;
 import kontiki.node.host.backup.ClusterBackup;
 import kontiki.node.host.backup.Destination;
-import kontiki.node.host.restore.BackupSource;
+import kontiki.node.host.backup.HttpClusterApi;
+import kontiki.node.host.backup.Restic;
+import kontiki.node.host.backup.restore.BackupSource;
+import kontiki.node.host.system.LocalHost;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
@@ -54,14 +57,18 @@ final class BackupAccessFlags {
     return passphraseFile != null || environmentFile != null || caFile != null;
   }
 
-  Destination destination(String argument) throws IOException {
+  /**
+   * @param workerFile the credentials for other hosts, if they get their own
+   */
+  Destination destination(String argument, @Nullable Path workerFile) throws IOException {
     // A relative path with a colon is more likely a mistyped URL.
     boolean isPath = argument.startsWith("/") || !argument.isBlank() && !argument.contains(":");
     try {
       return new Destination(
           isPath ? Path.of(argument).toAbsolutePath().normalize().toString() : argument,
           environmentFile == null ? Map.of() : Destination.readEnvironment(environmentFile),
-          caFile == null ? "" : TextFiles.readPem(caFile));
+          caFile == null ? "" : TextFiles.readPem(caFile),
+          workerFile == null ? Map.of() : Destination.readEnvironment(workerFile));
     } catch (IllegalArgumentException invalid) {
       throw new IOException(invalid.getMessage(), invalid);
     }
@@ -72,16 +79,17 @@ final class BackupAccessFlags {
       @Nullable String argument, DataDirFlag cluster, Path cache, Consumer<String> progress)
       throws IOException {
     if (argument != null) {
-      return new BackupRepository(
-          destination(argument), passphrase(passphraseFile, false), cache, false, progress);
+      var access = new Restic.Access(new LocalHost(), destination(argument, null), cache, progress);
+      return new BackupRepository(access, passphrase(passphraseFile, false), false);
     }
     if (isAnyGiven()) {
       throw new IOException("name the destination that the passphrase or credentials are for");
     }
     try (ApiClient api = BackupCommand.connect(cluster.controlPlane())) {
-      BackupSettings settings = BackupSettings.read(api);
-      return new BackupRepository(
-          BackupCommand.destination(settings), settings.passphrase(), cache, false, progress);
+      BackupSettings settings = BackupSettings.read(new HttpClusterApi(api));
+      var access =
+          new Restic.Access(new LocalHost(), settings.requireDestination(), cache, progress);
+      return new BackupRepository(access, settings.passphrase(), false);
     }
   }
 

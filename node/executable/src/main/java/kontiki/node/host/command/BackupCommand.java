@@ -5,35 +5,31 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import kontiki.base.cli.GroupCommand;
-import kontiki.base.cli.TextColumns;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
-import kontiki.node.host.backup.BackupIds;
-import kontiki.node.host.backup.BackupRepository;
-import kontiki.node.host.backup.BackupSettings;
+import kontiki.node.host.backup.BackupContext;
+import kontiki.node.host.backup.BackupLease;
+import kontiki.node.host.backup.BackupRunningException;
 import kontiki.node.host.backup.BackupStatus;
 import kontiki.node.host.backup.ClusterBackup;
-import kontiki.node.host.backup.Destination;
-import kontiki.node.host.backup.LocalSnapshots;
+import kontiki.node.host.backup.HttpClusterApi;
 import kontiki.node.host.backup.Manifest;
 import kontiki.node.host.backup.NodeTaskChannel;
+import kontiki.node.host.backup.Restic;
 import kontiki.node.host.backup.WorkDirectory;
+import kontiki.node.host.backup.restore.BackupSource;
+import kontiki.node.host.backup.restore.StoredObjects;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.node.host.images.ProgressBar;
-import kontiki.node.host.restore.BackupSource;
-import kontiki.node.host.restore.HostRestorer;
-import kontiki.node.host.restore.StoredObjects;
 import kontiki.node.host.supervise.ClusterLocator;
-import kontiki.orchestrator.api.table.HumanDuration;
+import kontiki.node.host.system.LocalHost;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.pki.ca.PkiDirectory;
@@ -55,9 +51,11 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       BackupConfigureCommand.class,
       BackupCreateCommand.class,
-      BackupCommand.Ls.class,
+      BackupListCommand.class,
+      BackupListCommand.Show.class,
       BackupCommand.Verify.class,
       BackupRestoreCommand.class,
+      BackupRemoveCommand.class,
       BackupCommand.Task.class
     },
     footer = {
@@ -77,106 +75,48 @@ public final class BackupCommand extends GroupCommand {
   }
 
   /** A write to the status of backups. */
-  public interface StatusUpdate {
+  interface StatusUpdate {
     void apply(BackupStatus status) throws IOException;
   }
 
   /** A backup or restore is valid without this, so an error is only a warning. */
-  public static void record(HostCommand command, ClusterSpec cluster, StatusUpdate update) {
+  static void record(HostCommand command, ClusterSpec cluster, StatusUpdate update) {
     try (ApiClient api = connect(cluster)) {
-      update.apply(new BackupStatus(api));
+      update.apply(new BackupStatus(new HttpClusterApi(api)));
     } catch (IOException | ApiException | PkiException | IllegalArgumentException failed) {
       command.warn("the result is not recorded for the backup alerts: " + failed.getMessage());
     }
   }
 
-  static Destination destination(BackupSettings settings) throws IOException {
-    if (settings.destination() == null) {
-      throw new IOException(
-          "the cluster has no destination for whole backups: add one with '%s backup configure DESTINATION'"
-              .formatted(ProgramName.NAME));
-    }
-    return settings.destination();
+  static BackupContext context(ClusterSpec cluster, ApiClient api, Consumer<String> progress) {
+    return new BackupContext(
+        new LocalHost(),
+        new HttpClusterApi(api),
+        new NodeTaskChannel(cluster, api),
+        cluster.layout(),
+        progress);
   }
 
-  @Command(
-      name = "ls",
-      aliases = "list",
-      mixinStandardHelpOptions = true,
-      description = "List the whole backups, and this host's local snapshots. Requires root.",
-      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " backup ls"})
-  static final class Ls extends HostCommand {
-    @Parameters(
-        arity = "0..1",
-        paramLabel = "DESTINATION",
-        description = "List only this one: " + BackupAccessFlags.DESTINATION_HELP + ".")
-    private @Nullable String destination;
+  /** Work that writes to the cluster's destination. */
+  interface ExclusiveWork<T> {
+    /**
+     * @param work an empty directory
+     */
+    T run(BackupLease lease, Path work) throws IOException, InterruptedException;
+  }
 
-    @Mixin private BackupAccessFlags access = new BackupAccessFlags();
-    @Mixin private ClusterFlags dataDir = new ClusterFlags();
-
-    @Override
-    public Integer call() throws IOException {
-      if (destination == null) {
-        ClusterSpec cluster = dataDir.controlPlane();
-        printSnapshots(cluster);
-        if (!ClusterStarter.isRunning(cluster)) {
-          out().println("The cluster is stopped: name the destination to list its backups.");
-          return 0;
-        }
-        try (ApiClient api = connect(cluster)) {
-          if (BackupSettings.read(api).destination() == null) {
-            out().printf("No whole backups: see '%s backup configure --help'.%n", ProgramName.NAME);
-            return 0;
-          }
-        }
-      }
-      try (WorkDirectory work = WorkDirectory.temporary()) {
-        printBackups(access.repository(destination, dataDir, work.path(), err()::println));
-      }
-      return 0;
-    }
-
-    private void printSnapshots(ClusterSpec cluster) throws IOException {
-      print(
-          "Local snapshots",
-          List.of("FILE", "AGE", "SIZE"),
-          new LocalSnapshots(cluster)
-              .list().stream()
-                  .map(one ->
-                      List.of(
-                          one.file().toString(),
-                          age(one.id()),
-                          ProgressBar.formatSize(one.bytes())))
-                  .toList());
-      out().println();
-    }
-
-    private void printBackups(BackupRepository repository) throws IOException {
-      print(
-          "Backups in " + repository.destination(),
-          List.of("ID", "AGE", "SIZE", "VOLUMES", "STATE"),
-          repository.list().stream()
-              .map(one ->
-                  List.of(
-                      one.id(),
-                      age(one.id()),
-                      ProgressBar.formatSize(one.bytes()),
-                      Long.toString(one.volumes()),
-                      one.failures() == 0 ? "complete" : "incomplete"))
-              .toList());
-    }
-
-    private static String age(String id) {
-      return HumanDuration.of(Duration.between(BackupIds.time(id), Instant.now()));
-    }
-
-    private void print(String title, List<String> header, List<List<String>> rows) {
-      out().println(title + (rows.isEmpty() ? ": none yet." : ":"));
-      if (!rows.isEmpty()) {
-        TextColumns.align(Stream.concat(Stream.of(header), rows.stream()).toList())
-            .forEach(out()::println);
-      }
+  /** Throws {@link BackupRunningException} if a backup runs on any control plane. */
+  static <T> T runExclusively(BackupContext context, ClusterSpec cluster, ExclusiveWork<T> work)
+      throws IOException, InterruptedException {
+    String host =
+        cluster.localNodes().isEmpty()
+            ? cluster.network().node()
+            : cluster.localNodes().getFirst().name();
+    try (WorkDirectory directory =
+            WorkDirectory.tryLock(cluster.layout(), "cluster")
+                .orElseThrow(() -> new BackupRunningException(host));
+        BackupLease lease = BackupLease.acquire(context.api(), host, context.progress())) {
+      return work.run(lease, directory.path());
     }
   }
 
@@ -184,7 +124,7 @@ public final class BackupCommand extends GroupCommand {
       name = "verify",
       mixinStandardHelpOptions = true,
       description = {
-        "Read all data back, open the datastore, and decrypt every object. Changes nothing.",
+        "Read all data back, open the datastore, and decrypt every object. Changes no backup.",
         "Needs room for two copies of the datastore in /tmp."
       },
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " backup verify"})
@@ -209,7 +149,16 @@ public final class BackupCommand extends GroupCommand {
             access.open(source, id, dataDir, work.path().resolve("cache"), printer::step);
         if (backup instanceof BackupSource.Whole whole) {
           Manifest manifest = whole.manifest();
-          whole.repository().verify(manifest);
+          List<String> errors = whole.repository().verify(manifest);
+          if (source == null && (id == null || !errors.isEmpty())) {
+            record(
+                this,
+                dataDir.controlPlane(),
+                status -> status.recordCheck(Instant.now(), Restic.ALL_DATA, errors));
+          }
+          if (reportProblems(errors)) {
+            return Main.FAILED;
+          }
           manifest.volumes().forEach(copy -> out().println("Has " + copy.describe(manifest)));
           manifest.omitted().forEach(omitted -> out().println("Left out: " + omitted));
           manifest.failures().forEach(failure -> warn("it is incomplete: " + failure));
@@ -218,7 +167,7 @@ public final class BackupCommand extends GroupCommand {
         ClusterBackup.Content content = backup.extract(directory);
         List<String> restore =
             List.of(content.store().toString(), "--data-dir=" + work.path().resolve("member"));
-        if (HostRestorer.restoreStore(restore, err()) != 0) {
+        if (new RestoreHostCommands(this, printer, false).restoreStore(restore) != 0) {
           throw new IOException("the datastore of backup " + backup.id() + " does not open");
         }
         AtomicLong objects = new AtomicLong();

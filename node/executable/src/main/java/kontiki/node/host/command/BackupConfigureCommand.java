@@ -7,15 +7,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import kontiki.node.host.HostCommand;
+import kontiki.node.host.backup.BackupContext;
 import kontiki.node.host.backup.BackupRepository;
 import kontiki.node.host.backup.BackupSettings;
+import kontiki.node.host.backup.BackupSettings.NamespaceLimits;
 import kontiki.node.host.backup.BackupSettings.Schedule;
-import kontiki.node.host.backup.BackupStatus;
+import kontiki.node.host.backup.BackupSuspension;
 import kontiki.node.host.backup.Destination;
+import kontiki.node.host.backup.Restic;
+import kontiki.node.host.backup.VolumeReport;
 import kontiki.node.host.backup.WorkDirectory;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.images.ProgressBar;
+import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.value.Quantity;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DurationFlag;
@@ -45,6 +50,7 @@ import picocli.CommandLine.Parameters;
     })
 final class BackupConfigureCommand extends HostCommand {
   private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
+  private static final Duration MAX_NAMESPACE_TIME = Duration.ofDays(7);
 
   @Parameters(
       arity = "0..1",
@@ -53,6 +59,18 @@ final class BackupConfigureCommand extends HostCommand {
   private @Nullable String location;
 
   @Mixin private BackupAccessFlags access = new BackupAccessFlags();
+
+  @Option(
+      names = "--worker-env-file",
+      paramLabel = "FILE",
+      description =
+          "For S3: like --env-file, for all other hosts. Their keys need no right to delete.")
+  private @Nullable Path workerEnvironmentFile;
+
+  @Option(
+      names = "--resume",
+      description = "After a restore: take scheduled backups again, and let old ones expire.")
+  private boolean resume;
 
   @Option(
       names = "--schedule",
@@ -71,6 +89,21 @@ final class BackupConfigureCommand extends HostCommand {
           "How long to pause a pod without hooks, if it writes to a volume during the copy; 0s for"
               + " never (default: 10s).")
   private @Nullable Duration maxPause;
+
+  @Option(
+      names = "--namespace-time",
+      paramLabel = "DURATION",
+      converter = DurationFlag.class,
+      description = "The time for the hooks and copies of each namespace (default: 4h).")
+  private @Nullable Duration namespaceTime;
+
+  @Option(
+      names = "--namespace-size",
+      paramLabel = "SIZE",
+      description =
+          "The most data of each namespace on each node; 0 for four times the size of the node's"
+              + " disk (default: 0).")
+  private @Nullable String namespaceSize;
 
   @Option(
       names = "--images",
@@ -107,7 +140,7 @@ final class BackupConfigureCommand extends HostCommand {
 
   @Override
   public Integer call() throws IOException {
-    if (location == null ? access.isAnyGiven() : remove) {
+    if (location == null ? access.isAnyGiven() || workerEnvironmentFile != null : remove) {
       throw usageError(
           location == null
               ? "name the DESTINATION that the passphrase or credentials are for"
@@ -115,18 +148,30 @@ final class BackupConfigureCommand extends HostCommand {
     }
     ClusterSpec cluster = dataDir.controlPlane();
     try (ApiClient api = BackupCommand.connect(cluster)) {
-      BackupSettings old = BackupSettings.read(api);
+      BackupContext context = BackupCommand.context(cluster, api, err()::println);
+      BackupSuspension.publish(context.host(), context.layout(), context.api());
+      BackupSettings old = BackupSettings.read(context.api());
       BackupSettings settings = changed(old);
       if (location != null) {
-        check(cluster, api, settings);
+        check(cluster, context, settings);
       }
       if (!settings.equals(old)) {
-        settings.write(api);
+        settings.write(context.api());
       }
-      if (location != null || remove || schedule != null) {
-        new BackupStatus(api).schedule(settings, Instant.now());
+      boolean isMoved =
+          !String.valueOf(old.destination()).equals(String.valueOf(settings.destination()));
+      if (resume || isMoved) {
+        context.status().resume(settings, Instant.now(), isMoved);
+      } else if (location != null || schedule != null) {
+        context.status().schedule(settings, Instant.now());
+      }
+      if (isMoved) {
+        VolumeReport.clear(context);
       }
       print(settings);
+      if (context.status().state().isSuspended()) {
+        warn("backups are suspended since a restore: check --keep, and add --resume");
+      }
     }
     return 0;
   }
@@ -146,16 +191,33 @@ final class BackupConfigureCommand extends HostCommand {
         throw usageError("--snapshot-budget must be a size such as 2Gi");
       }
       return new BackupSettings(
-          location != null ? access.destination(location) : remove ? null : old.destination(),
+          location != null
+              ? access
+                  .destination(location, workerEnvironmentFile)
+                  .withWorkerKeysOf(old.destination())
+              : remove ? null : old.destination(),
           location != null ? access.newPassphrase() : remove ? "" : old.passphrase(),
           backups,
           maxPause == null ? old.maxPauseSeconds() : Math.ceilDiv(maxPause.toMillis(), 1000),
           Objects.requireNonNullElse(images, old.images()),
           snapshots,
-          budget);
+          budget,
+          changed(old.namespaceLimits()));
     } catch (IllegalArgumentException invalid) {
       throw usageError(String.valueOf(invalid.getMessage()));
     }
+  }
+
+  private NamespaceLimits changed(NamespaceLimits old) {
+    long seconds = namespaceTime == null ? old.seconds() : namespaceTime.toSeconds();
+    if (seconds < 1 || seconds > MAX_NAMESPACE_TIME.toSeconds()) {
+      throw usageError("--namespace-time must be from 1s to 168h");
+    }
+    long bytes = namespaceSize == null ? old.bytes() : Quantity.parse(namespaceSize).units();
+    if (bytes < 0) {
+      throw usageError("--namespace-size must be a size such as 100Gi");
+    }
+    return new NamespaceLimits(seconds, bytes);
   }
 
   private static Schedule changed(Schedule old, @Nullable String cron, @Nullable Integer count) {
@@ -165,9 +227,9 @@ final class BackupConfigureCommand extends HostCommand {
   }
 
   /** Opens or creates the repository, so that only settings that work are saved. */
-  private void check(ClusterSpec cluster, ApiClient api, BackupSettings settings)
+  private void check(ClusterSpec cluster, BackupContext context, BackupSettings settings)
       throws IOException {
-    Destination destination = BackupCommand.destination(settings);
+    Destination destination = settings.requireDestination();
     if (!Destination.isRemote(destination.location())) {
       Path directory = Path.of(destination.location());
       if (!Files.isDirectory(directory)) {
@@ -178,10 +240,8 @@ final class BackupConfigureCommand extends HostCommand {
       }
     }
     try (WorkDirectory work = WorkDirectory.temporary()) {
-      var _ =
-          new BackupRepository(
-                  destination, settings.passphrase(), work.path(), true, err()::println)
-              .listOwn(api);
+      var storage = new Restic.Access(context.host(), destination, work.path(), context.progress());
+      var _ = new BackupRepository(storage, settings.passphrase(), true).listOwn(context.api());
     }
   }
 
@@ -204,17 +264,25 @@ final class BackupConfigureCommand extends HostCommand {
         .printf(
             """
             Whole backups:   %s, keeping %d, %s loaded images
-            Destination:     %s
+            Destination:     %s%s
             Pods:            %s
+            Each namespace:  %s, and %s on each node
             """,
             describe(settings.backups()),
             settings.backups().keep(),
             settings.images() ? "with" : "without",
             settings.destination(),
+            settings.destination().workerEnvironment().isEmpty()
+                ? ""
+                : ", with other keys for workers",
             settings.maxPauseSeconds() == 0
                 ? "never paused, so a volume that is being written needs hooks"
                 : "paused for up to %d s if they write to a volume and have no hook"
-                    .formatted(settings.maxPauseSeconds()));
+                    .formatted(settings.maxPauseSeconds()),
+            HumanDuration.of(Duration.ofSeconds(settings.namespaceLimits().seconds())),
+            settings.namespaceLimits().bytes() == 0
+                ? "four times the disk's size"
+                : ProgressBar.formatSize(settings.namespaceLimits().bytes()));
     if (location != null) {
       out()
           .printf(

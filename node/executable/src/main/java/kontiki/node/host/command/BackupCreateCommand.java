@@ -9,11 +9,15 @@ import java.util.Objects;
 import kontiki.node.host.ErrorFormatter;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
+import kontiki.node.host.backup.BackupContext;
 import kontiki.node.host.backup.BackupCreator;
+import kontiki.node.host.backup.BackupLease;
 import kontiki.node.host.backup.BackupRunningException;
 import kontiki.node.host.backup.BackupSettings;
+import kontiki.node.host.backup.BackupStatus;
 import kontiki.node.host.backup.ClusterBackup;
 import kontiki.node.host.backup.Destination;
+import kontiki.node.host.backup.HttpClusterApi;
 import kontiki.node.host.backup.LocalSnapshots;
 import kontiki.node.host.backup.Manifest;
 import kontiki.node.host.bringup.StepPrinter;
@@ -84,29 +88,46 @@ final class BackupCreateCommand extends HostCommand {
       takeSnapshot(cluster);
       return 0;
     }
-    BackupSettings settings = file == null ? settings(cluster) : BackupSettings.DEFAULT;
-    // Asking for a backup without a destination is not a failed backup.
-    Destination destination = file == null ? BackupCommand.destination(settings) : null;
-    try {
-      if (destination != null) {
-        takeWholeBackup(cluster, settings, destination);
-      } else {
-        writeFile(cluster, Objects.requireNonNull(file));
-      }
+    if (file != null) {
+      Path target = file;
+      recording(cluster, BackupStatus::recordFileResult, () -> writeFile(cluster, target));
+      return 0;
+    }
+    try (ApiClient api = BackupCommand.connect(cluster)) {
+      BackupContext context = BackupCommand.context(cluster, api, new StepPrinter(out())::step);
+      recording(cluster, BackupStatus::recordResult, () -> takeWholeBackup(cluster, context));
+      return 0;
     } catch (BackupRunningException running) {
       reportProblems(List.of(String.valueOf(running.getMessage())));
       return scheduled ? 0 : Main.FAILED;
+    }
+  }
+
+  private interface Backup {
+    void take() throws IOException, InterruptedException;
+  }
+
+  private interface Recorder {
+    void record(BackupStatus status, Instant time, String error) throws IOException;
+  }
+
+  private void recording(ClusterSpec cluster, Recorder recorder, Backup backup)
+      throws IOException, InterruptedException {
+    try {
+      backup.take();
+    } catch (BackupRunningException | BackupSettings.NoDestinationException notStarted) {
+      throw notStarted;
     } catch (IOException | ApiException failed) {
-      record(cluster, status -> status.recordFailure(Instant.now(), ErrorFormatter.text(failed)));
+      record(
+          cluster, status -> recorder.record(status, Instant.now(), ErrorFormatter.text(failed)));
       throw failed;
     }
-    record(cluster, status -> status.recordSuccess(Instant.now()));
-    return 0;
+    record(cluster, status -> recorder.record(status, Instant.now(), ""));
   }
 
   private static BackupSettings settings(ClusterSpec cluster) throws IOException {
     try (ApiClient api = BackupCommand.connect(cluster)) {
-      return BackupSettings.read(api);
+      return BackupSettings.read(new HttpClusterApi(api));
     }
   }
 
@@ -126,18 +147,37 @@ final class BackupCreateCommand extends HostCommand {
     record(cluster, status -> status.recordSnapshot(host, ""));
   }
 
-  private void takeWholeBackup(
-      ClusterSpec cluster, BackupSettings settings, Destination destination)
-      throws IOException, InterruptedException {
-    BackupCreator.Outcome outcome;
-    try (ApiClient api = BackupCommand.connect(cluster)) {
-      outcome =
-          new BackupCreator(cluster, api, settings, new StepPrinter(out())::step).run(destination);
+  private record LocalControlPlane(ClusterSpec cluster, BackupLease lease)
+      implements BackupCreator.ControlPlane {
+    @Override
+    public void export(Path directory) throws IOException, InterruptedException {
+      ClusterBackup.export(cluster, cluster.etcdEndpoints(), directory);
     }
-    // The schedule may have changed meanwhile.
-    BackupSettings current = settings(cluster);
-    record(cluster, status -> status.recordStored(current, Instant.now()));
+
+    @Override
+    public void confirmExclusive() throws BackupRunningException {
+      lease.confirm();
+    }
+  }
+
+  private void takeWholeBackup(ClusterSpec cluster, BackupContext context)
+      throws IOException, InterruptedException {
+    BackupSettings settings = BackupSettings.read(context.api());
+    Destination destination = settings.requireDestination();
+    BackupCreator.Outcome outcome =
+        BackupCommand.runExclusively(
+            context,
+            cluster,
+            (lease, work) ->
+                new BackupCreator(context, settings, new LocalControlPlane(cluster, lease))
+                    .run(work, scheduled));
     Manifest manifest = outcome.manifest();
+    manifest.volumes().stream()
+        .filter(copy -> !copy.backup().equals(manifest.id()))
+        .forEach(copy ->
+            context
+                .progress()
+                .accept("kept the copy of " + copy.claim() + " from backup " + copy.backup()));
     out()
         .printf(
             "Backup %s is in %s: %s, of which %s is new. Volumes: %d.%n",
@@ -151,9 +191,15 @@ final class BackupCreateCommand extends HostCommand {
     if (!settings.images()) {
       out().println("Left out: loaded images; 'backup configure --images' includes them");
     }
-    if (reportProblems(manifest.failures())) {
+    if (reportProblems(outcome.errors())) {
       throw new IOException(
-          "backup %s is incomplete: %s".formatted(manifest.id(), manifest.failures().getFirst()));
+          "backup %s is %s: %s"
+              .formatted(
+                  manifest.id(),
+                  manifest.failures().isEmpty()
+                      ? "stored, but the cleanup has failed"
+                      : "incomplete",
+                  outcome.errors().getFirst()));
     }
   }
 

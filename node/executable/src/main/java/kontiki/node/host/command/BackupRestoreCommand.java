@@ -11,21 +11,26 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import kontiki.node.host.HostCommand;
 import kontiki.node.host.Main;
+import kontiki.node.host.backup.BackupContext;
+import kontiki.node.host.backup.BackupSuspension;
 import kontiki.node.host.backup.ClusterBackup;
-import kontiki.node.host.backup.NodeTaskChannel;
 import kontiki.node.host.backup.WorkDirectory;
+import kontiki.node.host.backup.restore.BackupSource;
+import kontiki.node.host.backup.restore.ClaimRestorer;
+import kontiki.node.host.backup.restore.DatastoreRollback;
+import kontiki.node.host.backup.restore.HostCommands;
+import kontiki.node.host.backup.restore.HostRestorer;
+import kontiki.node.host.backup.restore.NamespaceContent;
+import kontiki.node.host.backup.restore.NamespaceRestorer;
+import kontiki.node.host.backup.restore.RestoreMarker;
 import kontiki.node.host.bringup.HostLock;
 import kontiki.node.host.bringup.StepPrinter;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ProgramName;
 import kontiki.node.host.machine.PreflightChecks;
-import kontiki.node.host.restore.BackupSource;
-import kontiki.node.host.restore.DatastoreRollback;
-import kontiki.node.host.restore.HostRestorer;
-import kontiki.node.host.restore.NamespaceRestorer;
-import kontiki.node.host.restore.RestoreMarker;
 import kontiki.node.host.supervise.ClusterLocator;
+import kontiki.node.host.system.LocalHost;
 import kontiki.orchestrator.client.ApiClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,7 +38,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code kontiki backup restore}: restores a cluster, a node or a namespace. */
+/** {@code kontiki backup restore}: restores a cluster, a node, a namespace or a PVC. */
 @Command(
     name = "restore",
     mixinStandardHelpOptions = true,
@@ -41,14 +46,16 @@ import picocli.CommandLine.Parameters;
       "Restore a cluster on a host that has none of the same name, and start it. Existing nodes"
           + " reconnect if the API server keeps its address. A local snapshot also replaces the"
           + " datastore of a stopped cluster.",
-      "Requires root. If it is interrupted, run it again."
+      "Requires root. If it is interrupted, run it again. If something cannot be restored, it"
+          + " restores the rest and exits with code 1."
     },
     footer = {
       "",
       "Examples:",
       "  sudo " + ProgramName.IN_HELP + " backup restore /mnt/backups",
       "  sudo " + ProgramName.IN_HELP + " backup restore /mnt/backups --node worker-1",
-      "  sudo " + ProgramName.IN_HELP + " backup restore --namespace shop --as shop-copy"
+      "  sudo " + ProgramName.IN_HELP + " backup restore --namespace shop --as shop-copy",
+      "  sudo " + ProgramName.IN_HELP + " backup restore -n shop --pvc data --id 20260131-030000"
     })
 final class BackupRestoreCommand extends HostCommand {
   @Parameters(arity = "0..1", paramLabel = "SOURCE", description = BackupAccessFlags.SOURCE_HELP)
@@ -79,9 +86,23 @@ final class BackupRestoreCommand extends HostCommand {
   private @Nullable String namespace;
 
   @Option(
+      names = "--pvc",
+      paramLabel = "NAME",
+      description =
+          "With --namespace: restore only this PVC. If it exists, its data is replaced, and its"
+              + " pods are deleted.")
+  private @Nullable String claim;
+
+  @Option(
+      names = "--kept-volumes",
+      description =
+          "With --namespace: prefer the data that the nodes still keep of the deleted namespace.")
+  private boolean keptVolumes;
+
+  @Option(
       names = "--as",
       paramLabel = "NAME",
-      description = "With --namespace: the name of the new namespace (default: the same).")
+      description = "With --namespace: the name of the new namespace, or PVC (default: the same).")
   private @Nullable String newName;
 
   @Option(
@@ -129,24 +150,71 @@ final class BackupRestoreCommand extends HostCommand {
       }
       interrupted.ifPresent(earlier -> printer.step("resuming the restore of " + earlier));
       marker.create();
-      try (WorkDirectory work = WorkDirectory.lock(layout, "restore")) {
+      try (WorkDirectory work = lock(layout)) {
         BackupSource backup = open(id == null ? interrupted.orElse(null) : id, work, printer);
-        var restorer = new HostRestorer(this, printer, backup, layout, work.path());
-        var flags = new HostRestorer.Flags(dataDir.name(), address, server, !noJoin, yes);
-        if (node != null) {
-          restorer.restoreNode(node, flags);
-          return 0;
-        }
-        return restorer.restoreControlPlane(flags) ? 0 : Main.FAILED;
+        return restoreHost(backup, layout, work.path(), printer);
       } finally {
         marker.removeIfUnused();
       }
     }
   }
 
+  private static WorkDirectory lock(ClusterDataDirLayout layout) throws IOException {
+    return WorkDirectory.tryLock(layout, "restore")
+        .orElseThrow(() -> new IOException("another restore is running on this host: wait for it"));
+  }
+
+  private int restoreHost(
+      BackupSource backup, ClusterDataDirLayout layout, Path work, StepPrinter printer)
+      throws IOException, InterruptedException {
+    var restorer =
+        new HostRestorer(
+            new RestoreHostCommands(this, printer, yes), printer, backup, layout, work);
+    var flags = new HostRestorer.Flags(dataDir.name(), address, server, !noJoin, yes);
+    if (node != null) {
+      restorer.restoreNode(node, flags);
+    } else {
+      Optional<ClusterSpec> cluster = restorer.restoreControlPlane(flags);
+      if (cluster.isEmpty()) {
+        return Main.FAILED;
+      }
+      reportSuspension(cluster.get(), backup);
+    }
+    if (reportProblems(restorer.failures())) {
+      throw new IOException(
+          "all the rest is restored. The pods of a missing volume wait for it: try another backup with '%s backup restore -n NAMESPACE --pvc NAME --id ID'"
+              .formatted(ProgramName.NAME));
+    }
+    return 0;
+  }
+
+  private void reportSuspension(ClusterSpec cluster, BackupSource backup) {
+    BackupCommand.record(
+        this,
+        cluster,
+        status -> {
+          BackupSuspension.publish(new LocalHost(), cluster.layout(), status.api());
+          if (backup instanceof BackupSource.Whole whole) {
+            status.recordRestored(whole.manifest());
+          }
+          if (status.state().isSuspended()) {
+            out()
+                .printf(
+                    "Backups are suspended, and none expires, until you run '%s'.%n",
+                    cluster.slot().command("backup configure --resume"));
+          }
+        });
+  }
+
   private void checkOptions() {
     if (namespace == null && (newName != null || !newNodes.isEmpty())) {
       throw usageError("--as and --to-node need --namespace");
+    }
+    if (namespace == null && (claim != null || keptVolumes)) {
+      throw usageError("--pvc and --kept-volumes need --namespace");
+    }
+    if (keptVolumes && (claim != null || newName != null)) {
+      throw usageError("--kept-volumes restores a whole namespace under its own name");
     }
     if (node == null && (server != null || noJoin)) {
       throw usageError("--server and --no-join need --node");
@@ -161,9 +229,15 @@ final class BackupRestoreCommand extends HostCommand {
     if (id != null && source != null && BackupAccessFlags.isFile(source)) {
       throw usageError("a file is one backup: omit --id");
     }
-    for (String name : Stream.of(namespace, newName).filter(Objects::nonNull).toList()) {
+    for (String name :
+        Stream.of(namespace, claim == null ? newName : null).filter(Objects::nonNull).toList()) {
       if (!name.matches("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")) {
         throw usageError("'" + name + "' is not the name of a namespace");
+      }
+    }
+    for (String name : Stream.of(claim, newName).filter(Objects::nonNull).toList()) {
+      if (!name.matches("[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?")) {
+        throw usageError("'" + name + "' is not the name of a PVC");
       }
     }
     if (newNodes.stream().anyMatch(one -> !one.matches("([a-z0-9.-]+=)?[a-z0-9][a-z0-9.-]*"))) {
@@ -182,17 +256,18 @@ final class BackupRestoreCommand extends HostCommand {
     if (node != null || !Files.isRegularFile(file) || !ClusterBackup.isPlain(file)) {
       throw HostRestorer.clusterExists(cluster);
     }
+    HostCommands commands = new RestoreHostCommands(this, printer, yes);
+    BackupSource snapshot = new BackupSource.FromFile(file, "");
     ClusterSpec restored;
-    try (WorkDirectory work = WorkDirectory.lock(cluster.layout(), "restore")) {
-      restored =
-          DatastoreRollback.run(this, cluster, new BackupSource.FromFile(file, ""), work.path());
+    try (WorkDirectory work = lock(cluster.layout())) {
+      restored = DatastoreRollback.run(commands, cluster, snapshot, work.path());
     }
     printer.step("restored the datastore");
-    ClusterStarter starter = new ClusterStarter(this, printer, yes);
-    if (!starter.runPreflight(restored, true)) {
+    if (!commands.check(restored, true)) {
       return Main.FAILED;
     }
-    starter.run(restored);
+    commands.start(restored);
+    reportSuspension(restored, snapshot);
     return 0;
   }
 
@@ -203,16 +278,31 @@ final class BackupRestoreCommand extends HostCommand {
       int equals = move.indexOf('=');
       nodes.put(move.substring(0, Math.max(0, equals)), move.substring(equals + 1));
     }
-    var request =
-        new NamespaceRestorer.Request(name, Objects.requireNonNullElse(newName, name), nodes);
-    try (WorkDirectory work = WorkDirectory.lock(cluster.layout(), "restore");
+    try (WorkDirectory work = lock(cluster.layout());
         ApiClient api = BackupCommand.connect(cluster)) {
+      BackupContext context = BackupCommand.context(cluster, api, printer::step);
       BackupSource backup = open(id, work, printer);
-      List<String> failures =
-          new NamespaceRestorer(new NodeTaskChannel(cluster, api), backup, request, printer::step)
-              .run(Files.createDirectory(work.path().resolve("cluster")));
-      if (reportProblems(failures)) {
-        throw new IOException("the other objects are restored: fix the causes, and run this again");
+      NamespaceContent content =
+          NamespaceContent.read(
+              backup.extract(Files.createDirectory(work.path().resolve("cluster"))), name);
+      if (claim != null) {
+        if (!(backup instanceof BackupSource.Whole whole)) {
+          throw new IOException(backup + " has no volumes: name the destination of whole backups");
+        }
+        var request =
+            new ClaimRestorer.Request(
+                name, claim, Objects.requireNonNullElse(newName, claim), nodes);
+        String origin = new ClaimRestorer(context, whole, request).run(content).backup();
+        out().printf("PVC %s/%s is restored from backup %s.%n", name, request.target(), origin);
+        return 0;
+      }
+      var request =
+          new NamespaceRestorer.Request(
+              name, Objects.requireNonNullElse(newName, name), nodes, keptVolumes);
+      if (reportProblems(new NamespaceRestorer(context, backup, content, request).run())) {
+        throw new IOException(
+            "the rest is restored, and the pods of a missing volume wait for it: fix the causes,"
+                + " and run this again");
       }
       out().printf("Namespace %s is restored from backup %s.%n", request.target(), backup.id());
     }

@@ -192,7 +192,7 @@ public final class StatusCommand extends HostCommand {
       return List.of();
     }
     try (ApiClient api = BackupCommand.connect(cluster)) {
-      return BackupProblem.of(new BackupStatus(api).read(), Instant.now()).stream()
+      return BackupProblem.of(BackupStatus.readCached(api), Instant.now()).stream()
           .map(BackupProblem::cause)
           .toList();
     } catch (IOException | ApiException | PkiException failure) {

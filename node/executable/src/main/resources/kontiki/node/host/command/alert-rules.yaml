@@ -37,6 +37,20 @@ groups:
     annotations:
       summary: A scheduled backup has not finished in time.
       description: Run 'kontiki backup create' on a control plane to see why.
+  - alert: KontikiBackupDamaged
+    expr: max by (cluster) (kontiki_backup_damaged) == 1
+    labels:
+      severity: critical
+    annotations:
+      summary: A check of the stored backups failed.
+      description: Run 'kontiki backup verify' on a control plane. If it fails too, configure a new destination.
+  - alert: KontikiBackupSuspended
+    expr: max by (cluster) (kontiki_backup_suspended) == 1
+    labels:
+      severity: warning
+    annotations:
+      summary: The cluster has taken no scheduled backup since it was restored.
+      description: Check the settings with 'kontiki backup configure', and then add --resume.
   - alert: KontikiSnapshotFailed
     expr: max by (cluster) (kontiki_backup_snapshot_failing_hosts) > 0
     labels:

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.time.Instant;
 
 /**
  * The result of statx(2) for a file.
@@ -11,9 +12,19 @@ import java.lang.foreign.ValueLayout;
  * @param mode the file type and the permission bits
  * @param allocatedBytes the disk space used, which can differ from the size
  * @param mount the mount ID; before Linux 5.8, the device ID of the file system
+ * @param changed the ctime
  */
 public record FileStatus(
-    int mode, int uid, int gid, int links, long inode, long size, long allocatedBytes, long mount) {
+    int mode,
+    int uid,
+    int gid,
+    int links,
+    long inode,
+    long size,
+    long allocatedBytes,
+    long mount,
+    Instant changed,
+    Instant modified) {
   private static final int TYPE = 0170000;
   private static final int AT_EMPTY_PATH = 0x1000;
   private static final int STATX_BASIC_STATS = 0x7ff;
@@ -40,8 +51,17 @@ public record FileStatus(
           struct.get(ValueLayout.JAVA_LONG, 32),
           struct.get(ValueLayout.JAVA_LONG, 40),
           struct.get(ValueLayout.JAVA_LONG, 48) * BLOCK_BYTES,
-          struct.get(ValueLayout.JAVA_LONG, hasMountId ? 144 : 136));
+          struct.get(ValueLayout.JAVA_LONG, hasMountId ? 144 : 136),
+          time(struct, 96),
+          time(struct, 112));
     }
+  }
+
+  private static Instant time(MemorySegment struct, long offset) {
+    long seconds = struct.get(ValueLayout.JAVA_LONG, offset);
+    return Instant.ofEpochSecond(
+        Math.clamp(seconds, Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),
+        struct.get(ValueLayout.JAVA_INT, offset + Long.BYTES));
   }
 
   public boolean isDirectory() {

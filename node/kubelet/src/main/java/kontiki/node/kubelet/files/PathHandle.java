@@ -30,6 +30,7 @@ public final class PathHandle implements AutoCloseable {
   private static final int O_NONBLOCK = 04000;
 
   private static final int PATH_MAX = 4096;
+  private static final int FICLONE = 0x40049409;
 
   private final int descriptor;
   private final FileStatus status;
@@ -202,6 +203,18 @@ public final class PathHandle implements AutoCloseable {
       while (rest.byteSize() > 0) {
         rest = rest.asSlice(SystemCall.WRITE.call(file.descriptor, rest, rest.byteSize()));
       }
+    }
+  }
+
+  /** Opens this regular file again, for reading. */
+  public PathHandle openForReading() throws IOException {
+    return reopen(0);
+  }
+
+  /** Makes an empty file a reflink of this one, which must be open for reading. */
+  public void cloneTo(Path target) throws IOException {
+    try (PathHandle copy = open(AT_FDCWD, RawFileNameBytes.of(target), O_WRONLY_TRUNC)) {
+      SystemCall.IOCTL.call(copy.descriptor, FICLONE, descriptor);
     }
   }
 

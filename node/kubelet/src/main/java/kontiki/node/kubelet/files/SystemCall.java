@@ -32,7 +32,12 @@ public enum SystemCall {
   SOCKET(41, 198),
   READLINKAT(267, 78),
   SYMLINKAT(266, 36),
-  MKNODAT(259, 33);
+  MKNODAT(259, 33),
+  IOCTL(16, 29),
+  UTIMENSAT(280, 88),
+  LISTXATTR(194, 11),
+  GETXATTR(191, 8),
+  SETXATTR(188, 5);
 
   private static final int ENOENT = 2;
   private static final int MAX_ARGUMENTS = 5;

@@ -15,6 +15,7 @@ import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.ProbeResults;
 import kontiki.node.kubelet.plan.SandboxInstance;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
+import kontiki.node.kubelet.probe.ContainerPauses;
 import kontiki.node.kubelet.probe.PodProbeManager;
 import kontiki.node.kubelet.volume.VolumeException;
 import kontiki.orchestrator.client.Pods;
@@ -69,6 +70,7 @@ final class PodWorker implements AutoCloseable {
     this.probes =
         new PodProbeManager(
             services.handlers(),
+            new ContainerPauses(services.paths().rootDir()),
             this::wake,
             unhealthy ->
                 services

@@ -58,6 +58,7 @@ public final class PodProbeManager implements AutoCloseable {
   private record Key(String containerId, Kind kind) {}
 
   private final ProbeAndHookRunner handlers;
+  private final ContainerPauses pauses;
   private final Runnable onChange;
   private final Consumer<ProbeEvent> eventSink;
   private final ProbeMetrics metrics;
@@ -77,11 +78,13 @@ public final class PodProbeManager implements AutoCloseable {
    */
   public PodProbeManager(
       ProbeAndHookRunner handlers,
+      ContainerPauses pauses,
       Runnable onChange,
       Consumer<ProbeEvent> eventSink,
       ProbeMetrics metrics,
       ObjectMeta pod) {
     this.handlers = handlers;
+    this.pauses = pauses;
     this.onChange = onChange;
     this.eventSink = eventSink;
     this.metrics = metrics;
@@ -234,6 +237,9 @@ public final class PodProbeManager implements AutoCloseable {
     }
     if (Thread.interrupted()) {
       throw new InterruptedException();
+    }
+    if (!result.isSuccess() && pauses.wasPausedSince(key.containerId(), began)) {
+      return ProbeOrHookResult.unknown("a backup has paused the container");
     }
     String name = target.container().getName();
     recordMetrics(key, name, result.isSuccess(), Duration.ofNanos(System.nanoTime() - began));

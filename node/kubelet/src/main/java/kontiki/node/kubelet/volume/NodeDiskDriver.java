@@ -228,6 +228,12 @@ public final class NodeDiskDriver implements CsiNodeService {
       TreeDeleter.delete(deleting);
     }
     Files.deleteIfExists(ProjectQuotas.projectFile(directory));
+    Files.deleteIfExists(missingMarker(directory));
+  }
+
+  /** Returns the file that keeps pods from getting an empty directory after a failed restore. */
+  public static Path missingMarker(Path volume) {
+    return volume.resolveSibling(".missing-" + volume.getFileName());
   }
 
   static String requireValidHandle(String handle) {

@@ -59,6 +59,12 @@ public final class ProjectQuotas {
     return volume.resolveSibling(".project-" + volume.getFileName());
   }
 
+  /** Removes a volume's limit, so that its project is free again once its files are deleted. */
+  public static void clearLimit(Path volume, String handle) throws IOException {
+    setLimit(volume, handle, 0);
+    setLimit(volume, projectHandle(volume, handle), 0);
+  }
+
   /** Sets the limit of a directory whose project this class assigned. 0 means unlimited. */
   static void setLimit(Path directory, String handle, long bytes) throws IOException {
     try (QuotaSyscalls calls = new QuotaSyscalls(directory)) {

@@ -258,7 +258,11 @@ public final class VolumeManager {
               .formatted(volumeName, node));
     }
     Optional<Path> directory = NodeDisk.handle(volume).map(paths.disks()::resolve);
-    if (NodeDisk.hasData(volume) && directory.filter(Files::notExists).isPresent()) {
+    if (directory
+        .filter(Files::notExists)
+        .filter(
+            path -> NodeDisk.hasData(volume) || Files.exists(NodeDiskDriver.missingMarker(path)))
+        .isPresent()) {
       throw new VolumeException(
           name,
           "the directory %s of PersistentVolume %s is missing on node %s: restore it, or create it to start without the data"

@@ -13,11 +13,15 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.ProbeBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.kubelet.RuntimeCallRecorder;
@@ -26,7 +30,9 @@ import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.ProbeResults;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests probes of containers that the runtime does not have, so every exec probe returns an error.
@@ -45,13 +51,21 @@ class PodProbeManagerTest {
   private final RuntimeCallRecorder calls =
       new RuntimeCallRecorder(new FakeRuntime(InstantSource.system()));
   private final Queue<PodProbeManager.ProbeEvent> events = new ConcurrentLinkedQueue<>();
-  private final PodProbeManager probes =
-      new PodProbeManager(
-          new ProbeAndHookRunner(calls.runtime()),
-          () -> {},
-          events::add,
-          new ProbeMetrics(),
-          new ObjectMetaBuilder().withUid("u").build());
+  private ContainerPauses pauses;
+  private PodProbeManager probes;
+
+  @BeforeEach
+  void open(@TempDir Path rootDir) {
+    pauses = new ContainerPauses(rootDir);
+    probes =
+        new PodProbeManager(
+            new ProbeAndHookRunner(calls.runtime()),
+            pauses,
+            () -> {},
+            events::add,
+            new ProbeMetrics(),
+            new ObjectMetaBuilder().withUid("u").build());
+  }
 
   @AfterEach
   void close() {
@@ -68,6 +82,24 @@ class PodProbeManagerTest {
 
     assertThat(events.element().message()).startsWith("Liveness probe errored");
     assertThat(probes.health()).isEqualTo(ProbeResults.HEALTHY);
+  }
+
+  @Test
+  void aFailureCountsOnlyIfNoBackupHasPausedTheContainerMeanwhile() throws IOException {
+    Files.createDirectory(pauses.directory());
+    Files.write(
+        pauses.file("paused"),
+        ContainerPauses.content(System.nanoTime() + TimeUnit.HOURS.toNanos(1)));
+    Files.write(pauses.file("resumed"), ContainerPauses.content(System.nanoTime()));
+    update(
+        new PodSpecBuilder()
+            .addToContainers(container("paused").withLivenessProbe(PROBE).build())
+            .addToContainers(container("resumed").withLivenessProbe(PROBE).build()),
+        null);
+
+    await(() -> "the probes were not repeated", () -> events.size() >= 2);
+
+    assertThat(events).allMatch(event -> event.container().equals("resumed"));
   }
 
   @Test

@@ -1,224 +1,175 @@
 package kontiki.node.host.backup;
 
-import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.PersistentVolume;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import kontiki.node.host.backup.BackupRepository.Entry;
 import kontiki.node.host.backup.Manifest.HostCopy;
-import kontiki.node.host.backup.Manifest.VolumeCopy;
-import kontiki.node.host.cluster.ClusterDataDirLayout;
-import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.ListOptions;
-import kontiki.orchestrator.client.Resource;
-import kontiki.orchestrator.client.ResourceList;
-import kontiki.orchestrator.client.volume.Claims;
+import kontiki.node.host.backup.NodeTask.PodHooks;
+import kontiki.node.host.system.ErrorText;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiException;
 
 /**
  * Takes a whole backup: a snapshot of the control plane first, then the nodes' data, and last the
- * manifest that makes it visible. For a volume that cannot be saved, it keeps the previous copy.
- * Used once, on a platform thread.
+ * manifest that makes it visible. Then it deletes what has expired, and records the result. The
+ * caller keeps other backups from running. Used once, on a platform thread.
  */
 public final class BackupCreator {
-  private static final String LOCK = "cluster";
-  private static final int PARALLEL_NODES = 4;
-  private static final Pattern SNAPSHOT_ID = Pattern.compile("[0-9a-f]{8,64}");
+  /** The control plane's part of a backup. */
+  public interface ControlPlane {
+    /** Writes the datastore's snapshot, the CAs and the spec to a directory. */
+    void export(Path directory) throws IOException, InterruptedException;
+
+    /** Throws if another backup has started, which may have deleted this one's data. */
+    void confirmExclusive() throws BackupRunningException;
+  }
 
   /**
    * A stored backup.
    *
    * @param bytes its size
    * @param addedBytes how much of that was new, before compression
+   * @param errors the backup's failures, and those of the cleanup after it
    */
-  public record Outcome(Manifest manifest, long bytes, long addedBytes) {}
+  public record Outcome(Manifest manifest, long bytes, long addedBytes, List<String> errors) {}
 
-  private final ClusterSpec spec;
-  private final ApiClient api;
+  private final BackupContext context;
+  private final ClusterApi api;
+  private final BackupStatus status;
   private final BackupSettings settings;
-  private final Consumer<String> progress;
-  private final Map<String, String> passwords = new TreeMap<>();
-  private final Map<String, HostCopy> hosts = new TreeMap<>();
-  private final Map<String, VolumeCopy> volumes = new TreeMap<>();
-  private final List<String> omitted = new ArrayList<>();
-  private final List<String> failures = new ArrayList<>();
+  private final ControlPlane controlPlane;
   private long bytes;
   private long addedBytes;
 
-  public BackupCreator(
-      ClusterSpec spec, ApiClient api, BackupSettings settings, Consumer<String> progress) {
-    this.spec = spec;
-    this.api = api;
+  public BackupCreator(BackupContext context, BackupSettings settings, ControlPlane controlPlane) {
+    this.context = context;
+    this.api = context.api();
+    this.status = context.status();
     this.settings = settings;
-    this.progress = progress;
+    this.controlPlane = controlPlane;
   }
 
-  /** Throws if no backup was stored. */
-  public Outcome run(Destination destination) throws IOException, InterruptedException {
-    ClusterDataDirLayout layout = spec.layout();
-    String host = spec.localNodes().isEmpty() ? spec.network().node() : firstNode();
-    try (WorkDirectory work =
-            WorkDirectory.tryLock(layout, LOCK)
-                .orElseThrow(() -> new BackupRunningException(host));
-        BackupLease lease = BackupLease.acquire(api, host, progress)) {
-      Path cache = layout.backups().resolve("cache");
-      var repository =
-          new BackupRepository(destination, settings.passphrase(), cache, false, progress);
-      repository.unlock();
-      List<Entry> stored = repository.listOwn(api);
-      String id = BackupIds.next(stored.stream().map(Entry::id).toList(), Instant.now());
-      // After the number to keep was lowered, this frees space before any more is needed.
-      List<Entry> kept = deleteExpired(repository, stored);
-      ClusterBackup.export(spec, spec.etcdEndpoints(), work.path());
-      progress.accept("took a snapshot of the datastore for backup " + id);
-      saveNodes(repository, id, kept);
-      Manifest manifest =
-          new Manifest(
-              Manifest.FORMAT,
-              id,
-              passwords,
-              List.copyOf(hosts.values()),
-              List.copyOf(volumes.values()),
-              omitted,
-              failures);
-      lease.confirm();
-      Restic.Saved saved = repository.store(manifest, work.path(), bytes, api);
-      if (kept.size() >= settings.backups().keep()) {
-        var _ = deleteExpired(repository, repository.list());
-      }
-      return new Outcome(manifest, bytes + saved.bytes(), addedBytes + saved.addedBytes());
+  /**
+   * Throws if no backup was stored. The caller then records the failure.
+   *
+   * @param work an empty directory
+   * @param isScheduled whether to check a share of the stored data too
+   */
+  public Outcome run(Path work, boolean isScheduled) throws IOException, InterruptedException {
+    BackupSuspension.publish(context.host(), context.layout(), api);
+    BackupStatus.State state = status.state();
+    BackupRepository repository = context.open(settings);
+    repository.unlock();
+    String cluster = SystemObjects.clusterUid(api);
+    BackupCatalog catalog = repository.catalog(repository.listOwn(cluster), Set.of());
+    Instant now = context.host().now();
+    String id = BackupIds.next(catalog.entries().stream().map(Entry::id).toList(), now);
+    BackupCleaner cleaner = new BackupCleaner(repository, context.progress());
+    if (!state.isSuspended()) {
+      // This frees space before more is needed: after a failed backup, or a lower number to keep.
+      catalog = cleaner.expire(catalog, settings.backups().keep(), state.discarded(), id);
     }
+    BackupPlan earlier = BackupPlan.of(api.list(ClusterApi.PVS), api.list(VolumeReport.PVCS));
+    controlPlane.export(work);
+    context.progress().accept("took a snapshot of the datastore for backup " + id);
+    List<JsonObject> pvcs = api.list(VolumeReport.PVCS);
+    BackupPlan plan = BackupPlan.of(api.list(ClusterApi.PVS), pvcs).withVolumesOf(earlier);
+    CopyHistory history = catalog.history(state.discarded());
+    TaskPlanner tasks = new TaskPlanner(settings, plan, catalog, history);
+    Map<String, NodeChannel.Outcome> outcomes = runTasks(repository, tasks, id);
+
+    ManifestBuilder builder = new ManifestBuilder(id, now, plan, deletedSince(plan, pvcs));
+    tasks.refusals().forEach(builder::failVolume);
+    for (BackupPlan.Planned volume : plan.volumes().values()) {
+      outcomes.putIfAbsent(
+          volume.node(), new NodeChannel.Outcome(NodeTask.Result.EMPTY, "the Node was deleted"));
+    }
+    outcomes.forEach(builder::addNode);
+    if (isScheduled || state.isDamaged()) {
+      checkShare(repository, catalog, state.checkShare()).forEach(builder::addFailure);
+    }
+    List<HostCopy> hosts =
+        catalog.manifests().isEmpty()
+            ? List.of()
+            : catalog.manifests().lastEntry().getValue().hosts();
+    Manifest manifest = builder.build(history, hosts, repository::nodePassword);
+    controlPlane.confirmExclusive();
+    Restic.Saved saved = repository.store(manifest, work, bytes, cluster);
+    VolumeReport.annotate(context, pvcs, manifest);
+    List<String> errors = new ArrayList<>(manifest.failures());
+    errors.addAll(cleanUp(repository, manifest));
+    return new Outcome(manifest, bytes + saved.bytes(), addedBytes + saved.addedBytes(), errors);
   }
 
-  private String firstNode() {
-    return spec.localNodes().getFirst().name();
+  private Map<String, NodeChannel.Outcome> runTasks(
+      BackupRepository repository, TaskPlanner planner, String id) {
+    Map<String, List<PodHooks>> pods =
+        api.list("/api/v1/pods", "", pod -> !PodGroups.claimsOf(pod).isEmpty()).stream()
+            .collect(
+                Collectors.groupingBy(
+                    pod -> pod.stringOrEmpty("spec", "nodeName"),
+                    Collectors.mapping(PodGroups::read, Collectors.toList())));
+    List<String> local = context.nodes().localNodes();
+    Map<String, NodeTask> tasks = new TreeMap<>();
+    for (JsonObject object : api.list(ClusterApi.NODES)) {
+      String node = object.stringOrEmpty("metadata", "name");
+      NodeTask.Save save =
+          planner.taskOf(node, id, pods.getOrDefault(node, List.of()), local.indexOf(node) <= 0);
+      Destination destination =
+          local.contains(node) ? repository.destination() : repository.destination().forWorkers();
+      tasks.put(node, new NodeTask(destination, node, repository.nodePassword(node), save, null));
+    }
+    Map<String, NodeChannel.Outcome> outcomes =
+        new TreeMap<>(context.nodes().runAll(tasks, context.progress()));
+    for (NodeChannel.Outcome outcome : outcomes.values()) {
+      bytes += outcome.result().bytes();
+      addedBytes += outcome.result().addedBytes();
+    }
+    return outcomes;
   }
 
-  private List<Entry> deleteExpired(BackupRepository repository, List<Entry> stored) {
+  private Set<String> deletedSince(BackupPlan plan, List<JsonObject> pvcs) {
+    Set<String> deleted = new HashSet<>(plan.volumes().keySet());
+    deleted.removeAll(BackupPlan.of(api.list(ClusterApi.PVS), pvcs).volumes().keySet());
+    return deleted;
+  }
+
+  /** A new backup shares the stored data, so it is incomplete while that is damaged. */
+  private List<String> checkShare(BackupRepository repository, BackupCatalog catalog, int share) {
+    List<String> errors = repository.check(catalog.snapshots().keySet(), share);
+    status.recordCheck(context.host().now(), share, errors);
+    return errors;
+  }
+
+  /** The settings and the status are read again, because a backup can take hours. */
+  private List<String> cleanUp(BackupRepository repository, Manifest stored) {
     try {
-      return repository.keepNewest(stored, settings.backups().keep());
-    } catch (IOException failed) {
-      failures.add("old backups are not deleted: " + failed.getMessage());
-      return stored;
-    }
-  }
-
-  private void saveNodes(BackupRepository repository, String id, List<Entry> kept)
-      throws IOException, InterruptedException {
-    BackupPlan plan = plan();
-    omitted.addAll(plan.omitted());
-    // A copy that any stored backup took over from an expired one is also in the oldest.
-    Manifest oldest = kept.isEmpty() ? null : repository.manifest(kept.getFirst());
-    NodeTaskChannel channel = new NodeTaskChannel(spec, api);
-    Map<String, Future<NodeTask.Result>> results = new TreeMap<>();
-    try (ExecutorService local = Executors.newSingleThreadExecutor();
-        ExecutorService remote = Executors.newFixedThreadPool(PARALLEL_NODES)) {
-      for (Node node : api.resource(Node.class).listAll(ListOptions.ALL).items()) {
-        String name = node.getMetadata().getName();
-        var save =
-            new NodeTask.Save(
-                id,
-                plan.groups().getOrDefault(name, List.of()),
-                !channel.isLocal(name) || name.equals(firstNode()),
-                settings.images(),
-                kept.stream().map(Entry::id).toList(),
-                oldest == null ? List.of() : oldest.snapshotsOf(name));
-        var task =
-            new NodeTask(repository.destination(), name, repository.nodePassword(name), save, null);
-        results.put(
-            name,
-            (channel.isLocal(name) ? local : remote)
-                .submit(
-                    () -> channel.run(node, task, text -> progress.accept(name + ": " + text))));
+      BackupSettings current = BackupSettings.read(api);
+      status.recordStored(current, context.host().now());
+      BackupStatus.State state = status.state();
+      if (state.isSuspended() || !repository.destination().equals(current.destination())) {
+        return List.of();
       }
-    }
-    for (var result : results.entrySet()) {
-      collect(result.getKey(), result.getValue(), plan, id);
-    }
-    plan.groups().keySet().stream()
-        .filter(node -> !results.containsKey(node))
-        .forEach(node -> failures.add("the volumes of node " + node + ": the Node was deleted"));
-    if (!kept.isEmpty()) {
-      keepEarlierCopies(repository.manifest(kept.getLast()), plan, results.keySet());
-    }
-    hosts.keySet().forEach(node -> passwords.put(node, repository.nodePassword(node)));
-    volumes.values().forEach(one -> passwords.put(one.node(), repository.nodePassword(one.node())));
-  }
-
-  private BackupPlan plan() {
-    // Only pods with a PVC are kept, because a large cluster's pods may not fit in memory.
-    List<Pod> pods = new ArrayList<>();
-    String token = null;
-    do {
-      ResourceList<Pod> page =
-          api.resource(Pod.class).list(ListOptions.ALL.page(Resource.CHUNK, token));
-      page.items().stream().filter(pod -> !Claims.of(pod).isEmpty()).forEach(pods::add);
-      token = page.continueToken();
-    } while (token != null && !token.isEmpty());
-    return BackupPlan.of(
-        api.resource(PersistentVolume.class).listAll(ListOptions.ALL).items(),
-        api.resource(PersistentVolumeClaim.class).listAll(ListOptions.ALL).items(),
-        pods,
-        settings.maxPauseSeconds());
-  }
-
-  /** A node is believed only about its own volumes. */
-  private void collect(String node, Future<NodeTask.Result> task, BackupPlan plan, String id)
-      throws InterruptedException {
-    NodeTask.Result result;
-    try {
-      result = task.get();
-    } catch (ExecutionException failed) {
-      String cause = Objects.requireNonNullElse(failed.getCause(), failed).getMessage();
-      if (plan.groups().containsKey(node)) {
-        failures.add("the volumes of node " + node + ": " + cause);
-      } else {
-        omitted.add("the settings of node " + node + ", which has no volumes: " + cause);
+      BackupCatalog catalog = repository.catalog(repository.list(), stored.repositories());
+      BackupCatalog remaining =
+          new BackupCleaner(repository, context.progress())
+              .expire(catalog, current.backups().keep(), state.discarded(), stored.id());
+      List<String> errors = new ArrayList<>(remaining.errors());
+      if (errors.isEmpty()) {
+        status.forgetDiscardedExcept(remaining.history(Set.of()).handles(), state.discarded());
       }
-      return;
+      errors.addAll(remaining.missingData());
+      return errors;
+    } catch (IOException | ApiException failed) {
+      return List.of("old backups are not deleted: " + ErrorText.of(failed));
     }
-    Map<String, String> claims = plan.claimsByHandle(node);
-    for (VolumeCopy copy : result.volumes()) {
-      String claim = claims.get(copy.handle());
-      if (claim != null && SNAPSHOT_ID.matcher(copy.snapshot()).matches()) {
-        volumes.put(
-            copy.handle(),
-            new VolumeCopy(copy.handle(), claim, node, copy.snapshot(), id, copy.consistency()));
-      }
-    }
-    if (SNAPSHOT_ID.matcher(result.hostSnapshot()).matches()) {
-      hosts.put(node, new HostCopy(node, result.hostSnapshot()));
-    }
-    result.failures().forEach(failure -> failures.add(MonitoredProcess.oneLine(failure)));
-    bytes += result.bytes();
-    addedBytes += result.addedBytes();
-  }
-
-  private void keepEarlierCopies(Manifest previous, BackupPlan plan, Set<String> nodes) {
-    for (VolumeCopy copy : previous.volumes()) {
-      if (!volumes.containsKey(copy.handle())
-          && plan.claimsByHandle(copy.node()).containsKey(copy.handle())) {
-        volumes.put(copy.handle(), copy);
-        progress.accept("kept the copy of " + copy.claim() + " from backup " + copy.backup());
-      }
-    }
-    previous.hosts().stream()
-        .filter(host -> nodes.contains(host.node()) || plan.groups().containsKey(host.node()))
-        .forEach(host -> hosts.putIfAbsent(host.node(), host));
   }
 }

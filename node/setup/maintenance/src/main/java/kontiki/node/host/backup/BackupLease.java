@@ -7,10 +7,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import kontiki.orchestrator.api.table.HumanDuration;
-import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
-import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 
 /**
@@ -22,22 +20,22 @@ public final class BackupLease implements AutoCloseable {
   private static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
   private static final Duration DURATION = Duration.ofSeconds(60);
 
-  private final ApiClient api;
+  private final ClusterApi api;
   private final String host;
   private final Consumer<String> progress;
   private final ScheduledExecutorService renewals =
       Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory());
 
-  private BackupLease(ApiClient api, String host, Consumer<String> progress) {
+  private BackupLease(ClusterApi api, String host, Consumer<String> progress) {
     this.progress = progress;
     this.api = api;
     this.host = host;
   }
 
   /** Throws if another host holds it. */
-  public static BackupLease acquire(ApiClient api, String host, Consumer<String> progress)
+  public static BackupLease acquire(ClusterApi api, String host, Consumer<String> progress)
       throws BackupRunningException {
-    SystemObjects.apply(api, LEASES, SystemObjects.object("coordination.k8s.io/v1", "Lease", NAME));
+    api.apply(LEASES, SystemObjects.object("coordination.k8s.io/v1", "Lease", NAME));
     BackupLease lease = new BackupLease(api, host, progress);
     lease.write(host);
     long period = DURATION.toSeconds() / 4;
@@ -48,7 +46,7 @@ public final class BackupLease implements AutoCloseable {
   }
 
   /** Throws if another host has taken over, which may have deleted this backup's data. */
-  void confirm() throws BackupRunningException {
+  public void confirm() throws BackupRunningException {
     String holder = read().stringOrEmpty("spec", "holderIdentity");
     if (!holder.equals(host)) {
       throw new BackupRunningException("another control plane");
@@ -56,7 +54,7 @@ public final class BackupLease implements AutoCloseable {
   }
 
   private JsonObject read() {
-    return Json.parseObject(api.get(LEASES + "/" + NAME));
+    return api.get(LEASES + "/" + NAME);
   }
 
   private void write(String newHolder) throws BackupRunningException {

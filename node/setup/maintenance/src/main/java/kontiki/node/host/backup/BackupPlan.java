@@ -1,196 +1,130 @@
 package kontiki.node.host.backup;
 
-import io.fabric8.kubernetes.api.model.PersistentVolume;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.Pod;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import kontiki.base.text.GoDurationParser;
-import kontiki.node.host.backup.NodeTask.Hook;
-import kontiki.node.host.backup.NodeTask.PodHooks;
-import kontiki.node.host.backup.NodeTask.Volume;
-import kontiki.node.host.backup.NodeTask.VolumeGroup;
-import kontiki.orchestrator.client.Indexes;
-import kontiki.orchestrator.client.Json;
-import kontiki.orchestrator.client.LabelSelectors;
-import kontiki.orchestrator.client.Pods;
-import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
-import kontiki.orchestrator.client.volume.VolumeMatch;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which volumes each node copies, and how. Pure. Hooks are declared with Velero's
- * annotations, and have its defaults.
+ * Decides which volumes a backup copies. Pure.
  *
- * @param groups the volumes to copy, by node name
- * @param omitted what is left out, and why
+ * @param volumes by handle
+ * @param omitted why a volume is left out, by its PVC
  */
-record BackupPlan(Map<String, List<VolumeGroup>> groups, List<String> omitted) {
-  private static final String PAUSE = "backup.kontiki.io/max-pause";
-  private static final String EXCLUDE = "velero.io/exclude-from-backup";
-  private static final String HOOK = "hook.backup.velero.io/";
-  private static final long DEFAULT_HOOK_SECONDS = 30;
+public record BackupPlan(SortedMap<String, Planned> volumes, SortedMap<String, String> omitted) {
+  public static final String EXCLUDE = "velero.io/exclude-from-backup";
 
-  /** The limit of a hook's timeout, and of a pause. */
-  static final long MAX_SECONDS = 600;
+  /**
+   * A volume to copy.
+   *
+   * @param claim its PVC as NAMESPACE/NAME, or its PV's name if it has none
+   * @param hasData whether its directory must exist
+   */
+  record Planned(
+      String handle,
+      String claim,
+      String node,
+      String capacity,
+      boolean hasData,
+      boolean isEphemeral) {}
 
-  static BackupPlan of(
-      List<PersistentVolume> volumes,
-      List<PersistentVolumeClaim> claims,
-      List<Pod> pods,
-      long defaultPauseSeconds) {
-    Set<String> excluded =
-        claims.stream()
-            .filter(claim -> "true".equals(LabelSelectors.labels(claim).get(EXCLUDE)))
-            .map(Store::key)
-            .collect(Collectors.toSet());
-    Map<String, Map<String, Volume>> byNode = new TreeMap<>();
-    List<String> omitted = new ArrayList<>();
-    for (PersistentVolume volume : volumes) {
-      String claim = claimOf(volume);
-      String node = Claims.annotation(volume.getMetadata(), Claims.SELECTED_NODE);
-      Optional<String> handle = NodeDisk.handle(volume).filter(_ -> !node.isEmpty());
-      if (handle.isEmpty()) {
-        omitted.add("the data of " + claim + ", which is " + describe(volume));
-      } else if (excluded.contains(claim)) {
-        omitted.add("the data of " + claim + ", which has the label " + EXCLUDE);
-      } else if (!volume.isMarkedForDeletion() || claim.contains("/")) {
-        byNode
-            .computeIfAbsent(node, _ -> new TreeMap<>())
-            .put(claim, new Volume(handle.get(), claim, NodeDisk.hasData(volume)));
+  static BackupPlan of(List<JsonObject> pvs, List<JsonObject> pvcs) {
+    Map<String, JsonObject> claims = new HashMap<>();
+    pvcs.forEach(pvc -> claims.put(key(pvc), pvc));
+    BackupPlan plan = new BackupPlan(new TreeMap<>(), new TreeMap<>());
+    for (JsonObject pv : pvs) {
+      String claim = claimOf(pv);
+      JsonObject pvc = claims.getOrDefault(claim, new JsonObject());
+      String node = pv.stringOrEmpty("metadata", "annotations", Claims.SELECTED_NODE);
+      String handle = handleOf(pv);
+      if (handle.isEmpty() || node.isEmpty()) {
+        String driver = pv.stringOrEmpty("spec", "csi", "driver");
+        plan.omitted.put(
+            claim,
+            driver.isEmpty()
+                ? "is a local, hostPath or network volume"
+                : "is a volume of the CSI driver " + driver);
+      } else if (isExcluded(pvc)) {
+        plan.omitted.put(claim, "has the label " + EXCLUDE);
+      } else if (claim.contains("/") || !isBeingDeleted(pv)) {
+        plan.volumes.put(
+            handle,
+            new Planned(
+                handle,
+                claim,
+                node,
+                pv.stringOrEmpty("spec", "capacity", "storage"),
+                hasData(pv),
+                isEphemeral(pvc)));
       }
     }
-    Map<String, List<Pod>> podsByNode =
-        pods.stream()
-            .filter(pod -> pod.getSpec().getNodeName() != null && !Pods.isFinished(pod))
-            .collect(Collectors.groupingBy(pod -> pod.getSpec().getNodeName()));
-    Map<String, List<VolumeGroup>> groups = new TreeMap<>();
-    byNode.forEach((node, byClaim) ->
-        groups.put(
-            node, group(byClaim, podsByNode.getOrDefault(node, List.of()), defaultPauseSeconds)));
-    return new BackupPlan(groups, omitted);
+    return plan;
   }
 
-  Map<String, String> claimsByHandle(String node) {
-    Map<String, String> claims = new HashMap<>();
-    groups.getOrDefault(node, List.of()).stream()
-        .flatMap(group -> group.volumes().stream())
-        .forEach(volume -> claims.put(volume.handle(), volume.claim()));
-    return claims;
+  /**
+   * Adds the volumes that have been deleted since an earlier plan. The datastore's snapshot is
+   * taken between the two, so it may have those of either.
+   */
+  BackupPlan withVolumesOf(BackupPlan earlier) {
+    SortedMap<String, Planned> all = new TreeMap<>(volumes);
+    earlier.volumes.forEach((handle, gone) ->
+        all.putIfAbsent(
+            handle,
+            new Planned(
+                handle, gone.claim(), gone.node(), gone.capacity(), false, gone.isEphemeral())));
+    return new BackupPlan(all, omitted);
+  }
+
+  /** Returns the handle of a PV of the default class, or an empty string. */
+  public static String handleOf(JsonObject pv) {
+    String handle = pv.stringOrEmpty("spec", "csi", "volumeHandle");
+    return pv.stringOrEmpty("spec", "csi", "driver").equals(NodeDisk.DRIVER)
+            && NodeDisk.isHandle(handle)
+        ? handle
+        : "";
+  }
+
+  public static boolean hasData(JsonObject pv) {
+    return !pv.stringOrEmpty("metadata", "annotations", NodeDisk.HAS_DATA).isEmpty();
+  }
+
+  public static boolean isExcluded(JsonObject pvc) {
+    return pvc.stringOrEmpty("metadata", "labels", EXCLUDE).equals("true");
+  }
+
+  public static boolean isEphemeral(JsonObject pvc) {
+    return pvc.objectOrEmpty("metadata").objects("ownerReferences").stream()
+        .anyMatch(owner -> "Pod".equals(owner.string("kind")));
+  }
+
+  /** Returns NAMESPACE/NAME. */
+  public static String key(JsonObject object) {
+    return object.stringOrEmpty("metadata", "namespace")
+        + "/"
+        + object.stringOrEmpty("metadata", "name");
+  }
+
+  /** A PV without a PVC counts as a namespace of its own. */
+  public static String namespaceOf(String claim) {
+    int slash = claim.indexOf('/');
+    return slash < 0 ? claim : claim.substring(0, slash);
   }
 
   /** The PVC of a released PV is gone, and another one may have its name. */
-  private static String claimOf(PersistentVolume volume) {
-    var claim = volume.getSpec().getClaimRef();
-    return claim != null && VolumeMatch.phase(volume).equals("Bound")
-        ? Store.key(claim.getNamespace(), claim.getName())
-        : volume.getMetadata().getName();
+  private static String claimOf(JsonObject pv) {
+    JsonObject claim = pv.objectOrEmpty("spec", "claimRef");
+    return !claim.isEmpty() && pv.stringOrEmpty("status", "phase").equals("Bound")
+        ? claim.stringOrEmpty("namespace") + "/" + claim.stringOrEmpty("name")
+        : pv.stringOrEmpty("metadata", "name");
   }
 
-  private static String describe(PersistentVolume volume) {
-    var csi = volume.getSpec().getCsi();
-    return csi != null
-        ? "a volume of the CSI driver " + csi.getDriver()
-        : "a local, hostPath or network volume";
-  }
-
-  /** Joins the volumes that are connected through pods. */
-  private static List<VolumeGroup> group(
-      Map<String, Volume> byClaim, List<Pod> pods, long defaultPauseSeconds) {
-    Map<String, List<Pod>> users = new HashMap<>();
-    for (Pod pod : pods) {
-      Indexes.claims(pod)
-          .forEach(claim -> users.computeIfAbsent(claim, _ -> new ArrayList<>()).add(pod));
-    }
-    List<VolumeGroup> groups = new ArrayList<>();
-    Set<String> seen = new HashSet<>();
-    for (String first : byClaim.keySet()) {
-      List<Volume> volumes = new ArrayList<>();
-      Map<String, Pod> members = new TreeMap<>();
-      for (var queue = new ArrayDeque<>(List.of(first)); !queue.isEmpty(); ) {
-        Volume volume = byClaim.get(queue.remove());
-        if (volume != null && seen.add(volume.claim())) {
-          volumes.add(volume);
-          users.getOrDefault(volume.claim(), List.of()).stream()
-              .filter(pod -> members.put(Store.key(pod), pod) == null)
-              .forEach(pod -> queue.addAll(Indexes.claims(pod)));
-        }
-      }
-      if (!volumes.isEmpty()) {
-        groups.add(
-            new VolumeGroup(
-                first.split("/", 2)[0],
-                volumes,
-                members.values().stream().map(BackupPlan::hooks).toList(),
-                members.values().stream()
-                    .mapToLong(pod -> pauseSeconds(pod, defaultPauseSeconds))
-                    .min()
-                    .orElse(defaultPauseSeconds)));
-      }
-    }
-    return groups;
-  }
-
-  private static PodHooks hooks(Pod pod) {
-    Hook pre = hook(pod, "pre." + HOOK);
-    return new PodHooks(
-        pod.getMetadata().getUid(),
-        Store.key(pod),
-        pre == null ? hook(pod, HOOK) : pre,
-        hook(pod, "post." + HOOK));
-  }
-
-  /** A pod with a hook takes care of its own consistency. */
-  private static long pauseSeconds(Pod pod, long defaultSeconds) {
-    return seconds(
-        Claims.annotation(pod.getMetadata(), PAUSE), hooks(pod).pre() == null ? defaultSeconds : 0);
-  }
-
-  private static @Nullable Hook hook(Pod pod, String prefix) {
-    UnaryOperator<String> value = key -> Claims.annotation(pod.getMetadata(), prefix + key);
-    if (value.apply("command").isEmpty()) {
-      return null;
-    }
-    String container = value.apply("container");
-    long timeout = seconds(value.apply("timeout"), 0);
-    return new Hook(
-        container.isEmpty() ? pod.getSpec().getContainers().getFirst().getName() : container,
-        command(value.apply("command")),
-        timeout == 0 ? DEFAULT_HOOK_SECONDS : timeout,
-        !value.apply("on-error").equals("Continue"));
-  }
-
-  /** Anything but a JSON array of strings is the name of a program. */
-  private static List<String> command(String text) {
-    try {
-      List<String> words =
-          text.startsWith("[")
-              ? Arrays.asList(Json.read(text.getBytes(StandardCharsets.UTF_8), String[].class))
-              : List.of(text);
-      return words.stream().map(word -> Objects.requireNonNullElse(word, "")).toList();
-    } catch (IllegalArgumentException notJson) {
-      return List.of(text);
-    }
-  }
-
-  private static long seconds(String duration, long fallback) {
-    Long nanos = GoDurationParser.parseNanos(duration);
-    return nanos == null || nanos < 0
-        ? fallback
-        : Math.min(MAX_SECONDS, Math.ceilDiv(nanos, 1_000_000_000L));
+  private static boolean isBeingDeleted(JsonObject pv) {
+    return pv.objectOrEmpty("metadata").has("deletionTimestamp")
+        || (pv.stringOrEmpty("status", "phase").equals("Released")
+            && pv.stringOrEmpty("spec", "persistentVolumeReclaimPolicy").equals("Delete"));
   }
 }

@@ -1,20 +1,26 @@
 package kontiki.node.host.backup;
 
-import io.fabric8.kubernetes.api.model.Namespace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
-import kontiki.node.host.backup.Manifest.VolumeCopy;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import kontiki.node.host.backup.Manifest.HostCopy;
 import kontiki.node.host.cluster.ProgramName;
-import kontiki.node.host.machine.DirectoryTrees;
 import kontiki.node.host.plane.ControlPlaneCertBundle;
-import kontiki.orchestrator.client.ApiClient;
+import kontiki.node.host.system.Command;
+import kontiki.node.host.system.Deadline;
+import kontiki.node.host.system.ErrorText;
+import kontiki.node.host.system.Host;
+import kontiki.node.host.system.TimeRange;
 import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * manifest names snapshots of the nodes' repositories. Not thread-safe.
  */
 public final class BackupRepository {
+  static final String BACKUP_TAG = "backup";
   private static final String CLUSTER_TAG = "cluster";
 
   /**
@@ -32,67 +39,74 @@ public final class BackupRepository {
    * @param bytes its size before deduplication and compression
    */
   public record Entry(
-      String id, String snapshot, String cluster, long volumes, long bytes, long failures) {}
+      String id, String snapshot, String cluster, long volumes, long bytes, long failures) {
+    public boolean isComplete() {
+      return failures == 0;
+    }
+  }
 
-  private final Destination destination;
-  private final Path cache;
-  private final Consumer<String> progress;
+  private final Restic.Access access;
+  private final Host host;
   private final Restic restic;
   private final String key;
+  private final Map<String, Manifest> manifests = new HashMap<>();
 
   /**
    * Opens the repository.
    *
    * @param mayCreate whether to create it if it is missing
    */
-  public BackupRepository(
-      Destination destination,
-      String passphrase,
-      Path cache,
-      boolean mayCreate,
-      Consumer<String> progress)
+  public BackupRepository(Restic.Access access, String passphrase, boolean mayCreate)
       throws IOException {
-    this.destination = destination;
-    this.cache = cache;
-    this.progress = progress;
-    this.restic =
-        new Restic(destination, destination.clusterRepository(), passphrase, cache, progress);
-    this.key = mayCreate ? restic.openOrCreate() : restic.open();
+    this.access = access;
+    this.host = access.host();
+    this.restic = new Restic(access, access.destination().clusterRepository(), passphrase);
+    try {
+      if (mayCreate) {
+        var _ = restic.createIfMissing();
+      }
+      this.key = restic.open();
+    } catch (Command.FailedException notOpened) {
+      throw new IOException(
+          "%s. Check the destination, its credentials and the passphrase"
+              .formatted(notOpened.getMessage()),
+          notOpened);
+    }
   }
 
   public Destination destination() {
-    return destination;
+    return access.destination();
   }
 
   /** Returns the backups, oldest first. */
   public List<Entry> list() throws IOException {
     return restic.snapshots().stream()
-        .filter(one -> BackupIds.isValid(one.tag(NodeTaskRunner.BACKUP_TAG)))
-        .map(one ->
+        .filter(snapshot -> BackupIds.isValid(snapshot.tag(BACKUP_TAG)))
+        .map(snapshot ->
             new Entry(
-                one.tag(NodeTaskRunner.BACKUP_TAG),
-                one.id(),
-                one.tag(CLUSTER_TAG),
-                one.number("volumes"),
-                one.number("bytes"),
-                one.number("failures")))
+                snapshot.tag(BACKUP_TAG),
+                snapshot.id(),
+                snapshot.tag(CLUSTER_TAG),
+                snapshot.number("volumes"),
+                snapshot.number("bytes"),
+                snapshot.number("failures")))
         .sorted(Comparator.comparing(Entry::id))
         .toList();
   }
 
-  /** Like {@link #list}, but throws if there are backups of a cluster other than this one. */
-  public List<Entry> listOwn(ApiClient api) throws IOException {
+  /** Like {@link #list}, but throws if there are backups of a cluster with another UID. */
+  List<Entry> listOwn(String cluster) throws IOException {
     List<Entry> entries = list();
-    String cluster = clusterUid(api);
     if (entries.stream().anyMatch(entry -> !entry.cluster().equals(cluster))) {
       throw new IOException(
-          destination + " has the backups of another cluster: choose another directory or prefix");
+          destination()
+              + " has the backups of another cluster: choose another directory or prefix");
     }
     return entries;
   }
 
-  private static String clusterUid(ApiClient api) {
-    return api.resource(Namespace.class).get("kube-system").getMetadata().getUid();
+  public List<Entry> listOwn(ClusterApi api) throws IOException {
+    return listOwn(SystemObjects.clusterUid(api));
   }
 
   /** Returns the backup with this ID, or the newest for null. */
@@ -100,87 +114,149 @@ public final class BackupRepository {
     return list().stream()
         .filter(entry -> id == null || entry.id().equals(id))
         .reduce((_, later) -> later)
-        .orElseThrow(() ->
-            new IOException(
-                "%s has no backup%s: '%s backup ls' lists the backups"
-                    .formatted(destination, id == null ? "" : " " + id, ProgramName.NAME)));
+        .orElseThrow(() -> noSuchBackup(id));
   }
 
+  IOException noSuchBackup(@Nullable String id) {
+    return new IOException(
+        "%s has no backup%s: '%s backup ls' lists the backups"
+            .formatted(destination(), id == null ? "" : " " + id, ProgramName.NAME));
+  }
+
+  /** Reads a manifest, from the cache if it has been read before. */
   public Manifest manifest(Entry entry) throws IOException {
-    byte[] json = restic.read(entry.snapshot(), Manifest.FILE).getBytes(StandardCharsets.UTF_8);
-    if (Json.tree(json).path("format").asInt(0) != Manifest.FORMAT) {
-      throw new IOException("backup " + entry.id() + " is from a later release: install that one");
-    }
-    return Json.read(json, Manifest.class);
-  }
-
-  /** Extracts a backup's control plane to a directory. */
-  public ClusterBackup.Content extract(Entry entry, Path directory) throws IOException {
-    restic.restore(entry.snapshot(), List.of(), directory);
-    return ClusterBackup.readExported(directory);
-  }
-
-  /** Extracts the files of a node's host to a directory, if the backup has them. */
-  public Optional<HostFiles> extractHost(Manifest manifest, String node, Path directory)
-      throws IOException {
-    for (Manifest.HostCopy host : manifest.hosts()) {
-      if (host.node().equals(node)) {
-        nodeRestic(manifest, node).restore(host.snapshot(), List.of(), directory);
-        return Optional.of(new HostFiles(directory));
+    Manifest manifest = manifests.get(entry.snapshot());
+    if (manifest == null) {
+      Path file = manifestCache().resolve(entry.snapshot());
+      Optional<byte[]> cached = host.read(file);
+      byte[] json =
+          cached.isPresent()
+              ? cached.get()
+              : restic.read(entry.snapshot(), Manifest.FILE).getBytes(StandardCharsets.UTF_8);
+      manifest = parse(entry, json);
+      if (cached.isEmpty()) {
+        host.write(file, json);
       }
+      manifests.put(entry.snapshot(), manifest);
     }
-    return Optional.empty();
+    return manifest;
   }
 
-  /** Restores the volumes that a node had, except those that exist. */
-  public void restoreVolumes(Manifest manifest, String node, Path root) throws IOException {
-    VolumeRestorer restorer = new VolumeRestorer(nodeRestic(manifest, node), root);
-    for (VolumeCopy copy : manifest.volumes()) {
-      if (copy.node().equals(node)) {
-        boolean isNew =
-            restorer.restore(new NodeTask.Restore(copy.snapshot(), copy.handle(), copy.handle()));
-        progress.accept(
-            isNew ? "restored " + copy.describe(manifest) : "kept the existing " + copy.claim());
+  private Path manifestCache() {
+    return access.cache().resolve("manifests");
+  }
+
+  private static Manifest parse(Entry entry, byte[] json) throws IOException {
+    String later = "backup " + entry.id() + " is from a later release: install that one";
+    try {
+      Manifest manifest = Json.read(json, Manifest.class);
+      if (manifest.format() != Manifest.FORMAT) {
+        throw new IOException(later);
       }
+      return manifest;
+    } catch (IllegalArgumentException unknownFormat) {
+      // The parser's message could quote a password.
+      throw new IOException(later);
     }
-  }
-
-  /** Returns the task that restores a copy as another volume, on any node. */
-  public NodeTask restoreTask(Manifest manifest, VolumeCopy copy, String handle) {
-    return new NodeTask(
-        destination,
-        copy.node(),
-        manifest.passwords().getOrDefault(copy.node(), ""),
-        null,
-        new NodeTask.Restore(copy.snapshot(), copy.handle(), handle));
   }
 
   /**
-   * Reads all data of the repositories that a backup uses, and throws if any is damaged or gone.
+   * Reads the manifests of all backups, and lists the repositories that they need.
+   *
+   * @param moreNodes other nodes whose repositories to list
    */
-  public void verify(Manifest manifest) throws IOException {
-    restic.check();
-    for (String node : manifest.nodes()) {
-      Restic repository = nodeRestic(manifest, node);
-      repository.check();
-      List<Restic.Snapshot> stored = repository.snapshots();
-      for (String needed : manifest.snapshotsOf(node)) {
-        if (stored.stream().noneMatch(one -> one.id().startsWith(needed))) {
-          throw new IOException(
-              "the repository of node %s lacks snapshot %s".formatted(node, needed));
-        }
+  public BackupCatalog catalog(List<Entry> entries, Set<String> moreNodes) throws IOException {
+    for (Path cached : host.list(manifestCache())) {
+      if (entries.stream().noneMatch(entry -> cached.endsWith(entry.snapshot()))) {
+        host.delete(cached);
       }
-      progress.accept("read all data of node " + node);
     }
+    var catalog = new BackupCatalog(entries, new TreeMap<>(), new TreeMap<>(), new ArrayList<>());
+    Set<String> nodes = new TreeSet<>(moreNodes);
+    for (Entry entry : entries) {
+      try {
+        Manifest manifest = manifest(entry);
+        catalog.manifests().put(entry.id(), manifest);
+        nodes.addAll(manifest.repositories());
+      } catch (IOException failed) {
+        catalog
+            .errors()
+            .add(
+                "no space is freed until backup %s is readable or deleted: %s"
+                    .formatted(entry.id(), ErrorText.of(failed)));
+      }
+    }
+    for (String node : nodes) {
+      try {
+        catalog.snapshots().put(node, ofNode(node).snapshots());
+      } catch (IOException failed) {
+        catalog.errors().add("the repository of node " + node + ": " + ErrorText.of(failed));
+      }
+    }
+    return catalog;
   }
 
-  private Restic nodeRestic(Manifest manifest, String node) {
+  /** Extracts a backup's control plane to a directory. */
+  public void extract(Entry entry, Path directory) throws IOException {
+    restic.restore(entry.snapshot(), List.of(), directory, "the control plane");
+  }
+
+  /** Extracts the files of a node's host to a directory. Returns whether the backup has them. */
+  public boolean extractHost(Manifest manifest, String node, Path directory) throws IOException {
+    for (HostCopy copy : manifest.hosts()) {
+      if (copy.node().equals(node)) {
+        ofNode(manifest, node).restore(copy.snapshot(), List.of(), directory, "the host's files");
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns what restores the copies from a node's repository to a directory of this host. */
+  public VolumeRestorer restorer(Manifest manifest, String node, Path root) {
+    return new VolumeRestorer(host, ofNode(manifest, node), root);
+  }
+
+  /**
+   * Reads a share of the data of the cluster's repository, and of those of some nodes.
+   *
+   * @param share as for {@link Restic#check}
+   * @return what is damaged or unreadable
+   */
+  List<String> check(Set<String> nodes, int share) {
+    List<String> errors = new ArrayList<>();
+    for (Restic each :
+        Stream.concat(Stream.of(restic), nodes.stream().map(this::ofNode)).toList()) {
+      try {
+        each.check(share);
+      } catch (IOException failed) {
+        errors.add(ErrorText.of(failed));
+      }
+    }
+    return errors;
+  }
+
+  /** Reads all data of the repositories that a backup uses, and returns what is damaged or gone. */
+  public List<String> verify(Manifest manifest) throws IOException {
+    List<String> errors = check(manifest.repositories(), Restic.ALL_DATA);
+    for (String node : errors.isEmpty() ? manifest.repositories() : Set.<String>of()) {
+      List<Restic.Snapshot> stored = ofNode(manifest, node).snapshots();
+      for (String needed : manifest.snapshotsOf(node)) {
+        if (stored.stream().noneMatch(snapshot -> snapshot.id().startsWith(needed))) {
+          errors.add("the repository of node %s lacks snapshot %s".formatted(node, needed));
+        }
+      }
+    }
+    return errors;
+  }
+
+  private Restic ofNode(String node) {
+    return new Restic(access, destination().nodeRepository(node), nodePassword(node));
+  }
+
+  private Restic ofNode(Manifest manifest, String node) {
     return new Restic(
-        destination,
-        destination.nodeRepository(node),
-        manifest.passwords().getOrDefault(node, ""),
-        cache,
-        progress);
+        access, destination().nodeRepository(node), manifest.passwords().getOrDefault(node, ""));
   }
 
   /** Returns the password of a node's repository, which reveals nothing about the passphrase. */
@@ -190,6 +266,7 @@ public final class BackupRepository {
   }
 
   void unlock() throws IOException {
+    host.delete(Restic.temporaryFiles(access));
     restic.unlock();
   }
 
@@ -198,35 +275,39 @@ public final class BackupRepository {
    *
    * @param directory the exported control plane
    * @param nodeBytes the size of what the nodes have saved
+   * @param cluster the cluster's UID
    */
-  Restic.Saved store(Manifest manifest, Path directory, long nodeBytes, ApiClient api)
+  Restic.Saved store(Manifest manifest, Path directory, long nodeBytes, String cluster)
       throws IOException {
-    Files.write(directory.resolve(Manifest.FILE), Json.write(manifest));
-    List<String> entries = new ArrayList<>();
-    long bytes = nodeBytes;
-    for (Path entry : DirectoryTrees.list(directory)) {
-      entries.add(String.valueOf(entry.getFileName()));
-      bytes += Files.size(entry);
-    }
+    host.write(directory.resolve(Manifest.FILE), Json.write(manifest));
+    Deadline never = Deadline.none(host);
+    long bytes =
+        nodeBytes + host.trees().summarize(List.of(directory), TimeRange.NONE, never).bytes();
     List<String> tags =
         List.of(
-            NodeTaskRunner.BACKUP_TAG + "=" + manifest.id(),
-            CLUSTER_TAG + "=" + clusterUid(api),
+            BACKUP_TAG + "=" + manifest.id(),
+            CLUSTER_TAG + "=" + cluster,
             "volumes=" + manifest.volumes().size(),
             "bytes=" + bytes,
             "failures=" + manifest.failures().size());
-    Restic.Saved saved = restic.backup(directory, entries, tags, MonitoredProcess.NO_TIMEOUT);
-    if (!saved.readError().isEmpty()) {
+    Restic.Saved saved = restic.backupAll(directory, tags, "the control plane");
+    if (!saved.readErrors().isEmpty()) {
       restic.forget(List.of(saved.id()));
-      throw new IOException("cannot read the exported datastore: " + saved.readError());
+      throw new IOException(
+          "cannot read the exported datastore: " + saved.readErrors().getFirst().text());
     }
     return saved;
   }
 
-  /** Deletes all but the newest backups, and returns those. Nodes delete their data next time. */
-  List<Entry> keepNewest(List<Entry> entries, int count) throws IOException {
-    int expired = Math.max(0, entries.size() - count);
-    restic.forget(entries.subList(0, expired).stream().map(Entry::snapshot).toList());
-    return entries.subList(expired, entries.size());
+  void forget(List<Entry> entries) throws IOException {
+    restic.forget(entries.stream().map(Entry::snapshot).toList());
+  }
+
+  void forget(String node, List<String> snapshots) throws IOException {
+    if (!snapshots.isEmpty()) {
+      Restic repository = ofNode(node);
+      repository.unlock();
+      repository.forget(snapshots);
+    }
   }
 }

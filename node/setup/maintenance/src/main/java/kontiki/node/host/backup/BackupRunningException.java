@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class BackupRunningException extends IOException {
   private static final long serialVersionUID = 1;
 
-  BackupRunningException(String host) {
+  public BackupRunningException(String host) {
     super("another backup is running on " + host + ": wait for it to finish");
   }
 }

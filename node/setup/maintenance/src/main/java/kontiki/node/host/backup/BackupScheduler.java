@@ -16,6 +16,8 @@ import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.KubeconfigGenerator;
 import kontiki.node.host.supervise.ComponentLauncher;
+import kontiki.node.host.system.Host;
+import kontiki.node.host.system.LocalHost;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.KubeConfig;
@@ -34,6 +36,7 @@ public final class BackupScheduler {
 
   private final ClusterSpec spec;
   private final InstantSource clock;
+  private final Host host = new LocalHost();
 
   private BackupScheduler(ClusterSpec spec, InstantSource clock) {
     this.spec = spec;
@@ -59,7 +62,7 @@ public final class BackupScheduler {
       Thread.sleep(PERIOD);
       try (ApiClient api = ApiClient.forComponent(admin, "kontiki")) {
         while (true) {
-          String error = startDueBackups(api);
+          String error = startDueBackups(new HttpClusterApi(api));
           if (!error.isEmpty() && !error.equals(logged)) {
             LOG.warn("cannot follow the backup schedule: reason={}", error);
           }
@@ -73,8 +76,9 @@ public final class BackupScheduler {
   }
 
   /** Returns an error, or an empty string. */
-  private String startDueBackups(ApiClient api) {
+  private String startDueBackups(ClusterApi api) {
     try {
+      BackupSuspension.publish(host, spec.layout(), api);
       BackupSettings settings = BackupSettings.read(api);
       Instant now = clock.instant();
       if (isSnapshotDue(settings, now)) {
@@ -129,7 +133,8 @@ public final class BackupScheduler {
   private boolean recover() {
     ClusterDataDirLayout layout = spec.layout();
     try (FileChannel lock = LockFiles.open(WorkDirectory.lockFile(layout, NodeTaskRunner.LOCK))) {
-      PodControl.recover(layout, lock.tryLock() != null)
+      PodControl.recover(
+              host, layout, ContainerdRuntime.opener(host, layout), lock.tryLock() != null)
           .forEach(error -> LOG.warn("after an interrupted backup, {}", error));
       return true;
     } catch (IOException | IllegalArgumentException failed) {

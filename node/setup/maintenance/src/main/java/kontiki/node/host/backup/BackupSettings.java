@@ -1,11 +1,13 @@
 package kontiki.node.host.backup;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Objects;
 import java.util.Optional;
+import kontiki.node.host.cluster.ProgramName;
 import kontiki.orchestrator.api.value.CronSchedule;
-import kontiki.orchestrator.client.ApiClient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +25,8 @@ public record BackupSettings(
     long maxPauseSeconds,
     boolean images,
     Schedule snapshots,
-    long snapshotBudgetBytes) {
+    long snapshotBudgetBytes,
+    NamespaceLimits namespaceLimits) {
 
   public static final BackupSettings DEFAULT =
       new BackupSettings(
@@ -33,9 +36,25 @@ public record BackupSettings(
           10,
           false,
           new Schedule("@every 12h", 5),
-          2L << 30);
+          2L << 30,
+          NamespaceLimits.DEFAULT);
 
   private static final String SECRET = "kontiki-backup-settings";
+
+  /** Release 1.0.0 stored no limits for namespaces. */
+  public BackupSettings {
+    namespaceLimits = Objects.requireNonNullElse(namespaceLimits, NamespaceLimits.DEFAULT);
+  }
+
+  /**
+   * What each namespace may use in a backup.
+   *
+   * @param seconds the time for its hooks and copies
+   * @param bytes the size of its copies on each node; 0 for four times the size of the node's disk
+   */
+  public record NamespaceLimits(long seconds, long bytes) {
+    static final NamespaceLimits DEFAULT = new NamespaceLimits(Duration.ofHours(4).toSeconds(), 0);
+  }
 
   /**
    * When backups are taken, and how many are kept.
@@ -72,11 +91,29 @@ public record BackupSettings(
     return destination == null ? Optional.empty() : backups.next(after);
   }
 
-  public static BackupSettings read(ApiClient api) throws IOException {
+  /** The cluster takes no whole backups, which is not a failed backup. */
+  public static final class NoDestinationException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private NoDestinationException() {
+      super(
+          "the cluster has no destination for whole backups: add one with '%s backup configure DESTINATION'"
+              .formatted(ProgramName.NAME));
+    }
+  }
+
+  public Destination requireDestination() throws NoDestinationException {
+    if (destination == null) {
+      throw new NoDestinationException();
+    }
+    return destination;
+  }
+
+  public static BackupSettings read(ClusterApi api) throws IOException {
     return SystemObjects.readSecret(api, SECRET, BackupSettings.class).orElse(DEFAULT);
   }
 
-  public void write(ApiClient api) {
+  public void write(ClusterApi api) {
     SystemObjects.writeSecret(api, SECRET, this);
   }
 

@@ -93,7 +93,7 @@ public final class ClusterBackup {
   }
 
   /** Writes the entries of a backup as files in a directory, which only root may read. */
-  static void export(ClusterSpec spec, List<String> etcdEndpoints, Path directory)
+  public static void export(ClusterSpec spec, List<String> etcdEndpoints, Path directory)
       throws IOException, InterruptedException {
     ClusterDataDirLayout layout = spec.layout();
     PkiDirectory pki = PkiDirectory.open(layout.pki());
@@ -117,7 +117,7 @@ public final class ClusterBackup {
   }
 
   /** Reads a directory that {@link #export} wrote. */
-  static Content readExported(Path directory) throws IOException {
+  public static Content readExported(Path directory) throws IOException {
     Map<String, byte[]> caFiles = new TreeMap<>();
     Path root = directory.resolve(CA_PREFIX);
     try (Stream<Path> entries = Files.walk(root)) {

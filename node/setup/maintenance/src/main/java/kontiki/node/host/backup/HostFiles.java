@@ -17,6 +17,8 @@ import kontiki.node.host.cluster.ClusterSpec;
 import kontiki.node.host.cluster.ComponentArguments;
 import kontiki.node.host.images.HostImageStore;
 import kontiki.node.host.machine.DirectoryTrees;
+import kontiki.node.host.system.Command;
+import kontiki.node.host.system.LocalHost;
 
 /**
  * What a backup has of a host besides its volumes: its spec, its node settings, the files that its
@@ -36,11 +38,10 @@ public record HostFiles(Path directory) {
   /** Flags that name what a component writes. */
   private static final Pattern OUTPUT_FLAG = Pattern.compile(".*log-(path|file|outputs)");
 
-  /** Copies the host's files to a new directory, and returns its entries. */
-  static List<String> stage(ClusterSpec spec, Path directory, boolean withImages)
-      throws IOException {
+  /** Copies the host's files to an empty directory. */
+  static void stage(ClusterSpec spec, Path directory, boolean withImages) throws IOException {
     ClusterDataDirLayout layout = spec.layout();
-    Files.copy(layout.spec(), Files.createDirectory(directory).resolve(SPEC));
+    Files.copy(layout.spec(), directory.resolve(SPEC));
     copyMissing(layout.nodeSettings(), directory.resolve(SETTINGS));
     for (Path file : namedByFlags(spec)) {
       if (Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES) {
@@ -50,9 +51,6 @@ public record HostFiles(Path directory) {
     if (withImages && spec.runsNodes()) {
       exportImages(spec, directory.resolve(IMAGES));
     }
-    return DirectoryTrees.list(directory).stream()
-        .map(entry -> String.valueOf(entry.getFileName()))
-        .toList();
   }
 
   private static List<Path> namedByFlags(ClusterSpec spec) {
@@ -82,7 +80,7 @@ public record HostFiles(Path directory) {
       command.addAll(List.of(spec.layout().runtimeSocket(node).toString(), "images", "export"));
       command.add(archive.toString());
       command.addAll(names);
-      MonitoredProcess.run(command);
+      var _ = Command.of(command).runOn(new LocalHost());
     }
   }
 

@@ -1,6 +1,5 @@
 package kontiki.node.host.backup;
 
-import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,13 +10,26 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import kontiki.node.cri.CriException;
+import kontiki.node.host.cluster.ClusterDataDirLayout;
 import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.host.cluster.LocalNode;
+import kontiki.node.host.supervise.HealthProbe.Outcome;
+import kontiki.node.host.system.Command;
+import kontiki.node.host.system.Deadline;
+import kontiki.node.host.system.ErrorText;
+import kontiki.node.host.system.Host;
+import kontiki.node.host.system.LocalHost;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -33,9 +45,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The task is in a Secret that only that node may read. A request to the kubelet, which has no
  * content, makes it run {@code kontiki backup task}, and returns that command's output. Stateless.
  */
-public record NodeTaskChannel(ClusterSpec spec, ApiClient api) {
+public record NodeTaskChannel(ClusterSpec spec, ApiClient client) implements NodeChannel {
   private static final Duration HEARTBEAT = Duration.ofSeconds(5);
   private static final Duration SILENCE_TIMEOUT = Duration.ofMinutes(3);
+
+  /** How long a node may take besides its namespaces' budgets, which bounds a faulty one. */
+  private static final Duration EXTRA_TIME = Duration.ofHours(1);
+
   private static final int MAX_LINE_BYTES = 4 << 20;
   private static final String RBAC = "rbac.authorization.k8s.io";
 
@@ -47,48 +63,102 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient api) {
     return "kontiki-backup-task-" + UUID.nameUUIDFromBytes(node.getBytes(StandardCharsets.UTF_8));
   }
 
-  boolean isLocal(String node) {
-    return spec.localNodes().stream().anyMatch(local -> local.name().equals(node));
+  private ClusterApi api() {
+    return new HttpClusterApi(client);
   }
 
-  /** Runs a task on a node, or throws. A local node needs a platform thread. */
-  public NodeTask.Result run(Node node, NodeTask task, Consumer<String> progress)
-      throws IOException {
-    String name = node.getMetadata().getName();
-    if (isLocal(name)) {
-      return NodeTaskRunner.run(spec, name, task, progress);
+  @Override
+  public List<String> localNodes() {
+    return spec.localNodes().stream().map(LocalNode::name).toList();
+  }
+
+  @Override
+  public Map<String, Outcome> runAll(Map<String, NodeTask> tasks, Consumer<String> progress) {
+    Map<String, Future<Outcome>> started = new TreeMap<>();
+    try (ExecutorService local = Executors.newSingleThreadExecutor();
+        ExecutorService remote = Executors.newFixedThreadPool(PARALLEL_NODES)) {
+      tasks.forEach((node, task) ->
+          started.put(
+              node,
+              (localNodes().contains(node) ? local : remote)
+                  .submit(() -> tryRun(node, task, progress))));
     }
-    if (node.getStatus() == null
-        || node.getStatus().getConditions().stream()
-            .anyMatch(one -> one.getType().equals("Ready") && one.getStatus().equals("Unknown"))) {
+    Map<String, Outcome> outcomes = new TreeMap<>();
+    started.forEach((node, outcome) ->
+        outcomes.put(
+            node,
+            outcome.state() == Future.State.SUCCESS
+                ? outcome.resultNow()
+                : new Outcome(
+                    NodeTask.Result.EMPTY, ErrorText.oneLine("" + outcome.exceptionNow()))));
+    return outcomes;
+  }
+
+  @Override
+  public NodeTask.Result run(String node, NodeTask task, Consumer<String> progress)
+      throws IOException {
+    if (localNodes().contains(node)) {
+      return runHere(node, task, progress);
+    }
+    JsonObject object =
+        api()
+            .find(ClusterApi.NODES, node)
+            .orElseThrow(() -> new IOException("the Node was deleted"));
+    if (object.objectOrEmpty("status").objects("conditions").stream()
+        .noneMatch(condition ->
+            "Ready".equals(condition.string("type"))
+                && !"Unknown".equals(condition.string("status")))) {
       throw new IOException("it is not running");
     }
     try {
-      allowToRead(node);
-      SystemObjects.writeSecret(api, secretName(name), task);
+      allowToRead(node, object.stringOrEmpty("metadata", "uid"));
+      SystemObjects.writeSecret(api(), secretName(node), task);
       try {
-        return call(name, progress);
+        return call(node, Deadline.after(new LocalHost(), timeLimit(task)), progress);
       } finally {
-        api.resource(Secret.class)
+        client
+            .resource(Secret.class)
             .inNamespace("kube-system")
-            .deleteIfPresent(secretName(name), DeleteOptions.DEFAULT);
+            .deleteIfPresent(secretName(node), DeleteOptions.DEFAULT);
       }
-    } catch (ApiException | IllegalArgumentException failed) {
-      throw new IOException(failed.getMessage(), failed);
+    } catch (IllegalArgumentException malformed) {
+      throw new IOException(malformed.getMessage(), malformed);
     }
   }
 
-  private void allowToRead(Node node) {
-    String name = secretName(node.getMetadata().getName());
+  private static Duration timeLimit(NodeTask task) {
+    NodeTask.Save save = task.save();
+    return save == null
+        ? Command.NO_TIMEOUT
+        : EXTRA_TIME.plusSeconds(
+            save.limits().budgets().values().stream().mapToLong(NodeTask.Budget::seconds).sum());
+  }
+
+  private NodeTask.Result runHere(String node, NodeTask task, Consumer<String> progress)
+      throws IOException {
+    Host host = new LocalHost();
+    ClusterDataDirLayout layout = spec.layout();
+    Function<String, ContainerRuntime> runtimes = ContainerdRuntime.opener(host, layout);
+    try (WorkDirectory work = WorkDirectory.lock(layout, NodeTaskRunner.LOCK);
+        ContainerRuntime runtime = runtimes.apply(node)) {
+      PodControl.recover(host, layout, runtimes, true)
+          .forEach(error -> progress.accept("warning: " + error));
+      return new NodeTaskRunner(
+              new NodeContext(host, api(), runtime, layout, node, progress),
+              (directory, withImages) -> HostFiles.stage(spec, directory, withImages))
+          .run(task, work.path());
+    }
+  }
+
+  private void allowToRead(String node, String uid) {
+    String name = secretName(node);
     JsonObject rule =
         JsonObject.of("apiGroups", List.of(""), "resources", List.of("secrets"))
             .put("resourceNames", List.of(name))
             .put("verbs", List.of("list"));
-    JsonObject user =
-        JsonObject.of("kind", "User", "name", "system:node:" + node.getMetadata().getName());
+    JsonObject user = JsonObject.of("kind", "User", "name", "system:node:" + node);
     JsonObject owner =
-        JsonObject.of("apiVersion", "v1", "kind", "Node", "name", node.getMetadata().getName())
-            .put("uid", node.getMetadata().getUid());
+        JsonObject.of("apiVersion", "v1", "kind", "Node", "name", node).put("uid", uid);
     for (JsonObject object :
         List.of(
             SystemObjects.object(RBAC + "/v1", "Role", name).put("rules", List.of(rule)),
@@ -97,15 +167,16 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient api) {
                 .put("subjects", List.of(user)))) {
       object.ensureObject("metadata").put("ownerReferences", List.of(owner));
       String plural = object.string("kind", "").toLowerCase(Locale.ROOT) + "s";
-      SystemObjects.apply(api, "/apis/" + RBAC + "/v1/namespaces/kube-system/" + plural, object);
+      api().apply("/apis/" + RBAC + "/v1/namespaces/kube-system/" + plural, object);
     }
   }
 
-  private NodeTask.Result call(String node, Consumer<String> progress) throws IOException {
+  private NodeTask.Result call(String node, Deadline deadline, Consumer<String> progress)
+      throws IOException {
     ApiRequest request =
         ApiRequest.of("POST", "/api/v1/nodes/" + node + "/proxy/backup", "text/plain", new byte[0])
             .withTimeout(SILENCE_TIMEOUT);
-    try (ApiTransport.Answer response = api.raw(request);
+    try (ApiTransport.Answer response = client.raw(request);
         var timer = new ScheduledThreadPoolExecutor(1, Thread.ofVirtual().factory())) {
       if (response.status() == 404) {
         throw new IOException("its kubelet cannot take backups: upgrade it to this release");
@@ -116,6 +187,7 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient api) {
       timer.setRemoveOnCancelPolicy(true);
       InputStream in = new BufferedInputStream(response.body());
       while (true) {
+        deadline.check("its task");
         var timeout =
             timer.schedule(response::close, SILENCE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         Message message;
@@ -125,11 +197,11 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient api) {
           timeout.cancel(false);
         }
         if (message.error() != null) {
-          throw new IOException(MonitoredProcess.oneLine(message.error()));
+          throw new IOException(ErrorText.oneLine(message.error()));
         } else if (message.result() != null) {
           return message.result();
         } else if (message.progress() != null) {
-          progress.accept(MonitoredProcess.oneLine(message.progress()));
+          progress.accept(ErrorText.oneLine(message.progress()));
         }
       }
     }
@@ -158,10 +230,10 @@ public record NodeTaskChannel(ClusterSpec spec, ApiClient api) {
               HEARTBEAT.toSeconds(),
               TimeUnit.SECONDS);
       NodeTask task =
-          SystemObjects.readSecret(api, secretName(node), NodeTask.class)
+          SystemObjects.readSecret(api(), secretName(node), NodeTask.class)
               .orElseThrow(() -> new IOException("there is no task for this node"));
       NodeTask.Result result =
-          NodeTaskRunner.run(spec, node, task, text -> send.accept(new Message(text, null, null)));
+          runHere(node, task, text -> send.accept(new Message(text, null, null)));
       send.accept(new Message(null, result, null));
     } catch (IOException | ApiException | CriException failed) {
       send.accept(new Message(null, null, String.valueOf(failed.getMessage())));

@@ -1,7 +1,6 @@
 package kontiki.node.host.backup;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,18 +8,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.base.process.CommandRunner;
-import kontiki.node.cri.CriClient;
-import kontiki.node.cri.CriException;
-import kontiki.node.cri.pb.Container;
-import kontiki.node.cri.pb.ContainerFilter;
-import kontiki.node.cri.pb.ContainerState;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import kontiki.node.host.backup.NodeTask.Hook;
 import kontiki.node.host.backup.NodeTask.PodHooks;
-import kontiki.node.host.backup.NodeTask.VolumeGroup;
 import kontiki.node.host.cluster.ClusterDataDirLayout;
-import kontiki.node.host.registry.PrivateFiles;
-import kontiki.node.kubelet.runtime.CriLabels;
+import kontiki.node.host.system.Deadline;
+import kontiki.node.host.system.ErrorText;
+import kontiki.node.host.system.Host;
+import kontiki.node.kubelet.probe.ContainerPauses;
 import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * so that the supervisor can {@linkplain #recover undo it} if this process is killed. The caller
  * holds the lock of the host's backup task. Not thread-safe.
  */
-final class PodControl implements AutoCloseable {
-  /** The total time for the hooks of one namespace, so that it cannot hold up the others. */
-  private static final Duration NAMESPACE_BUDGET = Duration.ofMinutes(15);
+public final class PodControl {
+  /** How long after its limit a pause may last before the supervisor has resumed the pods. */
+  private static final Duration RECOVERY_TIME = Duration.ofSeconds(10);
 
   /**
    * What is left to undo.
@@ -42,17 +39,20 @@ final class PodControl implements AutoCloseable {
    */
   record Pending(String node, List<String> paused, long resumeAt, List<PodHooks> pods) {}
 
+  private final Host host;
+  private final ContainerRuntime runtime;
   private final ClusterDataDirLayout layout;
   private final String node;
-  private final CriClient runtime;
-  private final Map<String, Duration> spent = new HashMap<>();
+  private final ContainerPauses pauses;
   private final List<PodHooks> begun = new ArrayList<>();
   private final List<String> paused = new ArrayList<>();
 
-  PodControl(ClusterDataDirLayout layout, String node) {
+  PodControl(Host host, ContainerRuntime runtime, ClusterDataDirLayout layout, String node) {
+    this.host = host;
+    this.runtime = runtime;
     this.layout = layout;
     this.node = node;
-    this.runtime = CriClient.open(layout.runtimeSocket(node));
+    this.pauses = new ContainerPauses(layout.kubeletDirectory(node));
   }
 
   static Path file(ClusterDataDirLayout layout) {
@@ -62,135 +62,158 @@ final class PodControl implements AutoCloseable {
   /**
    * Undoes what another process has left.
    *
+   * @param runtimes opens the runtime of a node
    * @param isGone whether it has exited; if not, only a pause that is past its limit is ended
    * @return the errors of post hooks
    */
-  static List<String> recover(ClusterDataDirLayout layout, boolean isGone) throws IOException {
-    byte[] json = PrivateFiles.read(file(layout));
-    if (json.length == 0) {
+  public static List<String> recover(
+      Host host,
+      ClusterDataDirLayout layout,
+      Function<String, ContainerRuntime> runtimes,
+      boolean isGone)
+      throws IOException {
+    Optional<byte[]> json = host.read(file(layout));
+    if (json.isEmpty()) {
       return List.of();
     }
-    Pending pending = Json.read(json, Pending.class);
-    try (PodControl control = new PodControl(layout, pending.node())) {
-      if (isGone || System.currentTimeMillis() > pending.resumeAt()) {
-        control.resumeAll(pending.paused());
+    Pending pending = Json.read(json.get(), Pending.class);
+    try (ContainerRuntime runtime = runtimes.apply(pending.node())) {
+      PodControl control = new PodControl(host, runtime, layout, pending.node());
+      if (isGone || host.now().toEpochMilli() > pending.resumeAt()) {
+        for (String id : pending.paused()) {
+          runtime.resume(id);
+        }
+      }
+      if (isGone) {
+        host.delete(GroupCopier.mirrorDirectory(layout, pending.node()));
       }
       control.begun.addAll(pending.pods());
       return isGone ? control.runPostHooks() : List.of();
     }
   }
 
-  /** Runs the pre hooks, and throws if a required one fails. Call {@link #runPostHooks} anyway. */
-  void runPreHooks(VolumeGroup group) throws IOException {
-    for (PodHooks pod : group.pods()) {
-      if ((pod.pre() != null || pod.post() != null) && !containers(pod).isEmpty()) {
-        if (spent.getOrDefault(group.namespace(), Duration.ZERO).compareTo(NAMESPACE_BUDGET) > 0) {
-          throw new IOException(
-              "the hooks of its namespace took more than %d minutes on this node"
-                  .formatted(NAMESPACE_BUDGET.toMinutes()));
-        }
-        begun.add(pod);
-        save(0);
-        Optional<String> error = run(pod, pod.pre(), "pre");
-        if (error.isPresent()) {
-          throw new IOException(error.get());
-        }
+  /** Makes the supervisor clean up if this process is killed. */
+  void begin() throws IOException {
+    save(0);
+  }
+
+  /** Deletes the kubelet's files about the pauses in earlier backups. */
+  void forgetPauses() throws IOException {
+    host.delete(pauses.directory());
+  }
+
+  /** Returns the IDs of the running containers of these pods. */
+  Set<String> containers(List<PodHooks> pods) throws IOException {
+    Set<String> ids = new TreeSet<>();
+    for (PodHooks pod : pods) {
+      ids.addAll(runtime.containers(pod.uid()).values());
+    }
+    return ids;
+  }
+
+  /**
+   * Runs the pre hooks of the pods that are running. Call {@link #runPostHooks} even if this
+   * throws.
+   *
+   * @param budget a pod's hooks start only if they and the pending post hooks fit before it
+   * @return the containers of each pod whose hook has succeeded, by the pod's UID
+   * @throws IOException if a required hook fails
+   */
+  Map<String, Set<String>> runPreHooks(List<PodHooks> pods, Deadline budget) throws IOException {
+    Map<String, Set<String>> hooked = new HashMap<>();
+    for (PodHooks pod : pods) {
+      Set<String> containers =
+          pod.pre() == null && pod.post() == null ? Set.of() : containers(List.of(pod));
+      if (containers.isEmpty()) {
+        continue;
+      }
+      budget
+          .minus(postHookTime().plus(timeout(pod.pre())).plus(timeout(pod.post())))
+          .check("the hooks of pod " + pod.name());
+      begun.add(pod);
+      save(0);
+      Hook hook = pod.pre();
+      Optional<String> error = hook == null ? Optional.empty() : run(pod, hook, "pre");
+      if (hook != null && error.isEmpty()) {
+        hooked.put(pod.uid(), containers);
+      } else if (hook != null && hook.required()) {
+        throw new IOException(error.orElseThrow());
       }
     }
+    return hooked;
+  }
+
+  /** Returns the longest time that the pending post hooks can take. */
+  Duration postHookTime() {
+    return begun.stream().map(pod -> timeout(pod.post())).reduce(Duration.ZERO, Duration::plus);
+  }
+
+  private static Duration timeout(@Nullable Hook hook) {
+    return Duration.ofSeconds(hook == null ? 0 : hook.timeoutSeconds());
   }
 
   /** Returns the errors of required hooks. */
   List<String> runPostHooks() throws IOException {
     List<String> errors = new ArrayList<>();
-    begun.forEach(pod -> run(pod, pod.post(), "post").ifPresent(errors::add));
+    for (PodHooks pod : begun) {
+      Hook hook = pod.post();
+      if (hook != null) {
+        run(pod, hook, "post").filter(_ -> hook.required()).ifPresent(errors::add);
+      }
+    }
     begun.clear();
     if (paused.isEmpty()) {
-      Files.deleteIfExists(file(layout));
+      host.delete(file(layout));
     }
     return errors;
   }
 
-  private Optional<String> run(PodHooks pod, @Nullable Hook hook, String phase) {
-    if (hook == null) {
-      return Optional.empty();
-    }
-    long start = System.nanoTime();
-    Optional<String> error = exec(pod, hook);
-    spent.merge(
-        pod.name().split("/", 2)[0], Duration.ofNanos(System.nanoTime() - start), Duration::plus);
-    return error
-        .filter(_ -> hook.required())
-        .map(cause -> "the %s hook of pod %s %s".formatted(phase, pod.name(), cause));
-  }
-
   /** The hook's output is not reported, because it may contain the tenant's secrets. */
-  private Optional<String> exec(PodHooks pod, Hook hook) {
+  private Optional<String> run(PodHooks pod, Hook hook, String phase) {
+    String cause;
     try {
-      Optional<Container> container =
-          containers(pod).stream()
-              .filter(one -> one.getMetadata().getName().equals(hook.container()))
-              .findFirst();
-      if (container.isEmpty()) {
-        return Optional.of("names a container that is not running");
+      String container = runtime.containers(pod.uid()).get(hook.container());
+      if (container == null) {
+        cause = "names a container that is not running";
+      } else {
+        int code = runtime.exec(container, hook.command(), hook.timeoutSeconds());
+        if (code == 0) {
+          return Optional.empty();
+        }
+        cause = "exited with code " + code;
       }
-      int code =
-          runtime
-              .execSync(container.get().getId(), hook.command(), hook.timeoutSeconds())
-              .getExitCode();
-      return code == 0 ? Optional.empty() : Optional.of("exited with code " + code);
-    } catch (CriException failed) {
-      return Optional.of("failed: " + failed.getMessage());
+    } catch (IOException failed) {
+      cause = "failed: " + ErrorText.of(failed);
     }
+    return Optional.of("the %s hook of pod %s %s".formatted(phase, pod.name(), cause));
   }
 
-  private List<Container> containers(PodHooks pod) {
-    return runtime
-        .listContainers(
-            ContainerFilter.newBuilder().putLabelSelector(CriLabels.POD_UID, pod.uid()).build())
-        .stream()
-        .filter(container -> container.getState() == ContainerState.CONTAINER_RUNNING)
-        .toList();
-  }
-
-  /** Freezes the group's containers. Call {@link #resume} even if this throws. */
-  void pause(VolumeGroup group, Duration limit) throws IOException {
-    group.pods().forEach(pod -> containers(pod).forEach(one -> paused.add(one.getId())));
-    save(System.currentTimeMillis() + limit.toMillis());
-    for (String id : paused) {
-      // A container may have exited. One that still writes is noticed after the copy.
-      var _ = ctr("pause", id);
+  /** Freezes containers, and notifies the kubelet. Call {@link #resume} even if this throws. */
+  void pause(Set<String> containers, Duration limit) throws IOException {
+    paused.addAll(containers);
+    notifyKubelet(host.nanoTime() + limit.plus(RECOVERY_TIME).toNanos());
+    save(host.now().plus(limit).toEpochMilli());
+    for (String id : containers) {
+      runtime.pause(id);
     }
   }
 
   void resume() throws IOException {
-    resumeAll(paused);
+    for (String id : paused) {
+      runtime.resume(id);
+    }
+    notifyKubelet(host.nanoTime());
     paused.clear();
     save(0);
   }
 
-  private void resumeAll(List<String> ids) throws IOException {
-    for (String id : ids) {
-      CommandRunner.Result result = ctr("resume", id);
-      // It also fails for a container that has exited, or was resumed already.
-      if (!result.isSuccess() && ctr("ls").output().matches("(?s).*" + id + " +\\d+ +PAUS.*")) {
-        throw new IOException("cannot resume container " + id + ": " + result.lastLine());
-      }
+  private void notifyKubelet(long endNanos) throws IOException {
+    for (String id : paused) {
+      host.write(pauses.file(id), ContainerPauses.content(endNanos));
     }
   }
 
-  private CommandRunner.Result ctr(String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of("ctr", "--namespace", "k8s.io", "--address"));
-    command.addAll(List.of(layout.runtimeSocket(node).toString(), "tasks"));
-    command.addAll(List.of(arguments));
-    return CommandRunner.tryRun("", command);
-  }
-
   private void save(long resumeAt) throws IOException {
-    PrivateFiles.write(file(layout), Json.write(new Pending(node, paused, resumeAt, begun)));
-  }
-
-  @Override
-  public void close() {
-    runtime.close();
+    host.write(file(layout), Json.write(new Pending(node, paused, resumeAt, begun)));
   }
 }

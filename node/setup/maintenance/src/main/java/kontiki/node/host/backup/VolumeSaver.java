@@ -1,162 +1,195 @@
 package kontiki.node.host.backup;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import kontiki.node.host.backup.Manifest.Consistency;
+import kontiki.node.host.backup.Manifest.VolumeCopy;
+import kontiki.node.host.backup.NodeTask.Volume;
 import kontiki.node.host.backup.NodeTask.VolumeGroup;
+import kontiki.node.host.cluster.ProgramName;
+import kontiki.node.host.images.ProgressBar;
+import kontiki.node.host.system.Deadline;
+import kontiki.node.host.system.ErrorText;
+import kontiki.node.host.system.FileTrees;
+import kontiki.node.host.system.Host;
+import kontiki.node.host.system.Stopwatch;
+import kontiki.node.host.system.TimedOutException;
+import kontiki.orchestrator.api.table.HumanDuration;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.volume.NodeDisk;
 
 /**
- * Copies groups of volumes to their node's repository. A group is first copied while its pods run.
- * If it has changed meanwhile, its pods are paused while only the changes are copied.
+ * Saves a node's volumes, one namespace after the other, each within its budget. The pods are read
+ * when a group's turn comes, because they may have been replaced since the backup began. Used once.
  */
 final class VolumeSaver {
-  private static final int MAX_TIMES_DISK_SIZE = 4;
+  /** Files that were changed this recently are expected to change during the copy. */
+  private static final Duration RECENT = Duration.ofMinutes(1);
 
-  private final Path root;
-  private final Path timeMarker;
+  private final NodeContext context;
+  private final Host host;
   private final Restic restic;
+  private final NodeTask.Save task;
   private final PodControl pods;
-  private final List<String> tags;
+  private final List<VolumeCopy> copies = new ArrayList<>();
+  private final List<String> failures = new ArrayList<>();
+  private final Map<String, Long> usedBytes = new HashMap<>();
+  private long bytes;
   private long addedBytes;
 
-  /**
-   * A group's snapshot.
-   *
-   * @param failures what went wrong although the snapshot was saved
-   */
-  record Copy(Restic.Saved saved, Consistency consistency, List<String> failures) {}
-
-  /**
-   * @param root the directory of the node's volumes
-   * @param work a directory for temporary files
-   */
-  VolumeSaver(Path root, Path work, Restic restic, PodControl pods, List<String> tags) {
-    this.root = root;
-    this.timeMarker = work.resolve("started");
+  VolumeSaver(NodeContext context, Restic restic, NodeTask.Save task) {
+    this.context = context;
+    this.host = context.host();
     this.restic = restic;
-    this.pods = pods;
-    this.tags = tags;
-  }
-
-  long addedBytes() {
-    return addedBytes;
-  }
-
-  /** Copies some of a group's volumes, or throws if there is no usable copy. */
-  Copy save(VolumeGroup group, List<String> handles) throws IOException {
-    requirePlausibleSize(root, handles);
-    Copy copy;
-    List<String> failures = new ArrayList<>();
-    try {
-      pods.runPreHooks(group);
-      copy = copy(group, handles);
-    } finally {
-      failures.addAll(pods.runPostHooks());
-    }
-    failures.addAll(copy.failures());
-    return new Copy(copy.saved(), copy.consistency(), failures);
+    this.task = task;
+    this.pods = new PodControl(host, context.runtime(), context.layout(), context.node());
   }
 
   /**
-   * Sparse files and hard links cost a tenant no space, but could keep restic reading for years.
+   * Reports each volume that cannot be saved in the result.
+   *
+   * @param hasParents false if the repository is new, and so lacks the volumes' earlier copies
    */
-  static void requirePlausibleSize(Path root, List<String> handles) throws IOException {
-    List<String> du = new ArrayList<>(List.of("du", "--summarize", "--bytes", "--count-links"));
-    handles.forEach(handle -> du.add(root.resolve(handle).toString()));
-    // du exits with 1 if a file is deleted meanwhile.
-    double bytes =
-        MonitoredProcess.run(du, 1)
-            .lines()
-            .map(line -> line.split("\t", 2)[0])
-            .mapToDouble(size -> size.matches("\\d+") ? Double.parseDouble(size) : Double.MAX_VALUE)
-            .sum();
-    if (bytes > MAX_TIMES_DISK_SIZE * (double) Files.getFileStore(root).getTotalSpace()) {
-      throw new IOException(
-          "its sparse files or hard links add up to more than %d times the disk's size"
-              .formatted(MAX_TIMES_DISK_SIZE));
+  NodeTask.Result save(boolean hasParents) throws IOException {
+    pods.forgetPauses();
+    Map<String, List<Volume>> byNamespace = new LinkedHashMap<>();
+    for (VolumeGroup group : task.groups()) {
+      for (Volume volume : group.volumes()) {
+        if (isPresent(volume)) {
+          byNamespace
+              .computeIfAbsent(group.namespace(), _ -> new ArrayList<>())
+              .add(hasParents ? volume : new Volume(volume.handle(), volume.claim(), true, ""));
+        } else if (volume.hasData()) {
+          fail(List.of(volume), "its directory is missing on node " + context.node());
+        }
+      }
+    }
+    byNamespace.forEach(this::saveNamespace);
+    return new NodeTask.Result(copies, "", failures, bytes, addedBytes, null);
+  }
+
+  private boolean isPresent(Volume volume) throws IOException {
+    return NodeDisk.isHandle(volume.handle())
+        && host.isDirectory(context.volumes().resolve(volume.handle()));
+  }
+
+  private void saveNamespace(String namespace, List<Volume> pending) {
+    Duration time = Duration.ofSeconds(task.limits().of(namespace).seconds());
+    Deadline budget = Deadline.after(host, time);
+    while (!pending.isEmpty()) {
+      List<Volume> volumes = List.copyOf(pending);
+      try {
+        budget.check("waiting for its turn");
+        VolumeGroup group =
+            PodGroups.of(pending, context.pods(namespace), task.limits().pauseSeconds()).getFirst();
+        volumes = group.volumes();
+        saveGroup(group, budget);
+      } catch (TimedOutException tooSlow) {
+        fail(
+            volumes,
+            "%s (its namespace has %s on this node: see '%s backup configure --namespace-time')"
+                .formatted(ErrorText.of(tooSlow), HumanDuration.of(time), ProgramName.NAME));
+      } catch (IOException | ApiException failed) {
+        fail(volumes, ErrorText.of(failed));
+      }
+      pending.removeAll(volumes);
     }
   }
 
-  private Copy copy(VolumeGroup group, List<String> handles) throws IOException {
-    Duration limit = Duration.ofSeconds(group.pauseSeconds());
-    long start = System.nanoTime();
-    Restic.Saved live = copyWhileRunning(handles);
-    boolean isChanged = hasChanged(handles);
-    if (isChanged && limit.isPositive() && System.nanoTime() - start > limit.toNanos()) {
-      // Catch up with the changes during a long copy, so that the pause is short.
-      live = copyWhileRunning(handles);
-      isChanged = hasChanged(handles);
-    }
-    if (!isChanged) {
-      return complete(live, Consistency.UNCHANGED);
-    }
-    if (limit.isZero()) {
-      boolean hasHook = group.pods().stream().anyMatch(pod -> pod.pre() != null);
-      return new Copy(live, hasHook ? Consistency.HOOKS : Consistency.LIVE, List.of());
-    }
-    Optional<Restic.Saved> paused = copyWhilePaused(group, handles, limit);
-    if (paused.isPresent()) {
-      return complete(paused.get(), Consistency.PAUSED);
-    }
-    String failure =
-        "no consistent copy within a pause of %d s: raise the pod's annotation backup.kontiki.io/max-pause, set it to 0s, or add a hook"
-            .formatted(limit.toSeconds());
-    return new Copy(live, Consistency.LIVE, List.of(failure));
-  }
-
-  /** A file that could not be read was not merely deleted, if nothing has changed. */
-  private static Copy complete(Restic.Saved saved, Consistency consistency) throws IOException {
-    if (!saved.readError().isEmpty()) {
-      throw new IOException("cannot read all files: " + saved.readError());
-    }
-    return new Copy(saved, consistency, List.of());
-  }
-
-  private Restic.Saved copyWhileRunning(List<String> handles) throws IOException {
-    markTime();
-    // A write through mmap updates a file's time only if the page was clean.
-    MonitoredProcess.run(List.of("sync", "--file-system", root.toString()));
-    return backup(handles, MonitoredProcess.NO_TIMEOUT);
-  }
-
-  private Optional<Restic.Saved> copyWhilePaused(
-      VolumeGroup group, List<String> handles, Duration limit) throws IOException {
+  private void saveGroup(VolumeGroup group, Deadline budget) throws IOException {
+    Map<Volume, FileTrees.Summary> accepted;
+    GroupCopier.Copy copy;
     try {
-      pods.pause(group, limit);
-      markTime();
-      Restic.Saved saved = backup(handles, limit);
-      return hasChanged(handles) ? Optional.empty() : Optional.of(saved);
-    } catch (MonitoredProcess.TimedOutException tooSlow) {
-      return Optional.empty();
+      Map<String, Set<String>> hooked = pods.runPreHooks(group.pods(), budget);
+      Deadline deadline = budget.minus(pods.postHookTime());
+      accepted = accept(group, deadline);
+      if (accepted.isEmpty()) {
+        return;
+      }
+      var job =
+          new GroupCopier.Job(
+              new VolumeGroup(group.namespace(), List.copyOf(accepted.keySet()), group.pods(), 0),
+              hooked,
+              task.limits().pauseSeconds(),
+              NodeTaskRunner.tags(task),
+              deadline);
+      copy =
+          new GroupCopier(context, restic, pods, job)
+              .copy(
+                  accepted.values().stream()
+                      .reduce(FileTrees.Summary.EMPTY, FileTrees.Summary::plus));
     } finally {
-      pods.resume();
+      pods.runPostHooks().forEach(error -> fail(group.volumes(), error));
     }
+    bytes += copy.saved().bytes();
+    addedBytes += copy.addedBytes();
+    accepted.forEach((volume, files) -> report(volume, files, copy));
   }
 
-  private Restic.Saved backup(List<String> handles, Duration timeout) throws IOException {
-    Restic.Saved saved = restic.backup(root, handles, tags, timeout);
-    addedBytes += saved.addedBytes();
-    return saved;
-  }
-
-  private void markTime() throws IOException {
-    Files.deleteIfExists(timeMarker);
-    Files.createFile(timeMarker);
-  }
-
-  private boolean hasChanged(List<String> handles) throws IOException {
-    List<String> find = new ArrayList<>(List.of("find"));
-    handles.forEach(handle -> find.add(root.resolve(handle).toString()));
-    find.addAll(List.of("-xdev", "-cnewer", timeMarker.toString(), "-printf", "x", "-quit"));
-    try {
-      return !MonitoredProcess.run(find).isEmpty();
-    } catch (MonitoredProcess.FailedException fileVanished) {
-      return true;
+  /** Checks the volumes after their hooks, which may have written anything. */
+  private Map<Volume, FileTrees.Summary> accept(VolumeGroup group, Deadline deadline)
+      throws IOException {
+    Map<Volume, FileTrees.Summary> accepted = new LinkedHashMap<>();
+    FileTrees.Space disk = host.trees().space(context.volumes());
+    for (Volume volume : group.volumes()) {
+      List<Path> root = List.of(context.volumes().resolve(volume.handle()));
+      FileTrees.Summary files =
+          host.trees().summarize(root, Stopwatch.start(host).minus(RECENT).fileTimes(), deadline);
+      long used = usedBytes.getOrDefault(group.namespace(), 0L);
+      Optional<String> refusal =
+          CopyRules.refusal(files, task.limits().of(group.namespace()), used, disk);
+      if (refusal.isPresent()) {
+        fail(List.of(volume), refusal.get());
+      } else {
+        usedBytes.put(group.namespace(), used + files.bytes());
+        accepted.put(volume, files);
+      }
     }
+    return accepted;
+  }
+
+  private void report(Volume volume, FileTrees.Summary files, GroupCopier.Copy copy) {
+    Consistency consistency = copy.label().consistency();
+    Optional<String> readError = CopyRules.readError(copy.saved(), volume.handle(), consistency);
+    if (readError.isPresent()) {
+      fail(List.of(volume), readError.get());
+      return;
+    }
+    if (!copy.label().error().isEmpty()) {
+      fail(List.of(volume), copy.label().error());
+    }
+    copies.add(
+        new VolumeCopy(
+            volume.handle(),
+            volume.claim(),
+            context.node(),
+            copy.saved().id(),
+            task.backup(),
+            consistency,
+            Manifest.Details.ofSize(files.bytes())));
+    String pause =
+        consistency == Consistency.PAUSED ? " for " + PauseEvents.seconds(copy.pause()) : "";
+    context
+        .progress()
+        .accept(
+            "saved "
+                + volume.claim()
+                + ", "
+                + ProgressBar.formatSize(files.bytes())
+                + ", "
+                + consistency.description()
+                + pause);
+  }
+
+  private void fail(List<Volume> volumes, String cause) {
+    volumes.forEach(volume -> failures.add(volume.claim() + ": " + cause));
   }
 }

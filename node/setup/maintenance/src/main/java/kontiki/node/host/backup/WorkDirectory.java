@@ -31,7 +31,7 @@ public final class WorkDirectory implements AutoCloseable {
   }
 
   /** Like {@link #lock}, but returns empty instead of waiting. */
-  static Optional<WorkDirectory> tryLock(ClusterDataDirLayout layout, String name)
+  public static Optional<WorkDirectory> tryLock(ClusterDataDirLayout layout, String name)
       throws IOException {
     FileChannel lock = LockFiles.open(lockFile(layout, name));
     if (lock.tryLock() == null) {

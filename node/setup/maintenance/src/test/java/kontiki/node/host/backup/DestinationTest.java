@@ -50,6 +50,23 @@ class DestinationTest {
   }
 
   @Test
+  void workersKeepTheirOwnKeysAtTheSameLocation() {
+    var workerKeys = Map.of("AWS_ACCESS_KEY_ID", "worker", "AWS_SECRET_ACCESS_KEY", "x");
+    var configured = new Destination("s3:https://host/a", KEYS, "", workerKeys);
+
+    assertThat(
+            new Destination("s3:https://host/a/", KEYS, "")
+                .withWorkerKeysOf(configured)
+                .forWorkers())
+        .isEqualTo(new Destination("s3:https://host/a", workerKeys, ""));
+    assertThat(
+            new Destination("s3:https://host/b", KEYS, "")
+                .withWorkerKeysOf(configured)
+                .workerEnvironment())
+        .isEmpty();
+  }
+
+  @Test
   void s3NeedsKeysAndNoVariableRunsAProgram() {
     assertThatThrownBy(() -> new Destination("s3:https://host/bucket", Map.of(), ""))
         .hasMessageContaining("AWS_ACCESS_KEY_ID");
@@ -61,7 +78,9 @@ class DestinationTest {
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void readsAnEnvironmentFileAsEditorsSaveIt(String encoding) throws IOException {
     String text =
-        "\ufeff# keys\r\n\r\nexport AWS_ACCESS_KEY_ID=\"id\" \r\nAWS_SECRET_ACCESS_KEY = a=b/c+d";
+        "\ufeff# keys\r\n\r\n"
+            + "export AWS_ACCESS_KEY_ID=\"id\" # \"new\" \r\n"
+            + "AWS_SECRET_ACCESS_KEY = a=b/c+d # May";
     Path file = Files.write(directory.resolve("env"), text.getBytes(encoding));
 
     assertThat(Destination.readEnvironment(file)).isEqualTo(KEYS);

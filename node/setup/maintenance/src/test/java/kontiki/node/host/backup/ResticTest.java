@@ -5,84 +5,57 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import kontiki.node.host.machine.DirectoryTrees;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.stream.Stream;
+import kontiki.node.host.system.Command;
+import kontiki.node.host.system.TestHost;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the real restic. Its mount namespace needs root. */
-class ResticTest {
-  private static final String HANDLE = "pvc-0123456789";
-
-  @TempDir private Path directory;
-
-  private Restic restic;
-  private Path volumes;
-
-  @BeforeEach
-  void createRepository() throws IOException {
+class ResticTest extends ResticContract {
+  @Override
+  TestHost create(Path temporary) {
     assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
-    Destination destination = new Destination(directory.toString(), Map.of(), "");
-    restic =
-        new Restic(
-            destination,
-            destination.nodeRepository("n1"),
-            "pw",
-            directory.resolve("cache"),
-            _ -> {});
-    var _ = restic.openOrCreate();
-    volumes = Files.createDirectories(directory.resolve("volumes/" + HANDLE)).getParent();
+    return new TestHost.Local(temporary);
   }
 
-  private String backup(String entry) throws IOException {
-    return restic.backup(volumes, List.of(entry), List.of(), MonitoredProcess.NO_TIMEOUT).id();
+  @Override
+  void damage(Path repository) throws IOException {
+    try (Stream<Path> files = Files.walk(repository.resolve("data"))) {
+      Path pack = files.filter(file -> file.toFile().length() > 50_000).findFirst().orElseThrow();
+      byte[] bytes = Files.readAllBytes(pack);
+      bytes[25_000] ^= 1;
+      Files.write(pack, bytes);
+    }
   }
 
   /** This is the path that restic holds if a tenant swaps a directory for a link during a copy. */
   @Test
   void readsNothingThroughALink() throws IOException {
-    Files.writeString(directory.resolve("secret"), "of the host");
-    Files.createSymbolicLink(volumes.resolve(HANDLE + "/swapped"), directory);
+    Files.writeString(test.root().resolve("secret"), "of the host");
+    Files.createSymbolicLink(volumes.resolve(HANDLE + "/swapped"), test.root());
 
-    assertThatThrownBy(() -> backup(HANDLE + "/swapped/secret"))
+    assertThatThrownBy(() -> backup("", HANDLE + "/swapped/secret"))
         .hasMessageContaining("too many levels of symbolic links");
   }
 
   @Test
-  void refusesAVolumeThatOnlyAppearsHuge() throws IOException {
-    Path sparse = volumes.resolve(HANDLE + "/sparse");
-    try (RandomAccessFile file = new RandomAccessFile(sparse.toFile(), "rw")) {
-      file.setLength(Files.getFileStore(volumes).getTotalSpace());
-    }
-    VolumeSaver.requirePlausibleSize(volumes, List.of(HANDLE));
-    for (int i = 0; i < 4; i++) {
-      Files.createLink(volumes.resolve(HANDLE + "/link" + i), sparse);
-    }
+  void theLongestPathThatIsSavedIsRestored() throws IOException {
+    String path = HANDLE + ("/" + "d".repeat(199)).repeat(19) + "/";
+    path += "f".repeat(CopyRules.MAX_PATH_BYTES - path.length());
+    String script = "cd \"$0\"; mkdir -p \"${1%/*}\"; echo kept >\"$1\"";
+    Command.of(List.of("sh", "-ec", script, volumes.toString(), path)).runOn(host);
+    Path deep = volumes.resolve("d".repeat(200));
+    var task =
+        new NodeTask.Restore(backup("", HANDLE).id(), HANDLE, HANDLE, NodeTask.IfExists.KEEP);
 
-    assertThatThrownBy(() -> VolumeSaver.requirePlausibleSize(volumes, List.of(HANDLE)))
-        .hasMessageContaining("4 times the disk's size");
-  }
+    new VolumeRestorer(host, restic, deep).restore(task);
 
-  @Test
-  void restoresAVolumeOnceAndNeverAnEmptyOneInItsPlace() throws IOException {
-    Files.writeString(volumes.resolve(HANDLE + "/file"), "saved");
-    String snapshot = backup(HANDLE);
-    VolumeRestorer restorer = new VolumeRestorer(restic, volumes);
-    String copy = "pvc-aaaaaaaaaa";
-
-    assertThat(restorer.restore(new NodeTask.Restore(snapshot, HANDLE, copy))).isTrue();
-    assertThat(volumes.resolve(copy + "/file")).hasContent("saved");
-    Files.writeString(volumes.resolve(copy + "/file"), "newer");
-    assertThat(restorer.restore(new NodeTask.Restore(snapshot, HANDLE, copy))).isFalse();
-    assertThat(volumes.resolve(copy + "/file")).hasContent("newer");
-    assertThatThrownBy(
-            () -> restorer.restore(new NodeTask.Restore(snapshot, copy, "pvc-bbbbbbbbbb")))
-        .hasMessageContaining("no longer has the data");
-    assertThat(DirectoryTrees.list(volumes)).hasSize(2);
+    assertThat(
+            Command.of(List.of("sh", "-ec", "cd \"$0\"; cat \"$1\"", deep.toString(), path))
+                .runOn(host))
+        .isEqualTo("kept\n");
   }
 }

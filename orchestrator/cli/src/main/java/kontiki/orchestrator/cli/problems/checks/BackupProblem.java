@@ -12,7 +12,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
  *
  * @param name the name of its alert
  */
-public record BackupProblem(String name, String cause) {
+public record BackupProblem(String name, String cause, String nextStep) {
   private static final String SNAPSHOT_ERROR = "snapshot-error.";
 
   /** Returns the problems in the ConfigMap's data. Pure. */
@@ -25,16 +25,31 @@ public record BackupProblem(String name, String cause) {
           new BackupProblem(
               "KontikiBackupFailed",
               "the last backup failed %s ago: %s"
-                  .formatted(
-                      ago(failure, now), data.string("last-error", "no cause is recorded"))));
+                  .formatted(ago(failure, now), data.string("last-error", "no cause is recorded")),
+              "fix that cause, then run 'kontiki backup create'"));
     }
     long overdue = seconds(data, "overdue-at");
-    if (overdue > 0 && overdue < now.getEpochSecond()) {
+    if (data.has("suspended")) {
+      problems.add(
+          new BackupProblem(
+              "KontikiBackupSuspended",
+              "backups are suspended since the restore of %s: run 'kontiki backup configure --resume'"
+                  .formatted(data.string("suspended", "")),
+              "check --keep, and resume them; in a rehearsal, remove the destination instead"));
+    } else if (overdue > 0 && overdue < now.getEpochSecond()) {
       problems.add(
           new BackupProblem(
               "KontikiBackupOverdue",
               "a scheduled backup has been overdue for %s: run 'kontiki backup create' to see why"
-                  .formatted(ago(overdue, now))));
+                  .formatted(ago(overdue, now)),
+              "check the destination and its free space, then run a backup"));
+    }
+    if (data.has("check-error")) {
+      problems.add(
+          new BackupProblem(
+              "KontikiBackupDamaged",
+              "the stored backups are damaged or unreadable: " + data.string("check-error", ""),
+              "run 'kontiki backup verify'; if it fails too, configure a new destination"));
     }
     for (String key : data.keys()) {
       if (key.startsWith(SNAPSHOT_ERROR)) {
@@ -42,7 +57,8 @@ public record BackupProblem(String name, String cause) {
             new BackupProblem(
                 "KontikiSnapshotFailed",
                 "the last local snapshot on %s failed: %s"
-                    .formatted(key.substring(SNAPSHOT_ERROR.length()), data.string(key, ""))));
+                    .formatted(key.substring(SNAPSHOT_ERROR.length()), data.string(key, "")),
+                "free space on that host, then run 'kontiki backup create --snapshot'"));
       }
     }
     return problems;

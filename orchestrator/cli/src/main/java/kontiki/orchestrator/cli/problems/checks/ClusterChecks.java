@@ -160,12 +160,7 @@ record ClusterChecks(SnapshotIndex index, Findings found) {
       BackupProblem.of(status.json().objectOrEmpty("data"), index.now())
           .forEach(one ->
               found.add(
-                  index.problem(
-                      one.name(),
-                      status,
-                      new Diagnosis(
-                          one.cause(),
-                          "check the destination and its free space, then run a backup"))));
+                  index.problem(one.name(), status, new Diagnosis(one.cause(), one.nextStep()))));
     }
   }
 

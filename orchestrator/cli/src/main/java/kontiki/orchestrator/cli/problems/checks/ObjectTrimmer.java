@@ -78,7 +78,10 @@ public final class ObjectTrimmer {
       metadata.putUnlessNull(KEYS, keys.size() > MAX_KEYS ? null : JsonArray.copyOf(keys));
     }
     metadata.objects("managedFields").forEach(entry -> entry.remove("fieldsV1"));
-    if (!type.equals("Node")) {
+    if (type.equals("PersistentVolumeClaim")) {
+      Set<String> kept = Set.of(VolumeChecks.LAST_GOOD_COPY, VolumeChecks.BACKUP_PROBLEM);
+      metadata.put("annotations", only(metadata.objectOrEmpty("annotations"), kept));
+    } else if (!type.equals("Node")) {
       metadata.remove("annotations");
     }
     String group = view.reference().customGroup();

@@ -237,6 +237,9 @@ class ProblemFinderTest {
           KubeSchedulerDown | @100 | @70 | kind: Lease, metadata: {namespace: kube-system, name: kube-scheduler}, spec: {leaseDurationSeconds: 60, renewTime: @100}
           KontikiBackupFailed | 17 | 19 | kind: ConfigMap, metadata: {namespace: kube-system, name: kontiki-backups}, data: {last-success: '17', last-failure: '18'}
           KontikiBackupOverdue | 1794 | 1994 | kind: ConfigMap, metadata: {namespace: kube-system, name: kontiki-backups}, data: {overdue-at: '1794000000'}
+          KontikiBackupSuspended | suspended | other | kind: ConfigMap, metadata: {namespace: kube-system, name: kontiki-backups}, data: {suspended: a}
+          KontikiBackupDamaged | check-error | other | kind: ConfigMap, metadata: {namespace: kube-system, name: kontiki-backups}, data: {check-error: a}
+          KontikiVolumeNotBackedUp | problem | other | kind: PersistentVolumeClaim, metadata: {annotations: {backup.kontiki.io/problem: failed}}
           KontikiSnapshotFailed | kube-system | tenant | kind: ConfigMap, metadata: {namespace: kube-system, name: kontiki-backups}, data: {snapshot-error.a: full}
           DatastoreUnhealthy | etcd-0 | scheduler | kind: ComponentStatus, metadata: {name: etcd-0}, conditions: [{type: Healthy, status: 'False'}]
           KubeQuotaExceeded | 1025Mi | 1024Mi | kind: ResourceQuota, status: {hard: {memory: 1Gi}, used: {memory: 1025Mi}}

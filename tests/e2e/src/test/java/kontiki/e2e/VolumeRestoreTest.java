@@ -1,0 +1,154 @@
+package kontiki.e2e;
+
+import static kontiki.e2e.fixture.Poll.within;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import kontiki.e2e.fixture.Cluster;
+import kontiki.e2e.fixture.Host;
+import kontiki.e2e.fixture.NamespaceHost;
+import kontiki.e2e.fixture.Testbed;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The everyday restores and deletions, in a running cluster of {@code up}. */
+@Tag("cluster")
+class VolumeRestoreTest {
+  private static final String APP =
+      """
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {name: %1$s, namespace: shop}
+      spec:
+        selector: {matchLabels: {app: %1$s}}
+        template:
+          metadata: {labels: {app: %1$s}}
+          spec:
+            terminationGracePeriodSeconds: 0
+            containers: [{name: main, image: kontiki/kubia, volumeMounts: [{name: data, mountPath: /data}]}]
+        volumeClaimTemplates:
+        - metadata: {name: data}
+          spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+      """;
+
+  private static final String READER =
+      """
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: reader, namespace: shop}
+      spec:
+        terminationGracePeriodSeconds: 0
+        volumes: [{name: data, persistentVolumeClaim: {claimName: old}}]
+        containers: [{name: main, image: kontiki/kubia, volumeMounts: [{name: data, mountPath: /data}]}]
+      """;
+
+  @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
+
+  private Host host;
+  private Cluster cluster;
+
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void eachTakesOneCommand() {
+    host = testbed.addHost("alpha");
+    cluster = new Cluster(host);
+    cluster.up(host.launcher(), "--isolated");
+    host.shell("mkdir /var/lib/backups; echo a-passphrase >/var/lib/phrase").succeeds();
+    host.kontiki(
+            "backup configure /var/lib/backups --schedule off --passphrase-file /var/lib/phrase")
+        .succeeds();
+    cluster.kubectl("create namespace shop").succeeds();
+    cluster.apply(APP.formatted("db"));
+    write("db-0", "monday");
+    String monday = backUp();
+    write("db-0", "tuesday");
+    host.kontiki("backup show").succeeds("shop +\\d+", "shop/data-db-0 +\\S+ ago");
+
+    restoreClaims(monday);
+    restoreDeletedNamespace();
+    deleteBackups(monday);
+    cluster.down();
+  }
+
+  private void restoreClaims(String monday) {
+    testbed.step("a PVC is restored under another name, and in place");
+    String restore = "backup restore -n shop --pvc data-db-0 --id " + monday;
+    host.kontiki(restore + " --as old").succeeds("PVC shop/old is restored");
+    host.kontiki(restore + " --as old").fails("the PVC old exists");
+    cluster.apply(READER);
+    assertHas("reader", "monday");
+    assertHas("db-0", "tuesday");
+    host.kontiki(restore).succeeds("deleted pod db-0", "the replaced data is in");
+    assertHas("db-0", "monday");
+    host.shell("cat " + Host.DATA_DIR + "/nodes/*/kubelet/disks/.replaced-*/file")
+        .succeeds("^tuesday$");
+    backUp();
+    host.kontiki("backup restore -n shop --pvc old").fails("delete them first: reader");
+
+    cluster.kubectl("-n shop delete pod/reader pvc/old").succeeds();
+    cluster.apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: old, namespace: shop}
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, volumeName: pvc-0123456789}
+        """);
+    host.kontiki("backup restore -n shop --pvc old").fails("has no volume of its own");
+  }
+
+  private void restoreDeletedNamespace() {
+    testbed.step("a deleted namespace gets the data back that its node has kept");
+    cluster.apply(APP.formatted("new"));
+    write("new-0", "not in any backup");
+    write("db-0", "wednesday");
+    cluster.kubectl("delete namespace shop").succeeds();
+    within(120, () -> cluster.kubectl("get pv").succeeds("No resources found"));
+    host.kontiki("backup restore -n shop --kept-volumes").succeeds("took back shop/data-new-0");
+    cluster.apply(APP.formatted("new"));
+    assertHas("db-0", "wednesday");
+    assertHas("new-0", "not in any backup");
+  }
+
+  private void deleteBackups(String monday) {
+    testbed.step("the last copy of a deleted PVC outlasts its backups, until it is discarded");
+    host.kontiki("backup rm " + monday).succeeds("deleted backup " + monday);
+    host.kontiki("backup configure --keep 1").succeeds();
+    backUp();
+    cluster.kubectl("-n shop delete statefulset/new pvc/data-new-0").succeeds();
+    within(120, () -> assertThat(cluster.kubectl("get pv").output()).doesNotContain("data-new-0"));
+    String last = backUp();
+    host.kontiki("backup ls").succeeds("shop/data-new-0 .* this copy is kept");
+    host.kontiki("backup rm " + last).fails("would lose the newest good copy");
+    host.kontiki("backup restore -n shop --pvc data-new-0").succeeds();
+    cluster.apply(APP.formatted("new"));
+    assertHas("new-0", "not in any backup");
+    host.kontiki("backup rm --deleted shop").succeeds("will not have shop/data-new-0");
+    backUp();
+    assertThat(host.kontiki("backup ls").output()).doesNotContain("this copy is kept");
+  }
+
+  private void write(String pod, String text) {
+    within(
+        120,
+        () ->
+            cluster
+                .kubectl("-n shop exec " + pod + " -- sh -c", "echo " + text + " >/data/file")
+                .succeeds());
+  }
+
+  private void assertHas(String pod, String text) {
+    within(
+        120,
+        () ->
+            cluster
+                .kubectl("-n shop exec " + pod + " -- cat /data/file")
+                .succeeds("^" + text + "$"));
+  }
+
+  /** Returns the backup's ID. */
+  private String backUp() {
+    return host.kontiki("backup create").output().replaceFirst("(?s).*Backup (\\S+) is in.*", "$1");
+  }
+}
