@@ -54,13 +54,13 @@ final class CopyRules {
     }
     long limit =
         budget.maxBytes() > 0 ? budget.maxBytes() : MAX_TIMES_DISK_SIZE * disk.totalBytes();
-    if (volume.bytes() > limit - usedBytes - budget.retainedBytes()) {
+    long left = limit - usedBytes - budget.retainedBytes();
+    if (volume.bytes() > left) {
       return Optional.of(
-          "with its %s, its namespace exceeds its size limit of %s on this node, in which sparse files, hard links and %s of deleted volumes count: see '%s backup configure --namespace-size'"
+          "it has %s, counting sparse files and hard links, and its namespace has %s left on this node: see '%s backup configure --namespace-size'"
               .formatted(
                   ProgressBar.formatSize(volume.bytes()),
-                  ProgressBar.formatSize(limit),
-                  ProgressBar.formatSize(budget.retainedBytes()),
+                  ProgressBar.formatSize(Math.max(0, left)),
                   ProgramName.NAME));
     }
     return Optional.empty();
