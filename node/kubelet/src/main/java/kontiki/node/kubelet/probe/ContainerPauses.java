@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files through which a backup notifies the kubelet that it has paused a container. Each is named
- * after a container's ID, and has the end of the pause as {@link System#nanoTime}, which on Linux
- * is the same in all processes. Stateless.
+ * The files through which a backup notifies the kubelet that it has paused a container. Each is
+ * named after a container's ID, and has the end of the pause as {@link System#nanoTime}, which on
+ * Linux is the same in all processes. Stateless.
  *
  * @param rootDir the kubelet's root directory
  */
