@@ -82,7 +82,7 @@ public final class BackupCreator {
     context.progress().accept("took a snapshot of the datastore for backup " + id);
     List<JsonObject> pvcs = api.list(VolumeReport.PVCS);
     BackupPlan plan = BackupPlan.of(api.list(ClusterApi.PVS), pvcs).withVolumesOf(earlier);
-    CopyHistory history = catalog.history(state.discarded());
+    CopyHistory history = catalog.history(stillDiscarded(state.discarded(), plan));
     TaskPlanner tasks = new TaskPlanner(settings, plan, catalog, history);
     Map<String, NodeChannel.Outcome> outcomes = runTasks(repository, tasks, id);
 
@@ -107,6 +107,14 @@ public final class BackupCreator {
     List<String> errors = new ArrayList<>(manifest.failures());
     errors.addAll(cleanUp(repository, manifest));
     return new Outcome(manifest, bytes + saved.bytes(), addedBytes + saved.addedBytes(), errors);
+  }
+
+  /** A discarded volume can return: with a restore of the cluster, or when it loses its label. */
+  private Set<String> stillDiscarded(Set<String> discarded, BackupPlan plan) {
+    Set<String> gone = new HashSet<>(discarded);
+    gone.removeAll(plan.volumes().keySet());
+    status.forgetDiscardedExcept(gone, discarded);
+    return gone;
   }
 
   private Map<String, NodeChannel.Outcome> runTasks(

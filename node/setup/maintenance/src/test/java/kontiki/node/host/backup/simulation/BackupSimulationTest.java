@@ -28,6 +28,14 @@ class BackupSimulationTest {
   }
 
   @Test
+  void aDiscardedVolumeThatReturnsIsProtectedAgain() {
+    assertThat(BackupHistory.play(35654))
+        .as("the steps that this seed stands for")
+        .anyMatch(step -> step.startsWith("restore cluster"))
+        .anyMatch(step -> step.endsWith("--deleted"));
+  }
+
+  @Test
   void aSeedRepeatsItsHistory() {
     assertThat(BackupHistory.play(FIRST_SEED)).isEqualTo(BackupHistory.play(FIRST_SEED));
   }
