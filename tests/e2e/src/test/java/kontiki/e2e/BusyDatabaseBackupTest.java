@@ -15,10 +15,9 @@ import kontiki.e2e.fixture.LocalCommands;
 import kontiki.e2e.fixture.NamespaceHost;
 import kontiki.e2e.fixture.Testbed;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * PostgreSQL and LMDB are backed up while they write, and each copy is restored and checked. {@code
@@ -35,10 +34,19 @@ class BusyDatabaseBackupTest {
   private Host host;
   private Cluster cluster;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"xfs", "ext4"})
+  @Test
   @Timeout(value = 3, unit = TimeUnit.HOURS)
-  void eachCopyIsConsistent(String fileSystem) throws IOException {
+  void xfs() throws IOException {
+    eachCopyIsConsistent("xfs");
+  }
+
+  @Test
+  @Timeout(value = 3, unit = TimeUnit.HOURS)
+  void ext4() throws IOException {
+    eachCopyIsConsistent("ext4");
+  }
+
+  private void eachCopyIsConsistent(String fileSystem) throws IOException {
     host = testbed.addHost("alpha");
     String disks = Host.DATA_DIR + "/nodes/kn1/kubelet/disks";
     host.shell(

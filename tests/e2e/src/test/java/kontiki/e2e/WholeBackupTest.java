@@ -1,17 +1,19 @@
 package kontiki.e2e;
 
+import static kontiki.e2e.BackupBucket.ACCESS;
+import static kontiki.e2e.BackupBucket.KEYS;
+import static kontiki.e2e.BackupBucket.giveAccess;
 import static kontiki.e2e.fixture.Poll.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;
@@ -30,10 +32,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("cluster")
 class WholeBackupTest {
-  private static final String ACCESS =
-      " --passphrase-file /var/lib/phrase --env-file /var/lib/s3.env";
-  private static final String KEYS =
-      "AWS_ACCESS_KEY_ID=backup\r\nexport AWS_SECRET_ACCESS_KEY='not-for-logs'\r\n";
   private static final List<String> PODS = List.of("db-0", "db-1");
 
   /** pgbench adds each amount to three tables and to its history, in one transaction. */
@@ -49,24 +47,27 @@ class WholeBackupTest {
 
   private Cluster cluster;
   private String destination;
-  private Function<String, Result> asWorker;
+  private BackupBucket bucket;
 
   @Test
   @Timeout(value = 40, unit = TimeUnit.MINUTES)
   void bothHostsAreRestoredWithTheirDatabases() throws IOException {
-    Host alpha = addHost(testbed.addHost("alpha"));
-    Host beta = addHost(testbed.addHost("beta"));
+    Host alpha = giveAccess(testbed.addHost("alpha"));
+    Host beta = giveAccess(testbed.addHost("beta"));
     Host storage = testbed.addHost("storage");
-    startS3(storage);
+    bucket = new BackupBucket(storage);
+    destination = bucket.destination();
     startDatabases(alpha, beta);
     String id = backUpOnSchedule(alpha, beta);
     Map<String, String> committed = new HashMap<>();
     PODS.forEach(pod -> committed.put(pod, sql("shop", pod, rowsBefore(id))));
     assertThat(committed.values()).doesNotContain("0");
 
+    recoverOverwrittenData(storage);
+
     testbed.step("both hosts are destroyed, and restored");
-    alpha = addHost(testbed.replaceHost(alpha));
-    beta = addHost(testbed.replaceHost(beta));
+    alpha = giveAccess(testbed.replaceHost(alpha));
+    beta = giveAccess(testbed.replaceHost(beta));
     cluster = new Cluster(alpha, beta);
     alpha
         .kontiki("backup restore --yes " + destination + ACCESS)
@@ -91,9 +92,9 @@ class WholeBackupTest {
     testbed.step("the control plane deletes the worker's expired data");
     alpha.kontiki("backup configure --images=false --resume --keep 1").succeeds();
     cluster.kubectl("delete namespace copy").succeeds();
-    String before = asWorker.apply("ls worker/backups/shop/nodes/beta/snapshots").output();
+    String before = bucket.mc("ls worker/backups/shop/nodes/beta/snapshots").output();
     alpha.kontiki("backup create").succeeds("deleted backup " + id);
-    assertThat(asWorker.apply("ls worker/backups/shop/nodes/beta/snapshots").output().lines())
+    assertThat(bucket.mc("ls worker/backups/shop/nodes/beta/snapshots").output().lines())
         .isNotEmpty()
         .doesNotContainAnyElementsOf(before.lines().toList());
 
@@ -108,35 +109,37 @@ class WholeBackupTest {
     cluster.reset(alpha);
   }
 
-  private static Host addHost(Host host) {
-    host.write("/var/lib/phrase", "correct horse battery staple\n");
-    host.write("/var/lib/s3.env", KEYS);
-    return host;
+  /** Follows the manual, with rclone and restic alone. */
+  private void recoverOverwrittenData(Host storage) throws IOException {
+    testbed.step("the worker overwrites its data, which is recovered without Kontiki");
+    String before = Instant.now().toString();
+    String config = "worker/backups/shop/nodes/beta/config";
+    bucket.mc("cp " + config + " /var/lib/config").succeeds();
+    bucket.mc("cp /var/lib/policy " + config).succeeds();
+    String script =
+        """
+        cd /var/lib
+        rclone() { %s --config= --s3-provider=Minio --s3-endpoint=%s --s3-access-key-id=backup \\
+          --s3-secret-access-key=not-for-logs "$@"; }
+        export RESTIC_PASSWORD_FILE=/var/lib/phrase
+        %s%s
+        cat restored/*/base/PG_VERSION
+        """
+            .formatted(
+                LocalCommands.condaProgram("rclone", "rclone"),
+                bucket.url(),
+                BackupBucket.manualBlock("sh", 1)
+                    .replace("2026-01-31T12:00:00Z", before)
+                    .replace("REMOTE:BUCKET/PREFIX /mnt/", ":s3:backups/shop "),
+                BackupBucket.manualBlock("sh", 2)
+                    .replace("DESTINATION", "recovered")
+                    .replace("NAMESPACE/PVC", "shop/data-" + podOn("beta")));
+    giveAccess(storage).shell(script).succeeds("^15$");
+    bucket.mc("cp /var/lib/config " + config).succeeds();
   }
 
-  /** The worker's keys get the policy from the manual. */
-  private void startS3(Host host) throws IOException {
-    String server =
-        "MINIO_ROOT_USER=backup MINIO_ROOT_PASSWORD=not-for-logs MINIO_UPDATE=off exec %s server --certs-dir /var/lib/certs /var/lib/s3"
-            .formatted(LocalCommands.condaProgram("minio-server", "minio"));
-    new DetachedCommand(host, "s3", List.of("sh", "-c", server));
-    String url = "http://" + host.address() + ":9000";
-    destination = "s3:" + url + "/backups/shop";
-    String manual = Files.readString(LocalCommands.ROOT.resolve("docs/backup-security.md"));
-    String policy = manual.split("```(json)?", -1)[1];
-    host.write("/var/lib/policy", policy.replace("BUCKET", "backups").replace("PREFIX", "shop"));
-    String mc = LocalCommands.condaProgram("minio-client", "mc") + " -C /var/lib/mc ";
-    within(60, () -> host.shell(mc + "alias set s3 " + url + " backup not-for-logs").succeeds());
-    for (String command :
-        List.of(
-            "mb --with-versioning s3/backups",
-            "admin user add s3 worker not-for-logs",
-            "admin policy create s3 add-only /var/lib/policy",
-            "admin policy attach s3 add-only --user worker",
-            "alias set worker " + url + " worker not-for-logs")) {
-      host.shell(mc + command).succeeds();
-    }
-    asWorker = command -> host.shell(mc + command);
+  private String podOn(String node) {
+    return PODS.stream().filter(pod -> nodeOf("shop", pod).equals(node)).findFirst().orElseThrow();
   }
 
   private void startDatabases(Host alpha, Host beta) {
@@ -181,7 +184,6 @@ class WholeBackupTest {
     alpha
         .kontiki("backup configure " + destination + ACCESS.replace("s3.env", "wrong.env"))
         .fails("signature");
-    alpha.write("/var/lib/worker.env", KEYS.replace("=backup", "=worker"));
     alpha
         .kontiki(
             "backup configure --images --worker-env-file /var/lib/worker.env "
@@ -205,8 +207,8 @@ class WholeBackupTest {
     beta.kontiki("ctl " + asNode + " -n kube-system get secret kontiki-backup-settings")
         .fails("(?i)forbidden");
     for (String repository : List.of("cluster", "nodes/beta")) {
-      asWorker
-          .apply("rm --recursive --force worker/backups/shop/" + repository + "/snapshots")
+      bucket
+          .mc("rm --recursive --force worker/backups/shop/" + repository + "/snapshots")
           .fails("(?i)denied|permission");
     }
     alpha.kontiki("backup verify").succeeds("is intact");
