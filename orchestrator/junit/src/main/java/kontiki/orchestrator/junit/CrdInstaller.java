@@ -3,6 +3,7 @@ package kontiki.orchestrator.junit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.ManifestReader;
 import kontiki.orchestrator.client.ApiException;
@@ -40,7 +41,7 @@ record CrdInstaller(AdminClient client) {
   }
 
   private void awaitServed(String name) throws InterruptedException {
-    if (!Polling.await(Polling.TIMEOUT, () -> isServed(client.get(CRDS + name)))) {
+    if (!Poller.until(RunningCluster.TIMEOUT, () -> isServed(client.get(CRDS + name)))) {
       throw new IllegalStateException(
           "the CRD " + name + " is not established: " + client.get(CRDS + name).get("status"));
     }

@@ -50,7 +50,7 @@ final class EmbeddedControllers implements AutoCloseable {
   private final List<Runnable> stopActions = new ArrayList<>();
   private final FutureTask<Boolean> startup =
       new FutureTask<>(() -> {
-        startLoops(Polling.TIMEOUT);
+        startLoops(RunningCluster.TIMEOUT);
         return true;
       });
   private boolean closed;

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.junit;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import kontiki.orchestrator.cli.simulate.SimulatedKubelets;
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts the components of one cluster, and stops them in reverse order. Thread-safe. */
 final class RunningCluster implements AutoCloseable {
+  /** Generous, because a cluster is slow on a busy host. */
+  static final Duration TIMEOUT = Duration.ofMinutes(1);
+
   final ClusterFiles files;
   final EmbeddedApiServer server;
   final AdminClient client;
@@ -29,7 +33,7 @@ final class RunningCluster implements AutoCloseable {
     this.namespaces = new TestNamespaces(client);
     // This request opens the connection while the server creates its bootstrap objects.
     api.get("/livez");
-    server.awaitReady(Polling.TIMEOUT);
+    server.awaitReady(TIMEOUT);
     new CrdInstaller(client).install(settings.crds());
     if (settings.nodes() > 0) {
       SimulatedKubelets kubelets = new SimulatedKubelets(api, settings.nodes());

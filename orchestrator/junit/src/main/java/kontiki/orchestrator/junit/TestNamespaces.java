@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.Discovery;
 import kontiki.orchestrator.client.ResourceRef;
@@ -61,8 +62,8 @@ final class TestNamespaces {
             .filter(served -> served.verbs().containsAll(List.of("list", "delete")))
             .map(Discovery.Served::ref)
             .toList();
-    if (!Polling.await(FINALIZER_TIMEOUT, () -> tryDelete(name, resources, false))
-        && !Polling.await(Polling.TIMEOUT, () -> tryDelete(name, resources, true))) {
+    if (!Poller.until(FINALIZER_TIMEOUT, () -> tryDelete(name, resources, false))
+        && !Poller.until(RunningCluster.TIMEOUT, () -> tryDelete(name, resources, true))) {
       throw new IllegalStateException(
           "cannot delete the namespace "
               + name

@@ -1,14 +1,8 @@
 package kontiki.base.process;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 
 /** Runs a system command, blocking until it ends, with time and output limits. Thread-safe. */
 public final class CommandRunner {
@@ -16,7 +10,7 @@ public final class CommandRunner {
   /** Output beyond this limit is discarded. No caller needs more. */
   public static final int OUTPUT_LIMIT_BYTES = 16 << 20;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private CommandRunner() {}
 
@@ -59,8 +53,8 @@ public final class CommandRunner {
   public static final class TimedOutException extends IOException {
     private static final long serialVersionUID = 1;
 
-    public TimedOutException(String program) {
-      super(program + " timed out after " + TIMEOUT.toSeconds() + " s");
+    public TimedOutException(String program, Duration timeout) {
+      super(program + " timed out after " + timeout.toSeconds() + " s");
     }
   }
 
@@ -80,43 +74,16 @@ public final class CommandRunner {
 
   /** Runs a command, accepting any exit code. Throws only if it cannot be run or times out. */
   public static Result tryRun(String input, List<String> command) throws IOException {
-    Process process = new ProcessBuilder(command).start();
-    try {
-      CompletableFuture<String> output = read(process.getInputStream());
-      CompletableFuture<String> errors = read(process.getErrorStream());
-      try (OutputStream in = process.getOutputStream()) {
-        in.write(input.getBytes(StandardCharsets.UTF_8));
-      } catch (IOException e) {
-        // The process exited without reading its input. Its exit code and output give the reason.
-        if (process.isAlive() && !process.waitFor(1, TimeUnit.SECONDS)) {
-          throw e;
-        }
-      }
-      if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new TimedOutException(command.getFirst());
-      }
-      return new Result(process.exitValue(), output.join(), errors.join());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while running " + command.getFirst(), interrupted);
-    } catch (CompletionException e) {
-      throw new IOException("cannot read the output of " + command.getFirst(), e);
-    } finally {
-      process.destroyForcibly();
-    }
+    return tryRun(new ProcessBuilder(command), input, TIMEOUT);
   }
 
-  private static CompletableFuture<String> read(InputStream in) {
-    CompletableFuture<String> text = new CompletableFuture<>();
-    Thread.ofVirtual()
-        .start(() -> {
-          try {
-            text.complete(new String(in.readNBytes(OUTPUT_LIMIT_BYTES), StandardCharsets.UTF_8));
-            in.transferTo(OutputStream.nullOutputStream());
-          } catch (IOException e) {
-            text.completeExceptionally(e);
-          }
-        });
-    return text;
+  /** Like {@link #tryRun(String, List)}, with an environment, redirects and a timeout. */
+  public static Result tryRun(ProcessBuilder builder, String input, Duration timeout)
+      throws IOException {
+    try (var running = new RunningCommand(builder, input, OUTPUT_LIMIT_BYTES)) {
+      return running
+          .await(timeout)
+          .orElseThrow(() -> new TimedOutException(builder.command().getFirst(), timeout));
+    }
   }
 }

@@ -4,8 +4,6 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,13 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import kontiki.base.limits.FairShare;
+import kontiki.base.process.CommandRunner;
 import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.pb.AuthConfig;
 import kontiki.node.kubelet.KubeletConfig;
@@ -278,48 +273,16 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
     builder.environment().putAll(provider.env());
-    Process process = builder.start();
-    FutureTask<byte[]> out =
-        new FutureTask<>(() -> {
-          byte[] text = readResponse(process.getInputStream());
-          int code = process.waitFor();
-          if (code != 0) {
-            throw new IOException("plugin exited with code " + code);
-          }
-          return text;
-        });
-    Thread.ofVirtual().name("credentials-" + provider.name()).start(out);
-    try {
-      try (OutputStream in = process.getOutputStream()) {
-        in.write(
-            Json.write(
-                request
-                    .put("kind", "CredentialProviderRequest")
-                    .put("apiVersion", provider.apiVersion())));
-      } catch (IOException unread) {
-        // A plugin may respond without reading the request.
-        LOG.debug("plugin={} event=request-not-read", provider.name(), unread);
-      }
-      return parseResponse(out.get(EXEC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS), provider);
-    } catch (TimeoutException timeout) {
-      throw new IOException(
-          "plugin did not respond within " + EXEC_TIMEOUT.toSeconds() + " s", timeout);
-    } catch (ExecutionException failure) {
-      throw new IOException("cannot read the plugin response: " + failure.getCause(), failure);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", interrupted);
-    } finally {
-      process.destroyForcibly();
-    }
-  }
-
-  private static byte[] readResponse(InputStream from) throws IOException {
-    byte[] text = from.readNBytes(MAX_RESPONSE_BYTES + 1);
-    if (text.length > MAX_RESPONSE_BYTES) {
+    request.put("kind", "CredentialProviderRequest").put("apiVersion", provider.apiVersion());
+    CommandRunner.Result result =
+        CommandRunner.tryRun(builder, Json.writeText(request), EXEC_TIMEOUT);
+    byte[] response = result.output().getBytes(StandardCharsets.UTF_8);
+    if (!result.isSuccess()) {
+      throw new IOException("plugin exited with code " + result.exitCode());
+    } else if (response.length > MAX_RESPONSE_BYTES) {
       throw new IOException("response is larger than " + MAX_RESPONSE_BYTES + " bytes");
     }
-    return text;
+    return parseResponse(response, provider);
   }
 
   private static JsonObject parseResponse(byte[] text, CredentialProviderSpec provider) {

@@ -3,10 +3,9 @@ package kontiki.node.kubelet.csi;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
-import kontiki.base.time.MonotonicClock;
+import kontiki.base.time.Poller;
 
 /** Polls briefly for an imminent condition before the pod worker fails the sync and backs off. */
 record CsiRetryPoller(InstantSource clock, Duration timeout) {
@@ -19,17 +18,15 @@ record CsiRetryPoller(InstantSource clock, Duration timeout) {
 
   /** Returns the condition's value, or empty on timeout. */
   <T> Optional<T> await(Condition<T> condition) throws IOException {
-    InstantSource monotonic = MonotonicClock.of(clock);
-    Instant deadline = monotonic.instant().plus(timeout);
+    Poller poller = new Poller(clock, timeout, POLL_INTERVAL);
     Optional<T> found = condition.check();
-    while (found.isEmpty() && monotonic.instant().isBefore(deadline)) {
-      try {
-        Thread.sleep(POLL_INTERVAL);
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("interrupted while waiting");
+    try {
+      while (found.isEmpty() && poller.pause()) {
+        found = condition.check();
       }
-      found = condition.check();
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting");
     }
     return found;
   }

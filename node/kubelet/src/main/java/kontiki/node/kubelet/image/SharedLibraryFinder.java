@@ -1,10 +1,10 @@
 package kontiki.node.kubelet.image;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import kontiki.base.process.CommandRunner;
 
 /** Finds the host libraries that a dynamically linked program needs. */
 final class SharedLibraryFinder {
@@ -16,8 +16,7 @@ final class SharedLibraryFinder {
   static List<Path> of(Path program) throws IOException {
     ProcessBuilder builder = new ProcessBuilder("ldd", program.toString());
     builder.environment().keySet().removeIf(name -> name.startsWith("LD_"));
-    Process ldd = builder.redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    String output = new String(ldd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = CommandRunner.tryRun(builder, "", CommandRunner.TIMEOUT).output();
     return LIBRARY
         .matcher(output)
         .results()

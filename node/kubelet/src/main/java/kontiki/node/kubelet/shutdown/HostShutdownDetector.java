@@ -1,8 +1,8 @@
 package kontiki.node.kubelet.shutdown;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import kontiki.base.process.CommandRunner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,11 +22,7 @@ public record HostShutdownDetector(List<String> command) {
 
   public boolean isShuttingDown() {
     try {
-      Process process =
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      process.getOutputStream().close();
-      String state =
-          new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+      String state = CommandRunner.tryRun("", command).output().strip();
       LOG.info("event=stop-requested systemState={}", state);
       return state.equals("stopping");
     } catch (IOException absent) {

@@ -1,7 +1,6 @@
 package kontiki.node.kubelet.volume;
 
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.base.process.CommandRunner;
 
 /**
  * Runs mount.nfs from the nfs-common package, which negotiates the protocol with an NFS server and
@@ -41,32 +41,21 @@ final class NfsMountCommand {
   void mount(String export, Path directory, List<String> options) throws IOException {
     List<String> all = new ArrayList<>(List.of(NO_RETRY));
     all.addAll(options);
+    // A daemon that mount.nfs starts could keep a pipe open.
     Path output = Files.createTempFile("mount-nfs", ".log");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+                program.toString(), export, directory.toString(), "-o", String.join(",", all))
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
     try {
-      Process process =
-          new ProcessBuilder(
-                  program.toString(), export, directory.toString(), "-o", String.join(",", all))
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
-      try {
-        if (!process.waitFor(TIMEOUT)) {
-          throw new IOException(
-              "the NFS server of "
-                  + export
-                  + " did not respond within "
-                  + TIMEOUT.toSeconds()
-                  + " s");
-        }
-      } finally {
-        process.destroyForcibly();
-      }
-      if (process.exitValue() != 0) {
+      if (!CommandRunner.tryRun(builder, "", TIMEOUT).isSuccess()) {
         throw new IOException("cannot mount " + export + ": " + lastLine(output));
       }
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while mounting " + export);
+    } catch (CommandRunner.TimedOutException noResponse) {
+      throw new IOException(
+          "the NFS server of %s did not respond within %d s".formatted(export, TIMEOUT.toSeconds()),
+          noResponse);
     } finally {
       Files.deleteIfExists(output);
     }

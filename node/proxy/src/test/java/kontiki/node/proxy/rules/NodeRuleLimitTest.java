@@ -21,7 +21,7 @@ class NodeRuleLimitTest {
     return limit.load(() -> {
       long allowed = Math.min(size, limit.share(10 + size, List.of(10L, size)));
       if (allowed > timesOutAbove) {
-        throw new CommandRunner.TimedOutException("nft");
+        throw new CommandRunner.TimedOutException("nft", CommandRunner.TIMEOUT);
       }
       return allowed;
     });
