@@ -108,6 +108,11 @@ public final class MirrorPodManager implements PodStatusSink {
   }
 
   @Override
+  public synchronized boolean settledOrNotify(String uid, Runnable onSettled) {
+    return latestStatuses.containsKey(uid) || statuses.settledOrNotify(uid, onSettled);
+  }
+
+  @Override
   public synchronized void forget(String uid) {
     latestStatuses.remove(uid);
     statuses.forget(uid);

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import kontiki.node.cri.pb.Image;
+import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.CrashLoopBackoff;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodSpecContainers;
@@ -20,6 +21,7 @@ import kontiki.node.kubelet.plan.SandboxInstance;
 import kontiki.node.kubelet.probe.ProbeAndHookRunner;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
 import kontiki.node.kubelet.volume.VolumeException;
+import kontiki.node.kubelet.volume.VolumeManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +42,16 @@ final class ContainerStarter implements AutoCloseable {
   private static final List<Volume> NO_VOLUMES = List.of();
   private static final String CREATE_CONTAINER_ERROR = "CreateContainerError";
 
-  private final PodWorkerServices services;
+  /** What all pods share. Each is thread-safe. */
+  record Services(
+      KubeletConfig config,
+      PodRuntimeManager runtime,
+      ContainerLifecycle lifecycle,
+      ImagePullManager pulls,
+      VolumeManager volumes,
+      PodEventSink events) {}
+
+  private final Services services;
   private final Runnable wake;
   private final Map<String, PodStatusInputs.StatusReason> waiting = new LinkedHashMap<>();
   private final Map<String, CrashLoopBackoff> crashLoops = new LinkedHashMap<>();
@@ -55,7 +66,7 @@ final class ContainerStarter implements AutoCloseable {
    *
    * @param wake called when a pull or a postStart hook has finished
    */
-  ContainerStarter(PodWorkerServices services, Runnable wake) {
+  ContainerStarter(Services services, Runnable wake) {
     this.services = services;
     this.wake = wake;
     this.hooks = new PodTaskRunner<>(wake);
@@ -225,7 +236,7 @@ final class ContainerStarter implements AutoCloseable {
     try {
       String id =
           services
-              .executor()
+              .runtime()
               .start(
                   context.pod,
                   new PodRuntimeManager.StartRequest(

@@ -12,9 +12,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import kontiki.base.limits.FairShare;
 import kontiki.node.cri.CriException;
+import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.orchestrator.client.Pods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,14 +44,22 @@ public final class FinishedPodCollector {
   private static final int STEP_PODS = 50;
   private static final Logger LOG = LoggerFactory.getLogger(FinishedPodCollector.class);
 
-  private final PodWorkerServices services;
+  /** What all pods share. Each is thread-safe. */
+  record Services(
+      PodPaths paths,
+      RuntimeStateReader reader,
+      PodRuntimeManager runtime,
+      PodStatusSink statuses,
+      ContainerLogManager logs) {}
+
+  private final Services services;
   private final Supplier<List<Pod>> pods;
   private final ReentrantLock lock = new ReentrantLock();
 
   /** The UIDs of the finished pods that keep nothing any more. */
   private final Set<String> collected = new HashSet<>();
 
-  FinishedPodCollector(PodWorkerServices services, Supplier<List<Pod>> pods) {
+  FinishedPodCollector(Services services, Supplier<List<Pod>> pods) {
     this.services = services;
     this.pods = pods;
   }
@@ -120,8 +131,8 @@ public final class FinishedPodCollector {
     if (!runs.isStopped()) {
       return false;
     }
-    boolean removed = services.executor().removeFromRuntime(pod, runs);
-    services.archiveLogs(uid(pod));
+    boolean removed = services.runtime().removeFromRuntime(pod, runs);
+    services.logs().podRemoved(uid(pod));
     // What the runtime refuses to remove is retried when the pod is deleted.
     collected.add(uid(pod));
     if (!removed || runs.sandboxes().isEmpty()) {
@@ -132,7 +143,7 @@ public final class FinishedPodCollector {
   }
 
   private long logBytes(Pod pod) {
-    return services.executor().logs().store().podDirectoryBytes(uid(pod));
+    return services.logs().store().podDirectoryBytes(uid(pod));
   }
 
   private static String created(Pod pod) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.dra.PodClaims;
+import kontiki.node.kubelet.plan.AdmissionResult;
 import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
 import kontiki.node.kubelet.plan.PodResizePlanner;
@@ -44,7 +45,7 @@ final class PodAdmissionManager {
           new StatusReason("Preempting", "Preempted in order to admit critical pod"), 30);
 
   private final PodWorkers pods;
-  private final PodRuntimeManager executor;
+  private final PodRuntimeManager runtime;
   private final RuntimeFeatureDetector features;
   private final PodAdmitHandler admitHandler;
   private final PodEventSink events;
@@ -77,16 +78,16 @@ final class PodAdmissionManager {
       Optional<StatusReason> rejection, @Nullable PodResourceRequests requests) {}
 
   PodAdmissionManager(
-      PodRuntimeManager executor,
+      PodRuntimeManager runtime,
       PodAdmitHandler admitHandler,
       PodWorkers pods,
       Map<String, Quantity> allocatable,
       SysctlAllowlist sysctls) {
     this.sysctls = sysctls;
-    this.executor = executor;
-    this.features = executor.features();
+    this.runtime = runtime;
+    this.features = runtime.features();
     this.admitHandler = admitHandler;
-    this.events = executor.events();
+    this.events = runtime.events();
     this.pods = pods;
     this.allocatable = PodResourceRequests.amounts(allocatable);
   }
@@ -128,35 +129,34 @@ final class PodAdmissionManager {
             requests.ports());
   }
 
-  /** Runs admission for a pod. Returns why it is rejected, or null if it is admitted. */
-  @Nullable StatusReason admit(Pod pod, PodRuntimeState runs) {
+  AdmissionResult admit(Pod pod, PodRuntimeState runs) {
     StatusReason rejection = decide(pod, runs);
-    if (rejection != null || !runs.sandboxes().isEmpty()) {
-      return rejection;
+    if (rejection != null) {
+      return new AdmissionResult.Rejected(rejection);
+    } else if (!runs.sandboxes().isEmpty()) {
+      return new AdmissionResult.Admitted();
     }
     String uid = pod.getMetadata().getUid();
-    try {
-      synchronized (decisions) {
-        if (preempted.values().stream().anyMatch(one -> one.delays(uid))) {
-          throw new IOException("waiting for preempted pods to stop");
-        }
+    synchronized (decisions) {
+      if (preempted.values().stream().anyMatch(victim -> victim.delays(uid))) {
+        return new AdmissionResult.Deferred("waiting for preempted pods to stop");
       }
-      Optional<StatusReason> reason =
-          executor
-              .allocators()
-              .topology()
-              .admit(pod, this::holdsResources)
-              .map(one -> new StatusReason(one.reason(), "Pod was rejected: " + one.message()));
-      if (reason.isPresent()) {
-        synchronized (decisions) {
-          decisions.put(uid, new Decision(reason, null));
-        }
-        events.warning(pod, null, reason.get().reason(), reason.get().message());
-      }
-      return reason.orElse(null);
-    } catch (IOException mustWait) {
-      throw new UncheckedIOException(mustWait);
     }
+    AdmissionResult placement;
+    try {
+      placement = runtime.allocators().topology().admit(pod, this::holdsResources);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+    if (!(placement instanceof AdmissionResult.Rejected(StatusReason cause))) {
+      return placement;
+    }
+    var reason = new StatusReason(cause.reason(), "Pod was rejected: " + cause.message());
+    synchronized (decisions) {
+      decisions.put(uid, new Decision(Optional.of(reason), null));
+    }
+    events.warning(pod, null, reason.reason(), reason.message());
+    return new AdmissionResult.Rejected(reason);
   }
 
   private boolean holdsResources(String uid) {
@@ -181,7 +181,7 @@ final class PodAdmissionManager {
             ? admitHandler
                 .admissionFailure(pod)
                 .or(() ->
-                    executor
+                    runtime
                         .userNamespaceError(pod)
                         .map(error -> new StatusReason("UserNamespacesNotSupported", error)))
             : Optional.empty();
@@ -271,17 +271,18 @@ final class PodAdmissionManager {
     }
   }
 
-  /** Throws UncheckedIOException unless the network is ready for an admitted pod's sandbox. */
-  void requireNetwork(Pod pod) {
+  /** Returns why the network is not ready for an admitted pod's sandbox, and emits an event. */
+  Optional<String> networkError(Pod pod) {
     if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
-      return;
+      return Optional.empty();
     }
-    Optional<String> reason = admitHandler.networkError().or(features::networkError);
-    if (reason.isPresent()) {
-      String message = "network is not ready: " + reason.get();
-      events.warning(pod, null, "NetworkNotReady", message);
-      throw new UncheckedIOException(new IOException(message));
-    }
+    Optional<String> error =
+        admitHandler
+            .networkError()
+            .or(features::networkError)
+            .map("network is not ready: "::concat);
+    error.ifPresent(message -> events.warning(pod, null, "NetworkNotReady", message));
+    return error;
   }
 
   /**

@@ -1,6 +1,7 @@
 package kontiki.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,20 +20,35 @@ import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.SandboxInstance;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
+import kontiki.node.kubelet.runtime.HostsFile;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
+import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.volume.VolumeException;
 import kontiki.node.kubelet.volume.VolumeManager;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares the volumes and the hosts file of one pod. Used only by the pod worker thread. */
 final class PodFileManager {
-  private final PodWorkerServices services;
+  private static final Path NODE_HOSTS = Path.of("/etc/hosts");
+
+  /** What all pods share. Each is thread-safe. */
+  record Services(
+      KubeletConfig config,
+      PodPaths paths,
+      VolumeManager volumes,
+      PodEventSink events,
+      KubeletApiObjectLookup objects,
+      Map<String, Quantity> nodeAllocatable,
+      InstantSource clock) {}
+
+  private final Services services;
   private Map<String, Path> volumes = Map.of();
   private Instant preparedAt = Instant.MIN;
   private List<Object> preparedInputs = List.of();
   private Instant invalidatedAt = Instant.MIN;
   private boolean preparedForSandbox;
 
-  PodFileManager(PodWorkerServices services) {
+  PodFileManager(Services services) {
     this.services = services;
   }
 
@@ -104,7 +121,10 @@ final class PodFileManager {
   private void writeHosts(Pod pod, SandboxInstance sandbox) {
     Path file = services.paths().hosts(pod.getMetadata().getUid());
     try {
-      byte[] text = services.hosts(pod, sandbox.ips()).getBytes(StandardCharsets.UTF_8);
+      String node = Files.isReadable(NODE_HOSTS) ? Files.readString(NODE_HOSTS) : "";
+      byte[] text =
+          HostsFile.of(pod, sandbox.ips(), node, services.config().clusterDomain())
+              .getBytes(StandardCharsets.UTF_8);
       if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
         Files.createDirectories(file.getParent());
         Files.createFile(file);

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.PodStatusInputs;
+import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +45,15 @@ final class PodResizeManager {
   private static final String POD = PodResizePlanner.POD;
   private static final String IN_PROGRESS = "PodResizeInProgress";
 
-  private final PodWorkerServices services;
+  /** What all pods share. Each is thread-safe. */
+  record Services(
+      PodPaths paths,
+      PodRuntimeManager runtime,
+      PodAdmissionManager admissions,
+      PodEventSink events,
+      InstantSource clock) {}
+
+  private final Services services;
   private final Path file;
   private final Runnable wake;
   private final PodResizeActuator actuator;
@@ -72,10 +82,10 @@ final class PodResizeManager {
   /** A PodResizePending or PodResizeInProgress condition. */
   private record ResizeCondition(String type, String reason, String message, Instant since) {}
 
-  PodResizeManager(PodWorkerServices services, String uid, Runnable wake) {
+  PodResizeManager(Services services, String uid, Runnable wake) {
     this.services = services;
     this.wake = wake;
-    this.actuator = new PodResizeActuator(services.executor());
+    this.actuator = new PodResizeActuator(services.runtime());
     this.file = services.paths().pod(uid).resolve("resources.json");
   }
 
@@ -108,7 +118,7 @@ final class PodResizeManager {
     } else {
       Optional<PodStatusInputs.StatusReason> reason =
           services
-              .executor()
+              .runtime()
               .allocators()
               .topology()
               .checkResize(PodResizePlanner.with(pod, allocated).getSpec(), pod.getSpec())

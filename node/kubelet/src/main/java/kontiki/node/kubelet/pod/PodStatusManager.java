@@ -74,6 +74,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
 
     private int rejections;
     private @Nullable Thread writer;
+    private @Nullable Runnable onSettled;
 
     Entry(Pod pod) {
       this.pod = pod;
@@ -132,6 +133,30 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
   }
 
   @Override
+  public boolean settledOrNotify(String uid, Runnable onSettled) {
+    Entry entry = entries.get(uid);
+    if (entry == null) {
+      return true;
+    }
+    synchronized (entry) {
+      entry.onSettled = entry.settled() ? null : onSettled;
+      return entry.settled();
+    }
+  }
+
+  private static void notifyIfSettled(Entry entry) {
+    Runnable callback;
+    synchronized (entry) {
+      if (entry.onSettled == null || !entry.settled()) {
+        return;
+      }
+      callback = entry.onSettled;
+      entry.onSettled = null;
+    }
+    callback.run();
+  }
+
+  @Override
   public void forget(String uid) {
     Entry entry = entries.remove(uid);
     if (entry != null) {
@@ -180,6 +205,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
         } finally {
           writePermits.release();
         }
+        notifyIfSettled(entry);
         if (!succeeded) {
           backOff(entry);
         }

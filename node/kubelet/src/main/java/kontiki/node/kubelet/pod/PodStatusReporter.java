@@ -3,7 +3,9 @@ package kontiki.node.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import java.time.InstantSource;
 import java.util.Map;
+import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodRuntimeState;
@@ -18,7 +20,18 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class PodStatusReporter {
-  private final PodWorkerServices services;
+  /** What all pods share. Each is thread-safe. */
+  record Services(
+      KubeletConfig config,
+      PodRuntimeManager runtime,
+      PodAdmissionManager admissions,
+      TerminationMessageReader terminationMessages,
+      PodEventSink events,
+      PodStatusSink statuses,
+      String runtimeName,
+      InstantSource clock) {}
+
+  private final Services services;
   private final PodProbeManager probes;
   private final ContainerStarter starter;
   private final PodResizeManager resizer;
@@ -26,7 +39,7 @@ final class PodStatusReporter {
   private volatile @Nullable PodStatus lastReported;
 
   PodStatusReporter(
-      PodWorkerServices services,
+      Services services,
       PodProbeManager probes,
       ContainerStarter starter,
       PodResizeManager resizer) {
@@ -86,14 +99,14 @@ final class PodStatusReporter {
                 stopping,
                 failure,
                 services.config().nodeIps(),
-                () -> services.executor().supportsRecursiveReadOnly(pod),
+                () -> services.runtime().supportsRecursiveReadOnly(pod),
                 services.clock().instant()),
             services.runtimeName());
     PodStatus status = resizer.applyToStatus(own, pod, runs);
-    services.executor().allocators().addHealth(current, status);
+    services.runtime().allocators().addHealth(current, status);
     if (PodPhase.isTerminal(status.getPhase())) {
       // Release first: once the phase is visible, another pod can be scheduled in this one's place.
-      services.executor().release(pod);
+      services.runtime().release(pod);
       services.admissions().release(pod.getMetadata().getUid());
     }
     // The status is lost with the pod, but an event is archived.

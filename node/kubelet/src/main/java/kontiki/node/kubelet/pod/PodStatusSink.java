@@ -14,6 +14,11 @@ public interface PodStatusSink {
   /** Returns whether the latest status is stored or permanently rejected, or the pod is gone. */
   boolean settled(String uid);
 
+  /**
+   * Like {@link #settled}. If it returns false, another thread runs the callback once that changes.
+   */
+  boolean settledOrNotify(String uid, Runnable onSettled);
+
   /** Drops all state for a pod. */
   void forget(String uid);
 }

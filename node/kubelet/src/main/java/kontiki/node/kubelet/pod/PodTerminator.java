@@ -2,12 +2,13 @@ package kontiki.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.probe.PodProbeManager;
+import kontiki.node.kubelet.volume.VolumeManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,22 +16,32 @@ import org.jspecify.annotations.Nullable;
  * node. Used only by the pod worker thread.
  */
 final class PodTerminator {
-  /** How often to check whether the pod's final status has been stored. */
-  private static final Duration STATUS_POLL_INTERVAL = Duration.ofMillis(100);
+  /** What all pods share. Each is thread-safe. */
+  record Services(
+      PodRuntimeManager runtime,
+      PodAdmissionManager admissions,
+      ImagePullManager pulls,
+      VolumeManager volumes,
+      PodStatusSink statuses,
+      ContainerLogManager logs,
+      InstantSource clock) {}
 
-  private final PodWorkerServices services;
+  private final Services services;
   private final PodProbeManager probes;
   private final PodStatusReporter reporter;
   private final PodFileManager files;
   private final PodStopper stopper;
+  private final Runnable wake;
   private boolean finalStatusReported;
 
   PodTerminator(
-      PodWorkerServices services,
+      Services services,
       PodProbeManager probes,
       PodStatusReporter reporter,
       PodFileManager files,
-      PodStopper stopper) {
+      PodStopper stopper,
+      Runnable wake) {
+    this.wake = wake;
     this.services = services;
     this.probes = probes;
     this.reporter = reporter;
@@ -42,15 +53,14 @@ final class PodTerminator {
    * Performs the next step of the termination.
    *
    * @param failure why the kubelet is terminating the pod, or null
-   * @return when to sync again, or null if the pod is fully cleaned up
    */
-  @Nullable Instant advance(
+  SyncResult advance(
       PodWorkerMailbox.DesiredState desired,
       PodRuntimeState runs,
       PodStatusInputs.@Nullable StatusReason failure) {
     Pod pod = desired.pod();
     boolean removed = desired.removed();
-    Instant now = services.clock().instant();
+    var resync = new SyncResult.At(services.clock().instant().plus(KubeletConfig.RESYNC_PERIOD));
     String uid = pod.getMetadata().getUid();
     services.pulls().forget(uid);
     if (!runs.isStopped() || stopper.isStoppingPod()) {
@@ -63,7 +73,7 @@ final class PodTerminator {
       if (runs.anyRunning()) {
         reporter.report(pod, runs, null, false, null);
       }
-      return now.plus(KubeletConfig.RESYNC_PERIOD);
+      return resync;
     }
     probes.close();
 
@@ -71,7 +81,7 @@ final class PodTerminator {
     // Free the space before reporting termination, or a node under pressure would evict another
     // pod.
     cleanUpVolumes(pod, services.volumes()::deleteEmptyDirs);
-    services.executor().release(pod);
+    services.runtime().release(pod);
     if (!finalStatusReported
         && (!runs.containers().isEmpty() || failure != null || !reporter.isTerminal(pod))) {
       reporter.report(pod, runs, null, true, failure);
@@ -80,22 +90,22 @@ final class PodTerminator {
     cleanUpVolumes(pod, services.volumes()::release);
     if (!desired.deleted()) {
       stopper.releaseSandboxes(runs);
-      return now.plus(KubeletConfig.RESYNC_PERIOD);
+      return resync;
     }
-    if (!removed && !services.statuses().settled(uid)) {
-      return now.plus(STATUS_POLL_INTERVAL);
+    if (!removed && !services.statuses().settledOrNotify(uid, wake)) {
+      return resync;
     }
     // What the runtime fails to remove does not block the deletion: it is retried as an orphan.
-    services.executor().removeFromRuntime(pod, runs);
+    services.runtime().removeFromRuntime(pod, runs);
     cleanUpVolumes(pod, services.volumes()::remove);
     if (!removed) {
       services.statuses().finished(pod);
-      return now.plus(KubeletConfig.RESYNC_PERIOD);
+      return resync;
     }
-    services.archiveLogs(uid);
+    services.logs().podRemoved(uid);
     services.statuses().forget(uid);
     services.admissions().forget(uid);
-    return null;
+    return new SyncResult.CleanedUp();
   }
 
   /** A step in cleaning up a pod's volumes. */

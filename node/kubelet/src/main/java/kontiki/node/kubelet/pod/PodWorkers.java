@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,10 +22,15 @@ import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.files.DirectoryListing;
+import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.probe.ProbeMetrics;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
+import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.QosCgroupManager;
+import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.node.kubelet.runtime.RuntimeStateReader.PodIdentity;
+import kontiki.node.kubelet.volume.VolumeManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +58,22 @@ public final class PodWorkers implements AutoCloseable {
   private static final Duration EMPTY_RELIST_DELAY = Duration.ofSeconds(29);
   private static final Duration STALL_TIMEOUT = Duration.ofMinutes(5);
 
-  private final PodWorkerServices services;
+  /** What all pods share. Each is thread-safe. */
+  record Services(
+      PodPaths paths,
+      RuntimeStateReader reader,
+      PodRuntimeManager runtime,
+      ContainerLifecycle lifecycle,
+      PodAdmissionManager admissions,
+      ProbeMetrics probeCounts,
+      PodWorkerMetrics metrics,
+      VolumeManager volumes,
+      KubeletApiObjectLookup objects,
+      ContainerLogManager logs,
+      InstantSource clock) {}
+
+  private final Services services;
+  private final PodWorkerFactory factory;
   private final QosCgroupManager qos;
   private final FinishedPodCollector finishedPods;
   private final Map<String, PodWorker> workers = new LinkedHashMap<>();
@@ -73,8 +94,9 @@ public final class PodWorkers implements AutoCloseable {
   private final Thread relist;
 
   public PodWorkers(KubeletConfig config, PodWorkerDependencies deps) {
-    this.services = PodWorkerServices.of(config, deps, this);
-    this.finishedPods = new FinishedPodCollector(services, this::pods);
+    this.factory = new PodWorkerFactory(config, deps, this);
+    this.services = factory.podWorkersServices();
+    this.finishedPods = factory.finishedPodCollector(this::pods);
     this.qos = new QosCgroupManager(deps.cgroups(), config.cgroups());
     this.relist = Thread.ofVirtual().name("relist").unstarted(this::relistUntilClosed);
   }
@@ -99,7 +121,7 @@ public final class PodWorkers implements AutoCloseable {
       // A new pod must see current ConfigMaps and Secrets, not those cached for other pods.
       services.objects().invalidate(pod.getMetadata().getNamespace());
       services.admissions().restore(pod);
-      PodWorker newWorker = new PodWorker(pod, services, () -> forget(uid));
+      PodWorker newWorker = factory.worker(pod, () -> forget(uid));
       workers.put(uid, newWorker);
       newWorkers.release();
       newWorker.start();
@@ -308,11 +330,11 @@ public final class PodWorkers implements AutoCloseable {
             long grace =
                 services.reader().gracePeriodSeconds(orphan.uid()).orElse(ORPHAN_GRACE_SECONDS);
             services.lifecycle().stopPod(pod, runs, grace, "");
-            if (!services.executor().removeFromRuntime(pod, services.reader().read(orphan.uid()))) {
+            if (!services.runtime().removeFromRuntime(pod, services.reader().read(orphan.uid()))) {
               failedRemovals.add(orphan.uid());
             }
             removeFiles(orphan.uid());
-            services.archiveLogs(orphan.uid());
+            services.logs().podRemoved(orphan.uid());
           } catch (RuntimeException | IOException failure) {
             LOG.atWarn()
                 .setCause(KubeletErrorClassifier.filter(failure))
@@ -337,9 +359,9 @@ public final class PodWorkers implements AutoCloseable {
         removeVolumes(uid);
       }
     }
-    for (String uid : services.executor().logs().store().podsWithDirectory()) {
+    for (String uid : services.logs().store().podsWithDirectory()) {
       if (!uids.contains(uid) && !hasWorker(uid)) {
-        services.archiveLogs(uid);
+        services.logs().podRemoved(uid);
       }
     }
   }
@@ -367,7 +389,7 @@ public final class PodWorkers implements AutoCloseable {
   /** The pod's directory records its devices, so it stays until they are released. */
   private void removeFiles(String uid) throws IOException {
     try {
-      services.executor().allocators().release(uid);
+      services.runtime().allocators().release(uid);
     } catch (IOException driverDown) {
       services.volumes().release(uid);
       throw driverDown;

@@ -25,6 +25,7 @@ import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.device.DevicePluginRegistry;
 import kontiki.node.kubelet.dra.PodClaims;
 import kontiki.node.kubelet.node.MachineInfo;
+import kontiki.node.kubelet.plan.AdmissionResult;
 import kontiki.node.kubelet.plan.PodResizePlanner;
 import kontiki.node.kubelet.plan.PodStatusInputs.StatusReason;
 import kontiki.node.kubelet.pressure.EvictionSignal;
@@ -106,15 +107,14 @@ public final class TopologyManager {
   }
 
   /**
-   * Places a pod unless it already is, or returns why it is rejected.
+   * Places a pod unless it already is.
    *
    * @param isActive whether the pod with a UID will keep its resources
-   * @throws IOException if the pod has to wait
    */
-  public Optional<StatusReason> admit(Pod pod, Predicate<String> isActive) throws IOException {
+  public AdmissionResult admit(Pod pod, Predicate<String> isActive) throws IOException {
     String uid = pod.getMetadata().getUid();
     if (node == null || files.read(uid).isPresent()) {
-      return Optional.empty();
+      return new AdmissionResult.Admitted();
     }
     Map<String, List<Long>> devices = new TreeMap<>();
     if (node.settings().aligns()) {
@@ -142,13 +142,14 @@ public final class TopologyManager {
             pod.getMetadata().getName(),
             placed);
       }
-      return Optional.empty();
+      return new AdmissionResult.Admitted();
     } catch (PlacementPlanner.RejectedException rejected) {
       if (!others.stream().map(Checkpoint::uid).allMatch(isActive)) {
-        throw new IOException(
-            "waiting for a stopping pod to release its CPUs, memory or devices", rejected);
+        return new AdmissionResult.Deferred(
+            "waiting for a stopping pod to release its CPUs, memory or devices");
       }
-      return Optional.of(new StatusReason(rejected.reason, String.valueOf(rejected.getMessage())));
+      return new AdmissionResult.Rejected(
+          new StatusReason(rejected.reason, String.valueOf(rejected.getMessage())));
     } finally {
       admission.unlock();
     }

@@ -122,6 +122,21 @@ class PodStatusManagerTest {
   }
 
   @Test
+  void notifiesOnceTheStatusIsStored() {
+    Pod pod = create("a");
+    String uid = pod.getMetadata().getUid();
+    Semaphore notified = new Semaphore(0);
+    statuses.report(pod, status("held"));
+    arrived.acquireUninterruptibly();
+
+    assertThat(statuses.settledOrNotify(uid, notified::release)).isFalse();
+    assertThat(notified.availablePermits()).isZero();
+    released.release();
+    KubeletUnderTest.await(() -> "no notification", notified::tryAcquire);
+    assertThat(statuses.settledOrNotify(uid, notified::release)).isTrue();
+  }
+
+  @Test
   void rejectedStatusDoesNotBlockDeletion() {
     Pod pod = create("a");
     reportAndSettle(pod, status("invalid"));

@@ -90,7 +90,7 @@ class SandboxFailureTest {
 
   private static List<Object> retryDelays(ListAppender<ILoggingEvent> log) {
     return log.list.stream()
-        .filter(line -> line.getFormattedMessage().contains("/waiting event=sync-failed"))
+        .filter(line -> line.getFormattedMessage().contains("/waiting event=sync-blocked"))
         .map(line -> line.getArgumentArray()[1])
         .toList();
   }
