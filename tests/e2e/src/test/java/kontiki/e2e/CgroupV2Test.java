@@ -40,6 +40,25 @@ class CgroupV2Test {
           resources: %s
       """;
 
+  private static final String SLOW_TO_STOP =
+      """
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: slow, labels: {app: slow}}
+      spec:
+        terminationGracePeriodSeconds: 60
+        volumes: [{name: hook, hostPath: {path: /var/lib/hook, type: DirectoryOrCreate}}]
+        containers:
+        - name: main
+          image: kontiki/kubia
+          command: [sh, -c, 'trap exit TERM; sleep 9999 & wait']
+          volumeMounts: [{name: hook, mountPath: /hook}]
+          lifecycle:
+            preStop:
+              exec:
+                command: [sh, -c, 'echo started >>/hook/steps; sleep 20; echo finished >>/hook/steps']
+      """;
+
   @RegisterExtension final Testbed testbed = new Testbed(GuestHost::new);
 
   private Host host;
@@ -113,7 +132,18 @@ class CgroupV2Test {
     host.run("systemctl", "daemon-reload").succeeds();
     podSlice("memory.max").succeeds("^" + (150 << 20) + "$");
 
+    testbed.step("a reboot lets a preStop hook of 20 seconds finish");
+    cluster.apply(SLOW_TO_STOP);
+    cluster.awaitReadyPods(1, "app=slow");
+    host.run("systemctl", "enable", "kontiki").succeeds();
+    host.reboot();
+    assertThat(host.read("/var/lib/hook/steps")).isEqualTo("started\nfinished\n");
+    Poll.within(600, () -> host.run("systemctl", "is-active", "kontiki").succeeds());
+    host.kontiki("status --nodes").succeeds("^Nodes: Ready.$");
+    Poll.within(300, () -> inApp("true").succeeds());
+
     testbed.step("down removes the slices");
+    cluster.kubectl("delete pod slow --now").succeeds();
     host.run("systemctl", "stop", "kontiki").succeeds();
     cluster.down();
     assertThat(

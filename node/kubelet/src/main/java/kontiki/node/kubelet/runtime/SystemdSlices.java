@@ -1,10 +1,14 @@
 package kontiki.node.kubelet.runtime;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import kontiki.base.files.DurableFiles;
 import kontiki.base.process.CommandRunner;
 import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +18,14 @@ import org.jspecify.annotations.Nullable;
  * cgroup's files, so limits are properties of the unit. They last until the next boot.
  */
 final class SystemdSlices {
+  private static final Path RUNTIME_UNITS = Path.of("/run/systemd/system");
+  private static final String RELOAD = "daemon-reload";
+  private static final String DROP_IN = "kontiki-shutdown.conf";
+  private static final ReentrantLock DROP_IN_LOCK = new ReentrantLock();
+
+  /** Whether systemd has read the drop-ins. Guarded by {@link #DROP_IN_LOCK}. */
+  private static boolean isReloaded;
+
   private SystemdSlices() {}
 
   static boolean isSlice(String cgroup) {
@@ -21,7 +33,45 @@ final class SystemdSlices {
   }
 
   static void start(String cgroup) throws IOException {
+    keepDuringShutdown(cgroup);
     systemctl("start", List.of(unit(cgroup)));
+  }
+
+  /**
+   * By default, a slice conflicts with shutdown.target, so systemd would kill all pods as soon as a
+   * shutdown begins. This changes that for kubepods, its parents, and all slices below it.
+   */
+  private static void keepDuringShutdown(String cgroup) throws IOException {
+    List<Path> directories = new ArrayList<>();
+    for (Path slice : Path.of(cgroup)) {
+      directories.add(RUNTIME_UNITS.resolve(slice + ".d"));
+      if (slice.toString().matches("(.*-)?kubepods\\.slice")) {
+        directories.add(descendantDropIns(slice.toString()));
+        break;
+      }
+    }
+    DROP_IN_LOCK.lock();
+    try {
+      directories.removeIf(directory -> Files.exists(directory.resolve(DROP_IN)));
+      isReloaded &= directories.isEmpty();
+      for (Path directory : directories) {
+        DurableFiles.writeUnsynced(
+            Files.createDirectories(directory).resolve(DROP_IN),
+            "[Unit]\nDefaultDependencies=no\n".getBytes(StandardCharsets.US_ASCII));
+      }
+      if (!isReloaded) {
+        // The slices of an earlier release may be running.
+        systemctl(RELOAD, List.of());
+        isReloaded = true;
+      }
+    } finally {
+      DROP_IN_LOCK.unlock();
+    }
+  }
+
+  /** systemd applies these to every slice whose name starts like that of the directory. */
+  private static Path descendantDropIns(String unit) {
+    return RUNTIME_UNITS.resolve(unit.replaceFirst("\\.slice$", "-.slice.d"));
   }
 
   static void setLimits(String cgroup, PodLimits limits, boolean unified) throws IOException {
@@ -49,6 +99,9 @@ final class SystemdSlices {
   /** Stops the slices, with all their processes, and removes their properties. */
   static void remove(List<String> cgroups) throws IOException {
     List<String> units = cgroups.stream().map(SystemdSlices::unit).toList();
+    for (String unit : units) {
+      DurableFiles.deleteTree(descendantDropIns(unit));
+    }
     systemctl("revert", units);
     systemctl("stop", units);
   }
@@ -58,7 +111,10 @@ final class SystemdSlices {
   }
 
   private static void systemctl(String verb, List<String> arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of("systemctl", "--no-reload", verb));
+    List<String> command = new ArrayList<>(List.of("systemctl", verb));
+    if (!verb.equals(RELOAD)) {
+      command.add("--no-reload");
+    }
     command.addAll(arguments);
     CommandRunner.Result result = CommandRunner.tryRun("", command);
     if (!result.isSuccess()) {
