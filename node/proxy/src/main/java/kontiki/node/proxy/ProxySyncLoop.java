@@ -150,6 +150,7 @@ final class ProxySyncLoop {
               failure instanceof NetworkPolicyEnforcer.CacheLoadingException
                   ? Level.INFO
                   : Level.ERROR)
+          .setCause(failure instanceof IOException ? null : failure)
           .log("{} failed, will retry: {}", stageName, failure.getMessage());
       long now = nanos.getAsLong();
       Failure before = failures.get(stage);

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.apiserver.events;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -105,10 +106,12 @@ public final class EventArchiver implements AutoCloseable {
           // The files can still be searched, for example while the disk is full.
           if (!closed) {
             errors.increment();
-            LOG.warn(
-                "cannot archive events, retrying directory={} cause={}",
-                settings.directory(),
-                e.toString());
+            LOG.atWarn()
+                .setCause(e instanceof IOException || e instanceof UncheckedIOException ? null : e)
+                .log(
+                    "cannot archive events, retrying directory={} cause={}",
+                    settings.directory(),
+                    e.toString());
             Thread.sleep(RETRY_DELAY);
           }
         }

@@ -106,7 +106,9 @@ final class HubSession implements AutoCloseable {
         Thread.currentThread().interrupt();
       } catch (IOException | RuntimeException e) {
         if (!executor.isShutdown() && !(e instanceof ApiException api && api.isConflict())) {
-          LOG.warn("event=task-failed task={} error={}", name, e.toString());
+          LOG.atWarn()
+              .setCause(e instanceof IOException || e instanceof ApiException ? null : e)
+              .log("event=task-failed task={} error={}", name, e.toString());
         }
       } finally {
         running.remove(name);

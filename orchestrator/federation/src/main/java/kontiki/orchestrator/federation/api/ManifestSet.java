@@ -27,8 +27,7 @@ import kontiki.orchestrator.api.yaml.Yaml;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One revision of a ManifestSet. Pure. Methods throw IllegalArgumentException if the spec is
- * invalid.
+ * One revision of a ManifestSet. Pure. Methods throw InvalidSetException if the spec is invalid.
  *
  * @param revision the generation that had this spec
  */
@@ -58,7 +57,7 @@ public record ManifestSet(long revision, JsonObject spec) {
 
   public boolean isStandby(JsonObject labels) {
     return !selects(labels)
-        && LabelSelector.of(spec.objectAt("failover", "standbySelector")).matches(labels);
+        && selector(spec.objectAt("failover", "standbySelector")).matches(labels);
   }
 
   /** Returns whether a cluster is selected or a standby. */
@@ -139,7 +138,7 @@ public record ManifestSet(long revision, JsonObject spec) {
         .objectOrEmpty("matchLabels")
         .forEach((key, value) -> {
           if (value == null) {
-            throw new IllegalArgumentException(
+            throw new InvalidSetException(
                 "the label " + key + " in a selector has no value; give it one, or remove it");
           }
         });
@@ -147,14 +146,13 @@ public record ManifestSet(long revision, JsonObject spec) {
 
   private static void checkSize(Object tree) {
     if (Json.write(tree).length > MAX_KIB * 1024) {
-      throw new IllegalArgumentException(
-          "the ManifestSet is larger than " + MAX_KIB + " KiB; split it");
+      throw new InvalidSetException("the ManifestSet is larger than " + MAX_KIB + " KiB; split it");
     }
   }
 
   private void checkManifests(List<JsonObject> manifests) {
     if (manifests.size() > MAX_MANIFESTS) {
-      throw new IllegalArgumentException(
+      throw new InvalidSetException(
           "the ManifestSet has more than " + MAX_MANIFESTS + " manifests; split it");
     }
     Set<ManifestId> seen = new HashSet<>();
@@ -163,7 +161,7 @@ public record ManifestSet(long revision, JsonObject spec) {
       if (manifest.stringOrEmpty("apiVersion").isBlank()
           || id.kind().isBlank()
           || id.name().isBlank()) {
-        throw new IllegalArgumentException(
+        throw new InvalidSetException(
             "manifest "
                 + (seen.size() + 1)
                 + " needs apiVersion, kind and metadata.name"
@@ -172,23 +170,31 @@ public record ManifestSet(long revision, JsonObject spec) {
                     : "; generateName is not supported"));
       }
       if (!seen.add(id)) {
-        throw new IllegalArgumentException(id + " appears twice in the manifests");
+        throw new InvalidSetException(id + " appears twice in the manifests");
       }
       if (id.is(ApiKind.SECRET) && !spec.bool("allowSecrets")) {
-        throw new IllegalArgumentException(
+        throw new InvalidSetException(
             id
                 + " would not be encrypted at rest on the hub; create it in each cluster, or set"
                 + " spec.allowSecrets");
       }
       if (spec.has("failover") && STATEFUL_KINDS.contains(id.kind())) {
-        throw new IllegalArgumentException(
+        throw new InvalidSetException(
             "failover does not move data; put " + id + " in a ManifestSet without failover");
       }
     }
   }
 
   private static boolean matches(JsonObject parent, JsonObject labels) {
-    return LabelSelector.of(parent.object("clusterSelector")).matches(labels);
+    return selector(parent.object("clusterSelector")).matches(labels);
+  }
+
+  private static LabelSelector selector(@Nullable JsonObject selector) {
+    try {
+      return LabelSelector.of(selector);
+    } catch (IllegalArgumentException invalid) {
+      throw new InvalidSetException(String.valueOf(invalid.getMessage()));
+    }
   }
 
   private static boolean targets(JsonObject patch, JsonObject manifest) {
@@ -232,8 +238,8 @@ public record ManifestSet(long revision, JsonObject spec) {
     throw invalid(patch, "expected one object or one list of operations");
   }
 
-  private static IllegalArgumentException invalid(JsonObject patch, @Nullable String reason) {
-    return new IllegalArgumentException(
+  private static InvalidSetException invalid(JsonObject patch, @Nullable String reason) {
+    return new InvalidSetException(
         "invalid patch for "
             + ManifestId.ofIdentifier(patch.objectOrEmpty("target"))
             + ": "

@@ -107,7 +107,9 @@ public final class HubController implements PeriodicController {
         }
       } catch (RuntimeException e) {
         if (!(e instanceof ApiException api && api.isConflict())) {
-          LOG.warn("event=sync-failed object=\"{}\" error={}", ManifestId.of(object), e.toString());
+          LOG.atWarn()
+              .setCause(e instanceof ApiException ? null : e)
+              .log("event=sync-failed object=\"{}\" error={}", ManifestId.of(object), e.toString());
         }
       }
     }

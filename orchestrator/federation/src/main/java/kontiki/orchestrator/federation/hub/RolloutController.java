@@ -16,6 +16,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.federation.api.ApiKind;
 import kontiki.orchestrator.federation.api.ClusterClient;
 import kontiki.orchestrator.federation.api.FederationNames;
+import kontiki.orchestrator.federation.api.InvalidSetException;
 import kontiki.orchestrator.federation.api.ManifestSet;
 import kontiki.orchestrator.federation.api.StatusCondition;
 import kontiki.orchestrator.federation.api.Work;
@@ -47,7 +48,7 @@ final class RolloutController {
     JsonArray clusters = new JsonArray();
     WorkHealth health;
     try {
-      FederationNames.checkName(name(object));
+      checkName(object);
       RolloutPlan plan = RolloutPlanner.plan(set, stable, members, works);
       plan.clusters().forEach(cluster -> clusters.add(cluster.toJson()));
       plan.updates().forEach(update -> write(object, works.get(update.cluster()), update));
@@ -56,7 +57,7 @@ final class RolloutController {
       if (health.isHealthy() && (revisions.isEmpty() || stable.revision() != set.revision())) {
         saveRevision(object, revisions);
       }
-    } catch (IllegalArgumentException e) {
+    } catch (InvalidSetException e) {
       health = WorkHealth.failed(String.valueOf(e.getMessage()));
     } catch (ApiException e) {
       // The Work of a deleted set with the same name exists until it is garbage-collected.
@@ -77,6 +78,14 @@ final class RolloutController {
             .put("message", health.message())
             .put("clusters", clusters)
             .put("conditions", JsonArray.of(ready)));
+  }
+
+  private static void checkName(JsonObject set) {
+    try {
+      FederationNames.checkName(name(set));
+    } catch (IllegalArgumentException invalid) {
+      throw new InvalidSetException(String.valueOf(invalid.getMessage()));
+    }
   }
 
   private void write(JsonObject set, @Nullable Work existing, RolloutPlan.Update update) {

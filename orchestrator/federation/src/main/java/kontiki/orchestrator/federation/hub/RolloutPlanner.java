@@ -38,7 +38,7 @@ final class RolloutPlanner {
   }
 
   /**
-   * Plans one step, or throws IllegalArgumentException if the set is invalid.
+   * Plans one step, or throws InvalidSetException if the set is invalid.
    *
    * @param stable the last revision whose rollout completed, or the current one if there is none
    * @param works the set's Works, by cluster name

@@ -104,7 +104,9 @@ public final class ClaimBinder {
           .forEach(this::cancelEarlierWrite);
       informers.watchClaims();
     } catch (RuntimeException e) {
-      LOG.warn("event=resourceclaims-not-loaded error={}", e.getMessage());
+      LOG.atWarn()
+          .setCause(e instanceof ApiException ? null : e)
+          .log("event=resourceclaims-not-loaded error={}", e.getMessage());
       started.set(false);
     }
   }
