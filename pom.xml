@@ -24,10 +24,10 @@
     <!-- The repository root, which tests read as a system property. -->
     <kontiki.root>${maven.multiModuleProjectDirectory}</kontiki.root>
     <test.heap>1g</test.heap>
-    <!-- The JaCoCo agent, set by .ci/coverage. -->
+    <!-- The JaCoCo agent, set by .ci/testing/coverage. -->
     <test.agent/>
     <!-- JUnit tags that do not run. "long" tests run with .ci/test all, or by name with -Dtest.
-         "cluster" tests need a running cluster: .ci/conformance and .ci/ports run them. -->
+         "cluster" tests need a running cluster: .ci/testing/conformance and .ci/testing/ports run them. -->
     <tests.excluded>long,cluster</tests.excluded>
 
     <netty.version>4.2.18.Final</netty.version>
@@ -85,12 +85,14 @@
       <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-gateway</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>kontiki</groupId><artifactId>node-cluster</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>kontiki</groupId><artifactId>node-machine</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>kontiki</groupId><artifactId>node-supervisor</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>kontiki</groupId><artifactId>node-bootstrap</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>kontiki</groupId><artifactId>node-maintenance</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>kontiki</groupId><artifactId>node-doctor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-setup-spec</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-setup-host</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-setup-supervisor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-setup-bootstrap</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-setup-maintenance</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-setup-doctor</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-setup-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-reach</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-host</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>chaos</artifactId><version>${project.version}</version></dependency>

@@ -12,12 +12,14 @@
     <module>kubelet</module>
     <module>proxy</module>
     <module>gateway</module>
+    <module>reach</module>
     <module>setup/spec</module>
     <module>setup/host</module>
     <module>setup/supervisor</module>
     <module>setup/bootstrap</module>
     <module>setup/maintenance</module>
     <module>setup/doctor</module>
+    <module>setup/cli</module>
     <module>executable</module>
   </modules>
 </project>

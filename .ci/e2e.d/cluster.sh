@@ -40,7 +40,7 @@ part_restarts() {
   start_cluster
   another_cluster
   wrong_certificates
-  check 'every port accepts only the documented certificates' "$root/.ci/ports" "$data"
+  check 'every port accepts only the documented certificates' "$root/.ci/testing/ports" "$data"
   component_flags
   hanging=$(pid_of kn2/proxy)
   kill -STOP "$hanging"

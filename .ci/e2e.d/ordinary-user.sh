@@ -4,7 +4,7 @@
 
 part_ordinary_user() {
   local home=/var/lib/home/ada
-  check 'sudo and a second user database are installed' "$root/.ci/packages" sudo=sudo libnss-extrausers=/usr/share/doc/libnss-extrausers
+  check 'sudo and a second user database are installed' "$root/.ci/installing/packages" sudo=sudo libnss-extrausers=/usr/share/doc/libnss-extrausers
   check 'an image of nginx is built from Debian packages' nginx_image
   new_switch
   new_machine laptop 10.201.0.1
@@ -12,7 +12,7 @@ part_ordinary_user() {
   check 'the user has a checkout, a JDK, Maven and its settings' create_ordinary_user
   check 'on this machine, the test host is Docker Hub' test_host_is_docker_hub
   check "the user's KUBECONFIG selects another cluster" other_cluster_records_requests
-  check 'root finds no JDK 25' fails 'no JDK 25' on_laptop bash -c '. "$0"' $home/kontiki/.ci/jdk
+  check 'root finds no JDK 25' fails 'no JDK 25' on_laptop bash -c '. "$0"' $home/kontiki/.ci/building/jdk
   check "the README's quick start, word for word" says 'Welcome to nginx' quick_start_as_user 1
   check 'the background recording is stopped' stop_recording
   check 'the other cluster received no request, and its kubeconfig is unchanged' other_cluster_is_untouched
@@ -41,7 +41,7 @@ quick_start_as_user() { readme_block "$1" && as_user '. /var/lib/quick-start'; }
 
 create_ordinary_user() {
   local files=$work/laptop/home/ada maven
-  . "$root/.ci/jdk"
+  . "$root/.ci/building/jdk"
   maven=$(dirname "$(dirname "$(realpath "$(command -v mvn)")")")
   mkdir -p "$files"/{kontiki,tools,.m2} "$work/laptop/extrausers" &&
     git -C "$root" ls-files -z --cached --others --exclude-standard | tar -C "$root" --null -T - -c | tar -C "$files/kontiki" -x &&

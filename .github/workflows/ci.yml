@@ -83,14 +83,14 @@ jobs:
       - name: Trust the checkout and install kubectl
         run: |
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-          kubectl=$(.ci/conda-program kubernetes-client=1.33 kubectl)
+          kubectl=$(.ci/installing/conda-program kubernetes-client=1.33 kubectl)
           ln -s "$kubectl" /usr/local/bin/kubectl
       - uses: actions/cache@v4
         with:
           path: |
             ~/.cache/kontiki
             ~/.m2/repository
-          key: ${{ hashFiles('pom.xml', '.ci/api', '.ci/guest*') }}
+          key: ${{ hashFiles('pom.xml', '.ci/releasing/api', '.ci/guests/guest*') }}
       - run: .ci/${{ matrix.command }}
         env:
           BASE: ${{ github.event_name == 'push' && github.event.before || '' }}

@@ -5,31 +5,14 @@
   <artifactId>node-host</artifactId>
   <name>Node: the kontiki executable</name>
   <dependencies>
-    <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>kvstore-mvcc</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-cli</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-controllers</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-cli</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-compose</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-federation</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-dashboard</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-gateway</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-cluster</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-machine</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-supervisor</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-bootstrap</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-maintenance</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-doctor</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-reach</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-cli</artifactId></dependency>
     <!-- Loaded by name, and not on the class path of the servers. -->
     <dependency><groupId>kontiki</groupId><artifactId>bench</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>chaos</artifactId><scope>runtime</scope></dependency>

@@ -5,7 +5,7 @@
   <artifactId>orchestrator-api</artifactId>
   <name>Orchestrator: API types and codecs</name>
   <properties>
-    <!-- Whether Jazzer instruments the classes under test. .ci/fuzz needs that; replaying known inputs does not. -->
+    <!-- Whether Jazzer instruments the classes under test. .ci/testing/fuzz needs that; replaying known inputs does not. -->
     <jazzer.hooks>false</jazzer.hooks>
   </properties>
   <dependencies>

@@ -10,8 +10,8 @@
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-logs</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-gateway</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-reach</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
@@ -25,7 +25,7 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
-      <!-- Written by .ci/page-libraries. Without it, the page has no terminal and only a plain editor. -->
+      <!-- Written by .ci/building/page-libraries. Without it, the page has no terminal and only a plain editor. -->
       <resource><directory>${project.build.directory}/page-libraries</directory></resource>
     </resources>
   </build>

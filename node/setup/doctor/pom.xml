@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>1.0.0</version><relativePath>../../pom.xml</relativePath></parent>
-  <artifactId>node-doctor</artifactId>
+  <artifactId>node-setup-doctor</artifactId>
   <name>Node: diagnostics</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
@@ -12,9 +12,9 @@
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-cluster</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-machine</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-supervisor</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-spec</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-host</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-supervisor</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>1.0.0</version><relativePath>../../pom.xml</relativePath></parent>
-  <artifactId>node-machine</artifactId>
+  <artifactId>node-setup-host</artifactId>
   <name>Node: host preparation</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
@@ -11,7 +11,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-cluster</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-spec</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-toml</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>

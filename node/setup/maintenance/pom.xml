@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>1.0.0</version><relativePath>../../pom.xml</relativePath></parent>
-  <artifactId>node-maintenance</artifactId>
+  <artifactId>node-setup-maintenance</artifactId>
   <name>Node: backup, upgrade and key rotation</name>
   <!-- Other modules wait for these tests, so they use both cores. -->
   <properties><forkCount>2</forkCount></properties>
@@ -14,10 +14,10 @@
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-cluster</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-machine</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-supervisor</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-bootstrap</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-spec</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-host</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-supervisor</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-bootstrap</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
   <profiles>
@@ -25,7 +25,7 @@
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
-        <dependency><groupId>kontiki</groupId><artifactId>node-machine</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>kontiki</groupId><artifactId>node-setup-host</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>1.0.0</version><relativePath>../../pom.xml</relativePath></parent>
-  <artifactId>node-supervisor</artifactId>
+  <artifactId>node-setup-supervisor</artifactId>
   <name>Node: process supervisor</name>
   <!-- Other modules wait for these tests, so they use both cores. -->
   <properties><forkCount>2</forkCount></properties>
@@ -13,8 +13,8 @@
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-cluster</artifactId></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>node-machine</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-spec</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-host</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>test</scope></dependency>
   </dependencies>

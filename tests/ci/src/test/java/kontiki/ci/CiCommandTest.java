@@ -24,9 +24,9 @@ class CiCommandTest {
 
   @BeforeEach
   void createRepository() throws IOException {
-    Files.createDirectory(root.resolve(".ci"));
+    Files.createDirectories(root.resolve(".ci/selecting"));
     Files.writeString(
-        root.resolve(".ci/suites"),
+        root.resolve(".ci/selecting/suites"),
         """
         # A comment
         quick 20 always  sh .ci/suite quick
@@ -37,7 +37,8 @@ class CiCommandTest {
         web    8 command sh .ci/suite web
         """);
     Files.writeString(
-        root.resolve(".ci/paths"), "store/** disk raft\nnode/** pods\n{.ci/*,docs/*} -\n");
+        root.resolve(".ci/selecting/paths"),
+        "store/** disk raft\nnode/** pods\n{.ci/**,docs/*} -\n");
     Files.writeString(
         root.resolve(".ci/suite"),
         "echo $1$SEED >>.git/ran; echo 2 0 1 >>\"$COUNTS_FILE\"; test ! -e .git/fail-$1\n");
@@ -109,7 +110,7 @@ class CiCommandTest {
 
   @Test
   void aYoungHistoryHasChangedEntirely() {
-    assertThat(changed(Map.of())).contains("store/a", ".ci/paths");
+    assertThat(changed(Map.of())).contains("store/a", ".ci/selecting/paths");
   }
 
   @Test

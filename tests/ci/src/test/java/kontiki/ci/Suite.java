@@ -25,7 +25,7 @@ record Suite(String name, Duration time, Kind kind, List<String> words, List<Str
     return switch (kind) {
       case ALWAYS, COMMAND -> arguments;
       case JUNIT -> ".ci/test only " + arguments;
-      case CONFORMANCE -> ".ci/conformance " + arguments;
+      case CONFORMANCE -> ".ci/testing/conformance " + arguments;
       case E2E -> ".ci/e2e " + arguments;
     };
   }

@@ -13,7 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The suites in {@code .ci/suites}, and the paths that select them in {@code .ci/paths}. */
+/**
+ * The suites in {@code .ci/selecting/suites}, and the paths that select them in {@code
+ * .ci/selecting/paths}.
+ */
 final class SuiteTable {
   /** Paths and their suites, the most relevant first. */
   record Rule(String glob, PathMatcher matcher, List<Suite> suites) {}
@@ -25,12 +28,12 @@ final class SuiteTable {
   SuiteTable(Repository repository) {
     List<String> tests =
         repository.files().stream().filter(file -> file.contains("/src/test/java/")).toList();
-    for (List<String> row : repository.rows(".ci/suites")) {
+    for (List<String> row : repository.rows(".ci/selecting/suites")) {
       if (suites.put(row.getFirst(), parse(row, tests)) != null) {
-        throw new IllegalArgumentException(".ci/suites has " + row.getFirst() + " twice");
+        throw new IllegalArgumentException(".ci/selecting/suites has " + row.getFirst() + " twice");
       }
     }
-    for (List<String> row : repository.rows(".ci/paths")) {
+    for (List<String> row : repository.rows(".ci/selecting/paths")) {
       String glob = row.getFirst();
       List<Suite> selected =
           row.stream().skip(1).filter(name -> !name.equals("-")).map(this::suite).toList();
@@ -41,7 +44,8 @@ final class SuiteTable {
   private static Suite parse(List<String> row, List<String> tests) {
     if (row.size() < 4 || !row.get(1).matches("\\d{1,3}")) {
       throw new IllegalArgumentException(
-          ".ci/suites: expected NAME MINUTES KIND ARGUMENT..., not " + String.join(" ", row));
+          ".ci/selecting/suites: expected NAME MINUTES KIND ARGUMENT..., not "
+              + String.join(" ", row));
     }
     Suite.Kind kind = Suite.Kind.valueOf(row.get(2).toUpperCase(Locale.ROOT));
     List<String> words = row.subList(3, row.size());
@@ -73,7 +77,8 @@ final class SuiteTable {
 
   Suite suite(String name) {
     if (!suites.containsKey(name)) {
-      throw new IllegalArgumentException("there is no suite '" + name + "': see .ci/suites");
+      throw new IllegalArgumentException(
+          "there is no suite '" + name + "': see .ci/selecting/suites");
     }
     return suites.get(name);
   }
@@ -114,7 +119,9 @@ final class SuiteTable {
     return ruleFor(path)
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "no line of .ci/paths matches " + path + ": add one with the suites that test it"))
+                "no line of .ci/selecting/paths matches "
+                    + path
+                    + ": add one with the suites that test it"))
         .suites();
   }
 }

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks {@code .ci/suites} and {@code .ci/paths} against the files of the repository. */
+/**
+ * Checks {@code .ci/selecting/suites} and {@code .ci/selecting/paths} against the files of the
+ * repository.
+ */
 class SuiteTableTest {
   private static final Repository REPOSITORY =
       new Repository(Path.of(System.getProperty("kontiki.root")));
@@ -24,7 +27,7 @@ class SuiteTableTest {
   @Test
   void everyFileHasARule() {
     assertThat(FILES.stream().filter(file -> TABLE.ruleFor(file).isEmpty()))
-        .as("add a line to .ci/paths for these files")
+        .as("add a line to .ci/selecting/paths for these files")
         .isEmpty();
   }
 
@@ -33,7 +36,7 @@ class SuiteTableTest {
     var used = FILES.stream().map(TABLE::ruleFor).flatMap(Optional::stream).distinct().toList();
     assertThat(TABLE.rules().stream().filter(rule -> !used.contains(rule)))
         .extracting(SuiteTable.Rule::glob)
-        .as("lines of .ci/paths that match nothing, or come too late")
+        .as("lines of .ci/selecting/paths that match nothing, or come too late")
         .isEmpty();
   }
 
@@ -48,7 +51,9 @@ class SuiteTableTest {
         testsThatMatch(tag + "|extends (" + parents + ")\\b").stream()
             .filter(file -> file.endsWith("Test.java") && !file.endsWith("/PortsTest.java"));
     List<String> listed = sources(TABLE.suites().stream());
-    assertThat(slow.filter(file -> !listed.contains(file))).as("add to .ci/suites").isEmpty();
+    assertThat(slow.filter(file -> !listed.contains(file)))
+        .as("add to .ci/selecting/suites")
+        .isEmpty();
   }
 
   @Test
@@ -114,7 +119,7 @@ class SuiteTableTest {
   void anUnmappedPathIsAnError() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> TABLE.select(Map.of("node/new/pom.xml", 1)))
-        .withMessageContaining("no line of .ci/paths matches node/new/pom.xml");
+        .withMessageContaining("no line of .ci/selecting/paths matches node/new/pom.xml");
   }
 
   private static List<String> sources(Stream<Suite> suites) {

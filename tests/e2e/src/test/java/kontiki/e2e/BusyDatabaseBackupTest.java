@@ -76,7 +76,11 @@ class BusyDatabaseBackupTest {
     String image = testbed.directory().resolve("postgres.tar").toString();
     String name = "docker.io/local/postgres:latest";
     LocalCommands.run(
-            LocalCommands.ROOT + "/.ci/image", name, image, "postgresql-15", "python3-lmdb")
+            LocalCommands.ROOT + "/.ci/installing/image",
+            name,
+            image,
+            "postgresql-15",
+            "python3-lmdb")
         .succeeds();
     host.kontiki("image load", image).succeeds();
     String postgres = Files.readString(LocalCommands.resource("backup/postgres.yaml"));

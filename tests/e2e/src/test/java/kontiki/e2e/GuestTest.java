@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests what scenarios rely on in {@link GuestHost} and {@code .ci/guest}. */
+/** Tests what scenarios rely on in {@link GuestHost} and {@code .ci/guests/guest}. */
 @Tag("cluster")
 @Timeout(value = 50, unit = TimeUnit.MINUTES) // the first test may have to build the kernel
 class GuestTest {

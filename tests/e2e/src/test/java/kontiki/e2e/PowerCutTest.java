@@ -95,7 +95,9 @@ class PowerCutTest {
 
   static Path debianPackage() {
     String given = System.getenv("PACKAGE");
-    assertThat(given).as("the variable PACKAGE, a file from .ci/package").endsWith(".deb");
+    assertThat(given)
+        .as("the variable PACKAGE, a file from .ci/releasing/package")
+        .endsWith(".deb");
     return LocalCommands.ROOT.resolve(given);
   }
 

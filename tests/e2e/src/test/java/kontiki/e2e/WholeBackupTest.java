@@ -146,7 +146,7 @@ class WholeBackupTest {
     testbed.step("two hosts run PostgreSQL under writes");
     String image = testbed.directory().resolve("postgres.tar").toString();
     LocalCommands.run(
-            LocalCommands.ROOT + "/.ci/image",
+            LocalCommands.ROOT + "/.ci/installing/image",
             "docker.io/local/postgres:latest",
             image,
             "postgresql-15")

@@ -1,16 +1,16 @@
 package kontiki.node.host;
 
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import kontiki.kvstore.cli.KvCommand;
 import kontiki.kvstore.server.RestoreCommand;
-import kontiki.node.host.cluster.ProgramName;
-import kontiki.node.host.flags.KubernetesFlagPreprocessor;
-import kontiki.node.host.supervise.ComponentLauncher;
-import kontiki.node.host.trust.CaPropagationWaiter;
-import kontiki.node.host.trust.LocalClusterAccess;
+import kontiki.node.reach.ReachCommand;
+import kontiki.node.setup.cli.componentflags.KubernetesFlagPreprocessor;
+import kontiki.node.setup.maintenance.carotation.CaPropagationWaiter;
+import kontiki.node.setup.maintenance.carotation.LocalClusterAccess;
+import kontiki.node.setup.spec.ProgramName;
+import kontiki.node.setup.supervisor.ComponentLauncher;
 import kontiki.orchestrator.cli.CtlCommand;
 import kontiki.pki.ca.PkiCommand;
 import picocli.CommandLine;
@@ -41,10 +41,9 @@ public final class CommandTable {
           name,
           switch (name) {
             case "kv" -> spec((KvCommand) command, arguments);
-            // "why" and "reach" need components that the ctl module does not depend on.
+            // "reach" needs components that the ctl module does not depend on.
             case "ctl" ->
                 new CommandLine(new CtlCommand(List.of(arguments)))
-                    .addSubcommand(new ExplainSchedulingCommand())
                     .addSubcommand(new ReachCommand());
             case "pki" -> new PkiCommand(new CaPropagationWaiter(), new LocalClusterAccess());
             default -> command;
@@ -96,77 +95,77 @@ public final class CommandTable {
 
   static final List<Entry> ENTRIES =
       List.of(
-          new Entry(CLUSTER, "up", "Start a cluster.", "kontiki.node.host.command.UpCommand"),
+          new Entry(CLUSTER, "up", "Start a cluster.", "kontiki.node.setup.cli.up.UpCommand"),
           new Entry(
               CLUSTER,
               "down",
               "Stop the cluster and delete its data.",
-              "kontiki.node.host.command.DownCommand"),
+              "kontiki.node.setup.cli.up.DownCommand"),
           new Entry(
               MACHINES,
               "init",
               "Set up a control plane on this host.",
-              "kontiki.node.host.kubeadm.InitCommand"),
+              "kontiki.node.setup.cli.init.InitCommand"),
           new Entry(
               MACHINES,
               "join",
               "Join this host to a cluster.",
-              "kontiki.node.host.kubeadm.JoinCommand"),
+              "kontiki.node.setup.cli.join.JoinCommand"),
           new Entry(
               MACHINES,
               "token",
               "Create, list and delete bootstrap tokens.",
-              "kontiki.node.host.kubeadm.TokenCommand"),
+              "kontiki.node.setup.cli.token.TokenCommand"),
           new Entry(
               MACHINES,
               "config",
               "Print and validate configuration files.",
-              "kontiki.node.host.kubeadm.KubeadmConfigCommand"),
+              "kontiki.node.setup.cli.config.KubeadmConfigCommand"),
           new Entry(
               MACHINES,
               "reset",
               "Undo 'init' or 'join' on this host.",
-              "kontiki.node.host.kubeadm.ResetCommand"),
+              "kontiki.node.setup.cli.reset.ResetCommand"),
           new Entry(
               MACHINES,
               "migrate",
               "Take over a kubeadm cluster.",
-              "kontiki.node.host.migrate.MigrateCommand"),
+              "kontiki.node.setup.cli.migrate.MigrateCommand"),
           new Entry(
               OPERATIONS,
               "status",
               "Show the status of each component.",
-              "kontiki.node.host.command.StatusCommand"),
+              "kontiki.node.setup.cli.status.StatusCommand"),
           new Entry(
               OPERATIONS,
               "doctor",
               "Check the host and the cluster, and suggest fixes.",
-              "kontiki.node.host.command.DoctorCommand"),
+              "kontiki.node.setup.cli.status.DoctorCommand"),
           new Entry(
               OPERATIONS,
               "image",
               "Load, list and remove images.",
-              "kontiki.node.host.command.ImageCommand"),
+              "kontiki.node.setup.cli.images.ImageCommand"),
           new Entry(
               OPERATIONS,
               "registry",
               "Set mirrors, CAs, credentials and a proxy for pulls.",
-              "kontiki.node.host.command.RegistryCommand"),
+              "kontiki.node.setup.cli.images.RegistryCommand"),
           new Entry(
               OPERATIONS,
               "backup",
               "Back up the cluster to a file, or restore it.",
-              "kontiki.node.host.command.BackupCommand"),
+              "kontiki.node.setup.cli.backup.BackupCommand"),
           new Entry(
               OPERATIONS,
               "secrets",
               "Show and rotate the encryption key for Secrets.",
-              "kontiki.node.host.command.SecretsCommand"),
+              "kontiki.node.setup.cli.secrets.SecretsCommand"),
           new Entry(
               OPERATIONS,
               "upgrade",
               "Restart the components on the installed version.",
-              "kontiki.node.host.command.UpgradeCommand"),
+              "kontiki.node.setup.cli.upgrade.UpgradeCommand"),
           new Entry(
               TOOLS,
               "ctl",
@@ -197,7 +196,7 @@ public final class CommandTable {
               TOOLS,
               "monitoring",
               "Print the configuration for Prometheus.",
-              "kontiki.node.host.command.MonitoringCommand"),
+              "kontiki.node.setup.cli.monitoring.MonitoringCommand"),
           new Entry(
               TOOLS,
               "chaos",
@@ -212,7 +211,7 @@ public final class CommandTable {
               TOOLS,
               "envtest",
               "Write a directory for controller-runtime's envtest.",
-              "kontiki.node.host.command.EnvtestCommand"),
+              "kontiki.node.setup.cli.envtest.EnvtestCommand"),
           new Entry(
               TOOLS,
               "completion",
@@ -259,12 +258,12 @@ public final class CommandTable {
               "",
               "supervise",
               "Keep the components of a cluster running.",
-              "kontiki.node.host.SuperviseCommand"),
+              "kontiki.node.setup.cli.supervise.SuperviseCommand"),
           new Entry(
               "",
               "train",
               "Exercise the components once, for the AOT cache.",
-              "kontiki.node.host.record.AotTrainCommand"));
+              "kontiki.node.setup.cli.aot.AotTrainCommand"));
 
   /** Returns whether the command is a component that can share a process with others. */
   static boolean isComponent(String name) {
@@ -274,37 +273,6 @@ public final class CommandTable {
 
   public static Optional<Entry> find(String name) {
     return ENTRIES.stream().filter(row -> row.name().equals(name)).findFirst();
-  }
-
-  /** Returns the candidate with the smallest edit distance, if that is at most 2. */
-  static Optional<String> closest(String name, Collection<String> candidates) {
-    String best = "";
-    int bestDistance = 3;
-    for (String candidate : candidates) {
-      int distance = editDistance(name, candidate);
-      if (distance < bestDistance) {
-        bestDistance = distance;
-        best = candidate;
-      }
-    }
-    return best.isEmpty() ? Optional.empty() : Optional.of(best);
-  }
-
-  private static int editDistance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      row[j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
-      }
-    }
-    return row[b.length()];
   }
 
   /** Renders the command list of the top-level help: the commands by group, then a quick start. */

@@ -5,7 +5,7 @@ import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.node.host.supervise.ComponentLauncher;
+import kontiki.node.setup.supervisor.ComponentLauncher;
 import kontiki.orchestrator.apiserver.registry.HeapGuard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

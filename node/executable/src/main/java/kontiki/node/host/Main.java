@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import kontiki.node.host.cluster.Release;
+import kontiki.base.cli.ErrorFormatter;
+import kontiki.base.cli.RootCommand;
+import kontiki.node.setup.spec.Release;
 import kontiki.pki.ca.TerminalWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.IExitCodeGenerator;
@@ -25,7 +27,7 @@ import picocli.CommandLine.ScopeType;
  * and an exit code (0 success, 1 failure, 2 usage error). Only that command's class is loaded, so
  * that short commands start quickly.
  */
-public final class Main implements Runnable {
+public final class Main implements Runnable, RootCommand {
 
   private static final String CARRIER_THREADS_PROPERTY = "jdk.virtualThreadScheduler.parallelism";
 
@@ -81,6 +83,8 @@ public final class Main implements Runnable {
       System.setErr(
           new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
       HeapMonitor.start();
+    } else if (commandName(arguments).equals(Optional.of("supervise"))) {
+      HeapMonitor.start();
     }
     int code =
         run(
@@ -103,7 +107,7 @@ public final class Main implements Runnable {
     if (named.isEmpty()
         && commandName(arguments).isPresent()
         && !arguments[0].matches("-[hV]|--help|--version")) {
-      String message = UsageErrorFormatter.unknownCommand(commandName(arguments).get());
+      String message = UsageHints.unknownCommand(commandName(arguments).get());
       return reportUsageError(err, message, "kontiki");
     }
     CommandLine line = newCommandLine();
@@ -183,7 +187,7 @@ public final class Main implements Runnable {
   private static int handleUsageError(ParameterException failure, String[] arguments) {
     CommandLine line = failure.getCommandLine();
     return reportUsageError(
-        line.getErr(), UsageErrorFormatter.text(failure), line.getCommandSpec().qualifiedName());
+        line.getErr(), UsageHints.text(failure), line.getCommandSpec().qualifiedName());
   }
 
   private static int reportUsageError(PrintWriter err, String message, String command) {
@@ -192,6 +196,11 @@ public final class Main implements Runnable {
   }
 
   /** Prints the help when no command is given. */
+  @Override
+  public int execute(PrintWriter out, PrintWriter err, String... arguments) {
+    return run(out, err, arguments);
+  }
+
   @Override
   public void run() {
     spec.commandLine().usage(spec.commandLine().getOut());

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import kontiki.node.host.cluster.ClusterSlot;
-import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.ExternalTrafficSettings;
-import kontiki.node.host.cluster.HostClusters;
-import kontiki.node.host.cluster.IpFamilyMode;
-import kontiki.node.host.cluster.NetworkSpec;
-import kontiki.node.host.cluster.ProcessMode;
-import kontiki.node.host.completion.CommandCompleter;
+import kontiki.node.setup.cli.completion.CommandCompleter;
+import kontiki.node.setup.spec.ClusterSlot;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.ExternalTrafficSettings;
+import kontiki.node.setup.spec.HostClusters;
+import kontiki.node.setup.spec.IpFamilyMode;
+import kontiki.node.setup.spec.NetworkSpec;
+import kontiki.node.setup.spec.ProcessMode;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -160,7 +160,7 @@ class CommandArgumentsTest {
         String word = prefix(argument) + "%?";
         errors.addAll(errors(command, word, word));
       }
-      errors.forEach(error -> messages.add(UsageErrorFormatter.text(error)));
+      errors.forEach(error -> messages.add(UsageHints.text(error)));
     }
     assertThat(messages)
         .hasSizeGreaterThan(100)

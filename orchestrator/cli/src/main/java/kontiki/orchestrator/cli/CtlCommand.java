@@ -74,6 +74,7 @@ public final class CtlCommand implements Runnable {
           new Subcommand("timeline", TimelineCommand.class),
           new Subcommand("history", ObjectHistoryCommand.class),
           new Subcommand("undo", UndoObjectChangeCommand.class),
+          new Subcommand("why", ExplainSchedulingCommand.class),
           new Subcommand(
               "bench",
               () ->

@@ -1,5 +1,6 @@
 package kontiki.integration.architecture;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -64,6 +65,17 @@ class ModuleDependencyTest {
       }
     }
     assertThat(wrong).as("move shared code to pki/base, or use the public API").isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("modulesWithoutCycles")
+  void packagesHaveNoCycles(ModuleGraph.Module module) {
+    slices().matching("kontiki.(**)").should().beFreeOfCycles().check(ModuleClassFiles.of(module));
+  }
+
+  static Stream<ModuleGraph.Module> modulesWithoutCycles() {
+    return ModuleGraph.MODULES.stream()
+        .filter(module -> module.directory().matches("node/(setup/.*|executable|reach)"));
   }
 
   @Test

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -71,7 +70,7 @@ final class ModuleGraph {
           module("orchestrator/apiserver", PKI + "orchestrator/api orchestrator/logs kvstore/api"),
           module("orchestrator/controllers", PKI + CLIENT),
           module("orchestrator/scheduler", CLIENT + "pki/transport"),
-          module("orchestrator/cli", PKI + CLIENT + "orchestrator/logs"),
+          module("orchestrator/cli", PKI + CLIENT + "orchestrator/logs orchestrator/scheduler"),
           module("orchestrator/compose", PKI + CLIENT + "orchestrator/cli"),
           module("orchestrator/federation", PKI + CLIENT + "orchestrator/cli"),
           module(
@@ -79,7 +78,7 @@ final class ModuleGraph {
               PKI
                   + CLIENT
                   + "orchestrator/logs orchestrator/scheduler orchestrator/cli"
-                  + " node/proxy node/gateway"),
+                  + " node/proxy node/reach"),
           module(
               "orchestrator/junit",
               PKI
@@ -94,40 +93,35 @@ final class ModuleGraph {
               PKI + CLIENT + "orchestrator/logs node/cri node/csi node/deviceplugin"),
           module("node/proxy", PKI + CLIENT),
           module("node/gateway", PKI + CLIENT),
-          hostModule(
+          module("node/reach", CLIENT + "orchestrator/cli node/proxy node/gateway"),
+          module(
               "node/setup/spec",
-              "cluster",
               PKI + CLIENT + "kvstore/api orchestrator/controllers node/kubelet node/proxy"),
-          hostModule(
-              "node/setup/host",
-              "system machine firewall outbound images registry service",
-              PKI + CLIENT + "node/cri node/kubelet node/proxy node/setup/spec"),
-          hostModule(
+          module(
+              "node/setup/host", PKI + CLIENT + "node/cri node/kubelet node/proxy node/setup/spec"),
+          module(
               "node/setup/supervisor",
-              "supervise",
               PKI + CLIENT + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host"),
-          hostModule(
+          module(
               "node/setup/bootstrap",
-              "bringup teardown join plane",
               PKI
                   + CLIENT
                   + "kvstore/api orchestrator/controllers node/cri node/kubelet node/proxy"
                   + " node/setup/spec node/setup/host node/setup/supervisor"),
-          hostModule(
+          module(
               "node/setup/maintenance",
-              "backup secrets trust upgrade",
               PKI
                   + CLIENT
                   + "kvstore/api kvstore/cli orchestrator/apiserver node/cri node/kubelet"
                   + " node/proxy node/setup/spec node/setup/host node/setup/supervisor"
                   + " node/setup/bootstrap"),
-          hostModule(
+          module(
               "node/setup/doctor",
-              "doctor network",
               PKI
                   + CLIENT
                   + "node/cri node/kubelet node/proxy node/setup/spec node/setup/host"
                   + " node/setup/supervisor"),
+          module("node/setup/cli", ALL),
           new Module("node/executable", Set.of("kontiki.node.host"), words(ALL)),
           new Module(
               "tests/bench",
@@ -152,15 +146,6 @@ final class ModuleGraph {
   private static Module module(String directory, String mayImport) {
     return new Module(
         directory, Set.of("kontiki." + directory.replace('/', '.')), words(mayImport));
-  }
-
-  /** Returns a module that owns subpackages of {@code kontiki.node.host}: see decision 0026. */
-  private static Module hostModule(String directory, String subpackages, String mayImport) {
-    Set<String> packages =
-        words(subpackages).stream()
-            .map(name -> "kontiki.node.host." + name)
-            .collect(Collectors.toSet());
-    return new Module(directory, packages, words(mayImport));
   }
 
   private static Set<String> words(String text) {

@@ -32,7 +32,7 @@ class StyleTest {
           // default.
           "kontiki.orchestrator.cli.stream.PortForwardLocalListener",
           // The Unix socket of the fake container runtime used while recording AOT caches.
-          "kontiki.node.host.record.FakeCriServer",
+          "kontiki.node.setup.cli.aot.FakeCriServer",
           // Unix sockets only, such as the one at which device plugins register.
           "kontiki.node.cri.UnixSockets",
           // A byte-level proxy between members, on loopback, that cuts and delays their traffic.

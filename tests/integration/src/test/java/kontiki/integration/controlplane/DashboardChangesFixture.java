@@ -11,7 +11,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import kontiki.node.host.machine.ConditionPoller;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
@@ -64,7 +64,7 @@ abstract class DashboardChangesFixture {
   }
 
   static void await(BooleanSupplier condition) {
-    assertThat(ConditionPoller.until(Duration.ofMinutes(1), condition)).isTrue();
+    assertThat(Poller.until(Duration.ofMinutes(1), condition::getAsBoolean)).isTrue();
   }
 
   static KubeConfig kubeconfigOf(Target account) throws IOException {

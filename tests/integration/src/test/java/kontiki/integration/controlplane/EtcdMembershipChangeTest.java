@@ -11,17 +11,17 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.time.Poller;
 import kontiki.kvstore.api.pb.Member;
-import kontiki.node.host.cluster.CertificatePlanner;
-import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.EtcdJoinState;
-import kontiki.node.host.cluster.ExternalTrafficSettings;
-import kontiki.node.host.cluster.NetworkSpec;
-import kontiki.node.host.cluster.ProcessMode;
-import kontiki.node.host.machine.ConditionPoller;
-import kontiki.node.host.plane.ControlPlaneCertBundle;
-import kontiki.node.host.plane.EtcdMembership;
-import kontiki.node.host.supervise.ProcessTopology;
+import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
+import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
+import kontiki.node.setup.spec.CertificatePlanner;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.EtcdJoinState;
+import kontiki.node.setup.spec.ExternalTrafficSettings;
+import kontiki.node.setup.spec.NetworkSpec;
+import kontiki.node.setup.spec.ProcessMode;
+import kontiki.node.setup.supervisor.ProcessTopology;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -160,7 +160,7 @@ class EtcdMembershipChangeTest {
       }
       List<String> left = client(two);
       assertThat(
-              ConditionPoller.until(
+              Poller.until(
                   TIMEOUT,
                   () -> {
                     try {

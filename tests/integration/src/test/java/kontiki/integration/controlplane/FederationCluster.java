@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import kontiki.chaos.fault.PeerProxyNetwork;
 import kontiki.node.host.Main;
-import kontiki.node.host.machine.DirectoryTrees;
+import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.KubeConfig;

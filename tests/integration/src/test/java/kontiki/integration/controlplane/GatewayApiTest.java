@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import kontiki.node.host.machine.ConditionPoller;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
@@ -81,8 +81,7 @@ class GatewayApiTest {
                   kind.kind(),
                   kind.version()));
     }
-    assertThat(ConditionPoller.until(TIMEOUT, () -> KINDS.stream().allMatch(this::isServed)))
-        .isTrue();
+    assertThat(Poller.until(TIMEOUT, () -> KINDS.stream().allMatch(this::isServed))).isTrue();
   }
 
   private boolean isServed(ResourceRef kind) {
@@ -121,7 +120,7 @@ class GatewayApiTest {
 
   private void awaitStatus(ResourceRef kind, String words) {
     Supplier<String> object = () -> Json.text(all(kind, "default").get("door")).replace('"', '\'');
-    ConditionPoller.until(TIMEOUT, () -> object.get().contains(words));
+    Poller.until(TIMEOUT, () -> object.get().contains(words));
     assertThat(object.get()).contains(words);
   }
 

@@ -16,23 +16,23 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.time.Poller;
 import kontiki.node.host.Main;
-import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.ExternalTrafficSettings;
-import kontiki.node.host.cluster.KubeadmConfigMap;
-import kontiki.node.host.cluster.KubeconfigGenerator;
-import kontiki.node.host.cluster.KubeletConfigMap;
-import kontiki.node.host.cluster.NetworkSpec;
-import kontiki.node.host.cluster.NodeJoinResourceWriter;
-import kontiki.node.host.cluster.ProcessMode;
-import kontiki.node.host.join.CsrCertificateRenewer;
-import kontiki.node.host.join.DiscoveredCluster;
-import kontiki.node.host.join.JoinCertificateRequester;
-import kontiki.node.host.join.TokenDiscovery;
-import kontiki.node.host.machine.ConditionPoller;
-import kontiki.node.host.plane.ControlPlaneCertBundle;
-import kontiki.node.host.supervise.LocalCertificateRenewer;
-import kontiki.node.host.trust.CaSyncLoop;
+import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
+import kontiki.node.setup.bootstrap.join.CsrCertificateRenewer;
+import kontiki.node.setup.bootstrap.join.DiscoveredCluster;
+import kontiki.node.setup.bootstrap.join.JoinCertificateRequester;
+import kontiki.node.setup.bootstrap.join.TokenDiscovery;
+import kontiki.node.setup.maintenance.carotation.CaSyncLoop;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.ExternalTrafficSettings;
+import kontiki.node.setup.spec.KubeadmConfigMap;
+import kontiki.node.setup.spec.KubeconfigGenerator;
+import kontiki.node.setup.spec.KubeletConfigMap;
+import kontiki.node.setup.spec.NetworkSpec;
+import kontiki.node.setup.spec.NodeJoinResourceWriter;
+import kontiki.node.setup.spec.ProcessMode;
+import kontiki.node.setup.supervisor.LocalCertificateRenewer;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
@@ -204,7 +204,7 @@ class NodeJoinTest {
           .inNamespace("kube-system")
           .deleteIfPresent(owner.getMetadata().getName(), DeleteOptions.DEFAULT);
       assertThat(
-              ConditionPoller.until(
+              Poller.until(
                   Duration.ofMinutes(2),
                   () -> secrets.find(NodeJoinResourceWriter.CERTS_SECRET).isEmpty()))
           .isTrue();
@@ -258,7 +258,7 @@ class NodeJoinTest {
     CsrCertificateRenewer renewal =
         new CsrCertificateRenewer(kubeconfig, own, "n1", List.of("10.9.9.1"), clock);
     renewal.tick(due.plus(Duration.ofHours(2)));
-    assertThat(ConditionPoller.until(Duration.ofMinutes(2), () -> !renewal.isRenewing())).isTrue();
+    assertThat(Poller.until(Duration.ofMinutes(2), () -> !renewal.isRenewing())).isTrue();
     assertThat(own.key(NODES, "n1-client")).content().isNotEqualTo(client);
     assertThat(own.key(NODES, "n1")).content().isNotEqualTo(serving);
     assertThat(own.key(CertificateSet.NODE, "n1")).content().isNotEqualTo(among);

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import kontiki.node.host.cluster.SecretEncryptionKeys;
+import kontiki.node.setup.spec.SecretEncryptionKeys;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.CertificateSet;

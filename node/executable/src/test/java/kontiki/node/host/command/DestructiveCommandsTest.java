@@ -16,12 +16,12 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.node.host.Main;
-import kontiki.node.host.cluster.ClusterSlot;
-import kontiki.node.host.cluster.ClusterSpec;
-import kontiki.node.host.cluster.ExternalTrafficSettings;
-import kontiki.node.host.cluster.NetworkSpec;
-import kontiki.node.host.cluster.ProcessMode;
-import kontiki.node.host.machine.PreflightChecks;
+import kontiki.node.setup.host.preflight.PreflightChecks;
+import kontiki.node.setup.spec.ClusterSlot;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.ExternalTrafficSettings;
+import kontiki.node.setup.spec.NetworkSpec;
+import kontiki.node.setup.spec.ProcessMode;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -62,6 +62,15 @@ class DestructiveCommandsTest {
       down --name a --keep-data=                       | use true or false
       down --name a --keep-data --keep-data            | only once
       down --name a --grace-period=                    | --grace-period
+      down --name a --dry-run                          | Delete /var/lib/kontiki-clusters/a, with all
+      down --name a --keep-data --dry-run              | Objects, volumes and images stay
+      down --data-dir /var/lib/half --keep-data        | was interrupted
+      down --name e --data-dir /var/lib/half --dry-run | Delete /var/lib/half, with all
+      down --name a --data-dir /var/lib/half           | nothing to do
+      up --name e --data-dir /var/lib/half             | was interrupted:
+      reset --yes --data-dir /var/lib/half             | was interrupted:
+      reset --data-dir /var/lib/node --dry-run         | Delete /var/lib/node, with all
+      reset --data-dir /var/lib/node --dry-run --lost b | cannot be combined
       down --data-dir /var/lib/node                    | reset' deletes its data
       up --name a --members 3                          | down --name a' deletes the cluster and all its data
       up --data-dir /var/lib/custom --members 3        | down --name c --data-dir /var/lib/custom' deletes
@@ -183,6 +192,10 @@ class DestructiveCommandsTest {
       assertThat(run("down --name b")).contains("The cluster is removed");
       expected.keySet().removeIf(file -> file.startsWith(LIB.resolve("kontiki-clusters/b")));
       assertThat(files()).isEqualTo(expected);
+
+      assertThat(run("down --name e --data-dir /var/lib/half")).contains("The cluster is removed");
+      expected.keySet().removeIf(file -> file.startsWith(LIB.resolve("half")));
+      assertThat(files()).isEqualTo(expected);
     }
 
     private static void createFiles() throws IOException {
@@ -203,6 +216,9 @@ class DestructiveCommandsTest {
               network.domain(),
               "",
               ""));
+      var half = save("half", network.inSlot(new ClusterSlot("e", 4))).layout();
+      Files.move(half.spec(), half.removedSpec());
+      Files.writeString(half.adminKubeconfig(), "data");
       b.write(Files.createDirectory(LIB.resolve("copy-of-b")).resolve("cluster.json"));
       Files.createSymbolicLink(LIB.resolve("link-to-b"), b.dataDirectory());
       for (String directory : List.of("other", "imported/pki/apiserver")) {

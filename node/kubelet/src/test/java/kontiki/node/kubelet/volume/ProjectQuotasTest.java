@@ -34,7 +34,8 @@ class ProjectQuotasTest {
             directory,
             "modprobe -q loop || true; mkdir node; truncate -s 300M image; %s image && mount -o loop,prjquota image node || echo refused"
                 .formatted(format));
-    assumeTrue(!lack.endsWith("refused"), "no project quotas here, try .ci/debian-kernel: " + lack);
+    assumeTrue(
+        !lack.endsWith("refused"), "no project quotas here, try .ci/guests/debian-kernel: " + lack);
     try (VolumeFixture node = new VolumeFixture(directory.resolve("node"))) {
       node.createBoundClaim(NodeDisk.DRIVER, VOLUME, "{'capacity':{'storage':'1Mi'}}");
       Pod pod = node.pod("p", VOLUME, "{}");

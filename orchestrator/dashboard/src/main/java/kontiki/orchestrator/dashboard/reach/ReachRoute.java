@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import kontiki.node.proxy.reach.ConnectionTracer;
+import kontiki.node.reach.ConnectionReport;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.dashboard.change.EquivalentCommand;
 import kontiki.orchestrator.dashboard.cluster.ClusterAccess;

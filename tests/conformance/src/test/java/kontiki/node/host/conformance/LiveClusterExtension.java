@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Gives each test one or more {@link TestNamespace} instances on the cluster that {@code
- * .ci/conformance} names. Without a cluster the test is skipped with a message.
+ * .ci/testing/conformance} names. Without a cluster the test is skipped with a message.
  */
 final class LiveClusterExtension implements ExecutionCondition, ParameterResolver {
   private static final String KUBECONFIG = System.getProperty("conformance.kubeconfig", "");
@@ -19,7 +19,8 @@ final class LiveClusterExtension implements ExecutionCondition, ParameterResolve
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
     return KUBECONFIG.isEmpty()
-        ? ConditionEvaluationResult.disabled("needs a running cluster: .ci/conformance has one")
+        ? ConditionEvaluationResult.disabled(
+            "needs a running cluster: .ci/testing/conformance has one")
         : ConditionEvaluationResult.enabled("on " + KUBECONFIG);
   }
 

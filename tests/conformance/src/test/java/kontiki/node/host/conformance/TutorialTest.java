@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the {@code sh} blocks of docs/tutorial.md in order, and checks that each prints the {@code
  * text} block that follows it. The {@code console} blocks start and delete the cluster, which
- * .ci/conformance does for this test.
+ * .ci/testing/conformance does for this test.
  */
 @Tag("cluster")
 @ExtendWith(LiveClusterExtension.class)

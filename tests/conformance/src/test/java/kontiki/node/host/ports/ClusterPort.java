@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import kontiki.node.host.machine.ClusterProcessFinder;
-import kontiki.node.host.machine.ProcessIdentity;
+import kontiki.node.setup.host.processes.ClusterProcessFinder;
+import kontiki.node.setup.host.processes.ProcessIdentity;
 
 /**
  * A TCP port on which a cluster listens, as reported by the kernel.

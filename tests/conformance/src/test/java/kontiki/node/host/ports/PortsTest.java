@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import kontiki.node.host.cluster.ClusterDataDirLayout;
-import kontiki.node.host.cluster.ClusterSpec;
+import kontiki.node.setup.spec.ClusterDataDirLayout;
+import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Checks that no port of a running cluster serves untrusted clients, except as documented in
  * docs/security.md. It presents valid and invalid certificates of each set to every listening port.
- * {@code .ci/ports} provides the cluster.
+ * {@code .ci/testing/ports} provides the cluster.
  */
 @Tag("cluster")
 @EnabledIfSystemProperty(named = "ports.cluster", matches = ".+")

@@ -1,2 +1,0 @@
-/** Computes what a shell offers when the user presses Tab in a {@code kontiki} command line. */
-package kontiki.node.host.completion;

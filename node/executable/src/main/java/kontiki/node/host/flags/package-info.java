@@ -1,3 +1,0 @@
-/** Handles the flags of Kubernetes' components that are not options of Kontiki's commands. */
-@org.jspecify.annotations.NullMarked
-package kontiki.node.host.flags;

@@ -1,3 +1,0 @@
-/** The commands with the interface of kubeadm: init, join, reset, token and config. */
-@org.jspecify.annotations.NullMarked
-package kontiki.node.host.kubeadm;

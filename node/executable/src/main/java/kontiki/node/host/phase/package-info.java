@@ -1,3 +1,0 @@
-/** The named phases of init, join, reset and upgrade, and the flags that select them. */
-@org.jspecify.annotations.NullMarked
-package kontiki.node.host.phase;

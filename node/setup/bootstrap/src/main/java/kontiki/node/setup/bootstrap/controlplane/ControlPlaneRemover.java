@@ -1,0 +1,147 @@
+package kontiki.node.setup.bootstrap.controlplane;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import kontiki.kvstore.api.pb.Member;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.KubeconfigGenerator;
+import kontiki.node.setup.spec.ProgramName;
+import kontiki.node.setup.spec.SavedApiServerAddresses;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.KubeConfig;
+import kontiki.orchestrator.client.ListOptions;
+import kontiki.pki.ca.PkiDirectory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes a control plane from a cluster that keeps running without it. */
+public final class ControlPlaneRemover {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneRemover.class);
+
+  private final ClusterSpec spec;
+
+  /** Creates a remover that runs on a control plane, given the spec of this host. */
+  public ControlPlaneRemover(ClusterSpec spec) {
+    this.spec = spec;
+  }
+
+  private PkiDirectory pki() {
+    return PkiDirectory.open(spec.layout().pki());
+  }
+
+  /** Returns the etcd client URLs of all known control planes, with the local one last. */
+  private List<String> etcdEndpoints() throws IOException {
+    return SavedApiServerAddresses.read(spec).reversed().stream()
+        .map(SavedApiServerAddresses::host)
+        .map(EtcdMembership::clientUrl)
+        .toList();
+  }
+
+  /** Returns whether this host knows of other control planes. Reads only local files. */
+  public boolean hasOthers() throws IOException {
+    return spec.joined().isPresent() || SavedApiServerAddresses.read(spec).size() > 1;
+  }
+
+  /**
+   * Removes this host's etcd member.
+   *
+   * @return whether other members remain
+   */
+  public boolean leave() throws IOException, InterruptedException {
+    try (EtcdMembership members = EtcdMembership.connect(etcdEndpoints(), pki())) {
+      return members.leave(EtcdMembership.peerUrl(spec.network().address()));
+    }
+  }
+
+  /**
+   * Returns a self-contained kubeconfig for the remaining API servers, which still works after the
+   * local files are deleted.
+   */
+  public KubeConfig kubeconfigForOthers() throws IOException {
+    List<String> others = SavedApiServerAddresses.otherUrls(spec);
+    return new KubeconfigGenerator(pki(), spec.network()).admin().withServers(others);
+  }
+
+  /**
+   * Removes the etcd member and the Node of a control plane whose host is lost.
+   *
+   * @param name the node name or the member name
+   * @return the node name
+   * @throws IOException if the member still responds or does not exist
+   */
+  public String remove(String name) throws IOException, InterruptedException {
+    try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(spec));
+        EtcdMembership members = EtcdMembership.connect(etcdEndpoints(), pki())) {
+      List<Node> nodes = api.resource(Node.class).list(ListOptions.ALL).items();
+      List<Member> lost =
+          members.all().stream()
+              .filter(member ->
+                  member.getName().equals(name)
+                      || nodeName(member, nodes, name).filter(name::equals).isPresent())
+              .toList();
+      if (lost.isEmpty()) {
+        throw new IOException(
+            "there is no etcd member on "
+                + name
+                + ": run '"
+                + ProgramName.NAME
+                + " status' to list the members");
+      }
+      if (EtcdMembership.responds(lost.getFirst(), pki())) {
+        throw new IOException(
+            name
+                + " is still running: run '"
+                + ProgramName.NAME
+                + " reset' there instead, which also deletes its data; nothing was changed");
+      }
+      members.leave(lost.getFirst().getPeerURLs(0));
+      String node = nodeName(lost.getFirst(), nodes, name).orElse(name);
+      boolean deleted = api.resource(Node.class).deleteIfPresent(node, DeleteOptions.DEFAULT);
+      LOG.debug("node={} deleted={}", node, deleted);
+      return node;
+    }
+  }
+
+  /**
+   * Returns the name of the Node at a member's address. A worker may have taken over the address,
+   * so only control plane nodes and the node that the user named are considered.
+   */
+  static Optional<String> nodeName(Member member, List<Node> nodes, String named) {
+    return nodes.stream()
+        .filter(node ->
+            address(node)
+                .map(EtcdMembership::peerUrl)
+                .filter(member.getPeerURLsList()::contains)
+                .isPresent())
+        .map(Node::getMetadata)
+        .filter(node ->
+            node.getName().equals(named)
+                || node.getLabels().containsKey("node-role.kubernetes.io/control-plane"))
+        .map(ObjectMeta::getName)
+        .min(Comparator.comparing(node -> !node.equals(named)));
+  }
+
+  /** Returns the node's InternalIP. */
+  private static Optional<String> address(Node node) {
+    return node.getStatus() == null
+        ? Optional.empty()
+        : node.getStatus().getAddresses().stream()
+            .filter(item -> item.getType().equals("InternalIP"))
+            .map(NodeAddress::getAddress)
+            .findFirst();
+  }
+
+  /** Returns whether a node is Ready and runs on a host other than the one with this address. */
+  public static boolean isReadyOnOtherHost(Node node, String hostAddress) {
+    return node.getStatus() != null
+        && node.getStatus().getConditions().stream()
+            .anyMatch(item -> "Ready".equals(item.getType()) && "True".equals(item.getStatus()))
+        && !address(node).equals(Optional.of(hostAddress));
+  }
+}

@@ -1,0 +1,32 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>1.0.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <artifactId>node-setup-cli</artifactId>
+  <name>Node: the commands that manage a cluster</name>
+  <dependencies>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-ca</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-transport</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>kvstore-cli</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-controllers</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-scheduler</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-cli</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-kubelet</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-proxy</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-gateway</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-spec</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-host</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-supervisor</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-bootstrap</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-maintenance</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-setup-doctor</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,227 @@
+package kontiki.node.setup.cli.backup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import kontiki.base.cli.ErrorFormatter;
+import kontiki.node.setup.bootstrap.start.StepPrinter;
+import kontiki.node.setup.cli.HostCommand;
+import kontiki.node.setup.cli.options.ClusterFlags;
+import kontiki.node.setup.host.system.ProgressBar;
+import kontiki.node.setup.maintenance.backup.BackupContext;
+import kontiki.node.setup.maintenance.backup.BackupCreator;
+import kontiki.node.setup.maintenance.backup.BackupLease;
+import kontiki.node.setup.maintenance.backup.BackupRunningException;
+import kontiki.node.setup.maintenance.backup.BackupSettings;
+import kontiki.node.setup.maintenance.backup.BackupStatus;
+import kontiki.node.setup.maintenance.backup.ClusterBackup;
+import kontiki.node.setup.maintenance.backup.Destination;
+import kontiki.node.setup.maintenance.backup.HttpClusterApi;
+import kontiki.node.setup.maintenance.backup.LocalSnapshots;
+import kontiki.node.setup.maintenance.backup.Manifest;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.ProgramName;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code kontiki backup create}: takes a whole backup, a backup file or a local snapshot. */
+@Command(
+    name = "create",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Back up the running cluster now. Requires root, on a control plane.",
+      "Exits with code 1 if anything that belongs in the backup could not be saved."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " backup create",
+      "  sudo "
+          + ProgramName.IN_HELP
+          + " backup create /backup/monday --passphrase-file /root/backup.phrase"
+    })
+final class BackupCreateCommand extends HostCommand {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description =
+          "Write a backup file, without volumes. It must not exist (default: take a whole backup"
+              + " to the cluster's destination).")
+  private @Nullable Path file;
+
+  @Option(
+      names = "--passphrase-file",
+      paramLabel = "FILE",
+      description =
+          "Read the file's passphrase from the first line of this file (default: prompt for it).")
+  private @Nullable Path phrase;
+
+  @Option(names = "--snapshot", description = "Take a local snapshot instead.")
+  private boolean snapshot;
+
+  @Option(
+      names = "--scheduled",
+      hidden = true,
+      description = "Do nothing if another backup is running.")
+  private boolean scheduled;
+
+  @Mixin private ClusterFlags dataDir = new ClusterFlags();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (file == null ? phrase != null : snapshot) {
+      throw usageError(
+          file == null
+              ? "--passphrase-file needs FILE: a whole backup has the destination's passphrase"
+              : "--snapshot takes no FILE");
+    }
+    ClusterSpec cluster = dataDir.controlPlane();
+    if (snapshot) {
+      takeSnapshot(cluster);
+      return 0;
+    }
+    if (file != null) {
+      Path target = file;
+      recording(cluster, BackupStatus::recordFileResult, () -> writeFile(cluster, target));
+      return 0;
+    }
+    try (ApiClient api = BackupCommand.connect(cluster)) {
+      BackupContext context = BackupCommand.context(cluster, api, new StepPrinter(out())::step);
+      recording(cluster, BackupStatus::recordResult, () -> takeWholeBackup(cluster, context));
+      return 0;
+    } catch (BackupRunningException running) {
+      reportProblems(List.of(String.valueOf(running.getMessage())));
+      return scheduled ? 0 : FAILED;
+    }
+  }
+
+  private interface Backup {
+    void take() throws IOException, InterruptedException;
+  }
+
+  private interface Recorder {
+    void record(BackupStatus status, Instant time, String error) throws IOException;
+  }
+
+  private void recording(ClusterSpec cluster, Recorder recorder, Backup backup)
+      throws IOException, InterruptedException {
+    try {
+      backup.take();
+    } catch (BackupRunningException | BackupSettings.NoDestinationException notStarted) {
+      throw notStarted;
+    } catch (IOException | ApiException failed) {
+      record(
+          cluster, status -> recorder.record(status, Instant.now(), ErrorFormatter.text(failed)));
+      throw failed;
+    }
+    record(cluster, status -> recorder.record(status, Instant.now(), ""));
+  }
+
+  private static BackupSettings settings(ClusterSpec cluster) throws IOException {
+    try (ApiClient api = BackupCommand.connect(cluster)) {
+      return BackupSettings.read(new HttpClusterApi(api));
+    }
+  }
+
+  private void record(ClusterSpec cluster, BackupCommand.StatusUpdate update) {
+    BackupCommand.record(this, cluster, update);
+  }
+
+  private void takeSnapshot(ClusterSpec cluster) throws IOException, InterruptedException {
+    String host = cluster.network().isHostNode() ? cluster.network().node() : "localhost";
+    try {
+      Path saved = new LocalSnapshots(cluster).take(settings(cluster));
+      out().println("The datastore is saved in " + saved + ".");
+    } catch (IOException failed) {
+      record(cluster, status -> status.recordSnapshot(host, ErrorFormatter.text(failed)));
+      throw failed;
+    }
+    record(cluster, status -> status.recordSnapshot(host, ""));
+  }
+
+  private record LocalControlPlane(ClusterSpec cluster, BackupLease lease)
+      implements BackupCreator.ControlPlane {
+    @Override
+    public void export(Path directory) throws IOException, InterruptedException {
+      ClusterBackup.export(cluster, cluster.etcdEndpoints(), directory);
+    }
+
+    @Override
+    public void confirmExclusive() throws BackupRunningException {
+      lease.confirm();
+    }
+  }
+
+  private void takeWholeBackup(ClusterSpec cluster, BackupContext context)
+      throws IOException, InterruptedException {
+    BackupSettings settings = BackupSettings.read(context.api());
+    Destination destination = settings.requireDestination();
+    BackupCreator.Outcome outcome =
+        BackupCommand.runExclusively(
+            context,
+            cluster,
+            (lease, work) ->
+                new BackupCreator(context, settings, new LocalControlPlane(cluster, lease))
+                    .run(work, scheduled));
+    Manifest manifest = outcome.manifest();
+    manifest.volumes().stream()
+        .filter(copy -> !copy.backup().equals(manifest.id()))
+        .forEach(copy ->
+            context
+                .progress()
+                .accept("kept the copy of " + copy.claim() + " from backup " + copy.backup()));
+    out()
+        .printf(
+            "Backup %s is in %s: %s, of which %s is new. Volumes: %d.%n",
+            manifest.id(),
+            destination,
+            ProgressBar.formatSize(outcome.bytes()),
+            // restic counts its own metadata as new data, but not in the total.
+            ProgressBar.formatSize(Math.min(outcome.bytes(), outcome.addedBytes())),
+            manifest.volumes().size());
+    manifest.omitted().forEach(omitted -> out().println("Left out: " + omitted));
+    if (!settings.images()) {
+      out().println("Left out: loaded images; 'backup configure --images' includes them");
+    }
+    if (reportProblems(outcome.errors())) {
+      throw new IOException(
+          "backup %s is %s: %s"
+              .formatted(
+                  manifest.id(),
+                  manifest.failures().isEmpty()
+                      ? "stored, but the cleanup has failed"
+                      : "incomplete",
+                  outcome.errors().getFirst()));
+    }
+  }
+
+  private void writeFile(ClusterSpec cluster, Path name) throws IOException, InterruptedException {
+    Path target = name.toAbsolutePath().normalize();
+    if (Files.exists(target)) {
+      throw new IOException(target + " already exists: choose another name");
+    }
+    if (!Files.isDirectory(Objects.requireNonNullElse(target.getParent(), target))) {
+      throw new IOException("directory " + target.getParent() + " does not exist: create it first");
+    }
+    char[] passphrase = BackupAccessFlags.passphrase(phrase, true).toCharArray();
+    ClusterBackup.write(cluster, cluster.etcdEndpoints(), target, passphrase);
+    out()
+        .println(
+            "The cluster is saved in "
+                + target
+                + ". It cannot be restored without the passphrase.");
+    out()
+        .printf(
+            "Left out: the data in volumes, node settings and images. See '%s backup configure"
+                + " --help'.%n",
+            ProgramName.NAME);
+  }
+}

@@ -1,0 +1,3 @@
+/** The command backup. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.backup;

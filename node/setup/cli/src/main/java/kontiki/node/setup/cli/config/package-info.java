@@ -1,0 +1,3 @@
+/** The command config. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.config;

@@ -1,0 +1,3 @@
+/** The command envtest. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.envtest;

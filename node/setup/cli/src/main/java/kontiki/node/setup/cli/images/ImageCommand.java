@@ -1,0 +1,188 @@
+package kontiki.node.setup.cli.images;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import kontiki.base.cli.GroupCommand;
+import kontiki.node.setup.cli.HostCommand;
+import kontiki.node.setup.cli.options.ClusterFlags;
+import kontiki.node.setup.host.images.HostImageStore;
+import kontiki.node.setup.host.images.TaggedImageName;
+import kontiki.node.setup.host.system.ProgressBar;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.ProgramName;
+import kontiki.node.setup.supervisor.ClusterLocator;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+
+/** {@code kontiki image}: manages the images of all nodes on this host. */
+@Command(
+    name = "image",
+    mixinStandardHelpOptions = true,
+    description = "Load, list and remove the images of all nodes on this host. Requires root.",
+    subcommands = {ImageCommand.Load.class, ImageCommand.Ls.class, ImageCommand.Rm.class},
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " image load app.tar",
+      "  sudo " + ProgramName.IN_HELP + " image ls",
+      "  sudo " + ProgramName.IN_HELP + " image rm app:1"
+    })
+public final class ImageCommand extends GroupCommand {
+
+  @Option(
+      names = "--data-dir",
+      scope = ScopeType.INHERIT,
+      paramLabel = "DIR",
+      description = "The data directory (default: the running cluster's).")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--cluster",
+      scope = ScopeType.INHERIT,
+      paramLabel = "NAME",
+      converter = ClusterFlags.NameConverter.class,
+      description = ClusterFlags.NAME_HELP)
+  private @Nullable String clusterName;
+
+  private static HostImageStore open(CommandSpec subcommand) throws IOException {
+    ImageCommand parent = (ImageCommand) subcommand.parent().userObject();
+    Path directory = ClusterFlags.existingDirectory(parent.clusterName, parent.dataDirectory);
+    ClusterSpec cluster =
+        ClusterLocator.find(directory)
+            .orElseThrow(() ->
+                new IOException(
+                    "there is no cluster in %s: start one with '%s up'"
+                        .formatted(directory, ProgramName.NAME)));
+    return HostImageStore.connect(cluster);
+  }
+
+  @Command(
+      name = "load",
+      mixinStandardHelpOptions = true,
+      description = {
+        "Load images into all nodes on this host. Pods use a loaded image without pulling it,",
+        "whatever their pull policy, and it is never garbage-collected."
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  sudo " + ProgramName.IN_HELP + " image load app.tar db.tar.gz",
+        "  sudo " + ProgramName.IN_HELP + " image load app:1              from Docker or Podman",
+        "  sudo " + ProgramName.IN_HELP + " image load oci.tar --name app:1",
+        "  podman save app:1 | sudo " + ProgramName.IN_HELP + " image load -"
+      })
+  static final class Load extends HostCommand {
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "ARCHIVE",
+        description =
+            "Output of 'docker save' or an OCI archive, plain or gzip; '-' for standard input; or"
+                + " the name of an image in the local Docker or Podman.")
+    private List<String> sources = List.of();
+
+    @Option(
+        names = {"--name", "--tag", "-t"},
+        paramLabel = "NAME[:TAG]",
+        description = "Use this name instead of the one in the archive. Repeatable.")
+    private List<String> names = List.of();
+
+    @Override
+    public Integer call() throws IOException {
+      if (!names.isEmpty() && sources.size() > 1) {
+        throw usageError("--name works with one archive only");
+      }
+      if (sources.stream().anyMatch(String::isBlank)) {
+        throw usageError("ARCHIVE must not be empty");
+      }
+      if (sources.contains("-") && isTerminal(0)) {
+        throw usageError("pipe an archive into 'image load -'");
+      }
+      List<String> full = names.stream().map(TaggedImageName::normalize).toList();
+      try (HostImageStore images = open(spec)) {
+        for (String source : new LinkedHashSet<>(sources)) {
+          List<String> warnings = new ArrayList<>();
+          List<String> loaded;
+          try (ProgressBar progress = new ProgressBar(err(), isTerminal(2))) {
+            loaded = images.load(source, full, System.in, progress, warnings::add);
+          }
+          warnings.forEach(this::warn);
+          loaded.forEach(name -> out().println("Loaded " + name));
+        }
+      }
+      return 0;
+    }
+
+    /** {@link System#console} does not work here: it returns null when the archive is piped in. */
+    private static boolean isTerminal(int descriptor) throws IOException {
+      Path link = Path.of("/proc/self/fd/" + descriptor);
+      return Files.isSymbolicLink(link)
+          && Files.readSymbolicLink(link).toString().matches("/dev/(pts/|tty).*");
+    }
+  }
+
+  @Command(
+      name = "ls",
+      aliases = "list",
+      mixinStandardHelpOptions = true,
+      description = "List the images, and the nodes that have them.")
+  static final class Ls extends HostCommand {
+    @Override
+    public Integer call() throws IOException {
+      List<HostImageStore.ImageRow> rows;
+      try (HostImageStore images = open(spec)) {
+        rows = images.list();
+      }
+      int width = rows.stream().mapToInt(row -> row.name().length()).max().orElse(1);
+      String format = "%-" + width + "s  %-12s  %10s  %-8s  %s%n";
+      PrintWriter out = out();
+      out.printf(format, "NAME", "ID", "SIZE", "SOURCE", "NODES");
+      for (HostImageStore.ImageRow row : rows) {
+        String nodes = String.join(",", row.nodes());
+        out.printf(
+            format, row.name(), row.id(), ProgressBar.formatSize(row.bytes()), row.source(), nodes);
+      }
+      return 0;
+    }
+  }
+
+  @Command(
+      name = "rm",
+      aliases = "remove",
+      mixinStandardHelpOptions = true,
+      description = "Remove images from all nodes on this host.",
+      footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " image rm app:1 3f57d9401f8d"})
+  static final class Rm extends HostCommand {
+    @Parameters(arity = "1..*", paramLabel = "IMAGE", description = "A name, or an ID from 'ls'.")
+    private List<String> names = List.of();
+
+    @Option(
+        names = {"-f", "--force"},
+        description = "Also remove an image that is in use. Its containers keep running.")
+    private boolean force;
+
+    @Override
+    public Integer call() throws IOException {
+      // An invalid argument stops the command before it removes anything.
+      Map<String, String> byFullName = new LinkedHashMap<>();
+      names.forEach(name -> byFullName.putIfAbsent(HostImageStore.normalize(name), name));
+      try (HostImageStore images = open(spec)) {
+        for (String name : byFullName.values()) {
+          String nodes = String.join(", ", images.remove(name, force));
+          out().println("Removed " + name + " from " + nodes);
+        }
+      }
+      return 0;
+    }
+  }
+}

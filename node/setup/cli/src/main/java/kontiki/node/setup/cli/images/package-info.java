@@ -1,0 +1,3 @@
+/** The commands image and registry. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.images;

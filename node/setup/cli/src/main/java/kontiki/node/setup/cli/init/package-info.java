@@ -1,0 +1,3 @@
+/** The command init. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.init;

@@ -1,0 +1,3 @@
+/** The command join. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.join;

@@ -1,0 +1,97 @@
+package kontiki.node.setup.cli.kubeadm;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import kontiki.base.cli.RootCommand;
+import kontiki.node.setup.spec.ComponentArguments;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** Re-runs a command that was given {@code --config}, with the file translated into flags. */
+public final class ConfigFileRunner {
+  public static final String FLAG = "--config";
+
+  /** The document kinds that each command reads. */
+  public static final Map<String, Set<KubeadmKind>> KINDS_BY_COMMAND =
+      Map.of(
+          "init", Set.of(KubeadmKind.INIT, KubeadmKind.CLUSTER), "join", Set.of(KubeadmKind.JOIN));
+
+  private ConfigFileRunner() {}
+
+  /**
+   * Runs the command with the file's settings. Flags on the command line override the file.
+   *
+   * @return the exit code
+   * @throws IOException if the file is invalid; nothing has been run
+   */
+  public static int run(CommandSpec spec, Path file) throws IOException {
+    Set<KubeadmKind> kinds = Objects.requireNonNull(KINDS_BY_COMMAND.get(spec.name()));
+    FlagsFromKubeadmConfig translation = KubeadmFile.read(file).translate(kinds);
+    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter err = spec.commandLine().getErr();
+    warnings(file, translation).forEach(err::println);
+    ParseResult parsed = spec.commandLine().getParseResult();
+    List<String> arguments =
+        without(spec.root().commandLine().getParseResult().originalArgs(), FLAG);
+    for (FlagsFromKubeadmConfig.Flag flag : translation.flags()) {
+      if (!isGiven(flag, parsed)) {
+        arguments.addAll(flag.arguments());
+      }
+    }
+    return RootCommand.of(spec).execute(out, err, arguments.toArray(String[]::new));
+  }
+
+  private static boolean isGiven(FlagsFromKubeadmConfig.Flag flag, ParseResult parsed) {
+    if (flag.name().isEmpty()) {
+      return parsed.hasMatchedPositional(0);
+    }
+    if (!parsed.hasMatchedOption(flag.name())) {
+      return false;
+    }
+    // Component flags are overridden individually, by name.
+    return !flag.name().endsWith("-arg")
+        || parsed.matchedOption(flag.name()).stringValues().stream()
+            .map(ComponentArguments::name)
+            .anyMatch(ComponentArguments.name(flag.value())::equals);
+  }
+
+  /** Returns warnings about the ignored and unknown fields of a file. */
+  public static List<String> warnings(Path file, FlagsFromKubeadmConfig translation) {
+    List<String> warnings = new ArrayList<>();
+    if (!translation.ignored().isEmpty()) {
+      warnings.add(
+          "warning: "
+              + file
+              + ": ignoring unsupported fields: "
+              + String.join(", ", translation.ignored()));
+    }
+    if (!translation.unknown().isEmpty()) {
+      warnings.add("warning: " + unknownFieldsMessage(file, translation));
+    }
+    return warnings;
+  }
+
+  public static String unknownFieldsMessage(Path file, FlagsFromKubeadmConfig translation) {
+    return file
+        + ": unknown fields (check the spelling): "
+        + String.join(", ", translation.unknown());
+  }
+
+  private static List<String> without(List<String> arguments, String flag) {
+    List<String> remaining = new ArrayList<>();
+    for (int i = 0; i < arguments.size(); i++) {
+      if (arguments.get(i).equals(flag)) {
+        i++;
+      } else if (!arguments.get(i).startsWith(flag + "=")) {
+        remaining.add(arguments.get(i));
+      }
+    }
+    return remaining;
+  }
+}

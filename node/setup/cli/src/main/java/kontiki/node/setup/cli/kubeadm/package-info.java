@@ -1,0 +1,3 @@
+/** Translates kubeadm configuration files into Kontiki's flags, and validates component flags. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.kubeadm;

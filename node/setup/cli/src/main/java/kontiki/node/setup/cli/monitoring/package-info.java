@@ -1,0 +1,3 @@
+/** The command monitoring. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.monitoring;

@@ -1,0 +1,150 @@
+package kontiki.node.setup.cli.options;
+
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import kontiki.node.setup.cli.kubeadm.ComponentFlagValidator;
+import kontiki.node.setup.cli.kubeadm.ConfigurableComponent;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.ComponentArguments;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** A picocli mixin for the extra flags that are passed to this host's components. */
+public final class ComponentFlags {
+  private static final String LABEL = "NAME=VALUE";
+  private static final String NODE_LABELS = "node-labels";
+  private static final String NODE_TAINTS = "register-with-taints";
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--apiserver-arg",
+      paramLabel = LABEL,
+      description = {
+        "A flag for the API server, such as audit-log-path=/var/log/audit.log. Repeatable.",
+        "It is saved for later starts; NAME- removes it."
+      })
+  private List<String> apiServer = new ArrayList<>();
+
+  @Option(
+      names = "--controllers-arg",
+      paramLabel = LABEL,
+      description = "Like --apiserver-arg, for the controllers.")
+  private List<String> controllers = new ArrayList<>();
+
+  @Option(
+      names = "--scheduler-arg",
+      paramLabel = LABEL,
+      description = "Like --apiserver-arg, for the scheduler.")
+  private List<String> scheduler = new ArrayList<>();
+
+  @Option(
+      names = "--kubelet-arg",
+      paramLabel = LABEL,
+      description = "Like --apiserver-arg, for the kubelet.")
+  private List<String> kubelet = new ArrayList<>();
+
+  @Option(
+      names = "--proxy-arg",
+      paramLabel = LABEL,
+      description = "Like --apiserver-arg, for the proxy.")
+  private List<String> proxy = new ArrayList<>();
+
+  @Option(names = "--etcd-arg", paramLabel = LABEL, description = "Like --apiserver-arg, for etcd.")
+  private List<String> etcd = new ArrayList<>();
+
+  @Option(
+      names = "--" + NODE_LABELS,
+      paramLabel = "KEY=VALUE,...",
+      description = "Labels that this host's nodes register with. Repeatable.")
+  private List<String> labels = new ArrayList<>();
+
+  @Option(
+      names = "--" + NODE_TAINTS,
+      paramLabel = "TAINT,...",
+      description =
+          "Taints that this host's nodes register with, such as gpu=true:NoSchedule. Repeatable.")
+  private List<String> taints = new ArrayList<>();
+
+  @Mixin private JvmOptionsFlag jvmOptions = new JvmOptionsFlag();
+
+  private List<String> flagsFor(ConfigurableComponent component) {
+    return switch (component) {
+      case ETCD -> etcd;
+      case APISERVER -> apiServer;
+      case CONTROLLERS -> controllers;
+      case SCHEDULER -> scheduler;
+      case KUBELET ->
+          Stream.of(
+                  kubelet.stream(),
+                  labels.stream().map(value -> NODE_LABELS + "=" + value),
+                  taints.stream().map(value -> NODE_TAINTS + "=" + value))
+              .flatMap(flags -> flags)
+              .toList();
+      case PROXY -> proxy;
+    };
+  }
+
+  /**
+   * Returns the spec with these flags merged into its saved flags.
+   *
+   * @throws ParameterException if a component would not start with them
+   */
+  public ClusterSpec applyTo(ClusterSpec cluster) {
+    ComponentArguments arguments = cluster.arguments();
+    boolean isNew = !Files.exists(cluster.layout().spec());
+    for (ConfigurableComponent component : ConfigurableComponent.values()) {
+      // Saved flags are not validated again: a missing file must not stop the node from starting at
+      // boot.
+      if (flagsFor(component).isEmpty()
+          && (!isNew || arguments.of(component.commandName()).isEmpty())) {
+        continue;
+      }
+      try {
+        if (component.isControlPlane() && !cluster.hasControlPlane()) {
+          throw new IllegalArgumentException("this host is not a control plane");
+        }
+        arguments =
+            arguments.with(
+                component.commandName(),
+                flagsFor(component).stream()
+                    .map(flag -> ComponentFlagValidator.normalize(component, flag))
+                    .toList());
+        ComponentFlagValidator.check(component, arguments.of(component.commandName()))
+            .forEach(warning -> spec.commandLine().getErr().println("warning: " + warning));
+      } catch (IllegalArgumentException invalid) {
+        // Labels and taints have their own flags.
+        boolean isOwnFlag = component == ConfigurableComponent.KUBELET && kubelet.isEmpty();
+        String prefix = isOwnFlag ? "" : component.flag() + ": ";
+        throw new ParameterException(spec.commandLine(), prefix + invalid.getMessage(), invalid);
+      }
+    }
+    if (!isNew && !registrationFlags(arguments).equals(registrationFlags(cluster.arguments()))) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "warning: labels and taints apply when a node registers; for an existing node, use"
+                  + " 'kubectl label' and 'kubectl taint'");
+    }
+    try {
+      return cluster.withArguments(
+          jvmOptions.applyTo(
+              cluster.withArguments(arguments), isNew && spec.name().equals("join")));
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(
+          spec.commandLine(), JvmOptionsFlag.NAME + ": " + invalid.getMessage(), invalid);
+    }
+  }
+
+  private static List<String> registrationFlags(ComponentArguments arguments) {
+    return arguments.of("kubelet").stream()
+        .filter(flag -> List.of(NODE_LABELS, NODE_TAINTS).contains(ComponentArguments.name(flag)))
+        .toList();
+  }
+}

@@ -1,0 +1,3 @@
+/** The options that several commands have. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.options;

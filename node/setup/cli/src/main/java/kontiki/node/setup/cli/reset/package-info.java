@@ -1,0 +1,3 @@
+/** The command reset. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.reset;

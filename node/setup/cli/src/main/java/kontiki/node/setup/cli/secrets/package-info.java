@@ -1,0 +1,3 @@
+/** The command secrets. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.secrets;

@@ -1,0 +1,3 @@
+/** The command that runs the supervisor. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.supervise;

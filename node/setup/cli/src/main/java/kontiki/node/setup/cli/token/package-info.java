@@ -1,0 +1,3 @@
+/** The command token. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.token;

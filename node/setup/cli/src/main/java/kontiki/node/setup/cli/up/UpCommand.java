@@ -1,0 +1,405 @@
+package kontiki.node.setup.cli.up;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import kontiki.base.tls.RsaKeys;
+import kontiki.node.proxy.network.PodNetworkMode;
+import kontiki.node.proxy.network.PodNetworkModeWatcher;
+import kontiki.node.setup.bootstrap.start.ClusterResizer;
+import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
+import kontiki.node.setup.bootstrap.start.ControlPlaneWaitException;
+import kontiki.node.setup.bootstrap.start.HostLock;
+import kontiki.node.setup.bootstrap.start.StepPrinter;
+import kontiki.node.setup.cli.ClusterStarter;
+import kontiki.node.setup.cli.HostCommand;
+import kontiki.node.setup.cli.options.ClusterFlags;
+import kontiki.node.setup.cli.options.ComponentFlags;
+import kontiki.node.setup.cli.options.IpFamilyFlag;
+import kontiki.node.setup.cli.options.PodNetworkFlag;
+import kontiki.node.setup.cli.options.ProxyModeFlag;
+import kontiki.node.setup.cli.options.RegistryFlags;
+import kontiki.node.setup.host.network.ClusterSlotAllocator;
+import kontiki.node.setup.host.preflight.PreflightChecks;
+import kontiki.node.setup.host.processes.ClusterCgroups;
+import kontiki.node.setup.host.systemd.SystemdServiceControl;
+import kontiki.node.setup.spec.ClusterNetworkDefaults;
+import kontiki.node.setup.spec.ClusterSlot;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.ExternalTrafficSettings;
+import kontiki.node.setup.spec.KubeconfigGenerator;
+import kontiki.node.setup.spec.NetworkSpec;
+import kontiki.node.setup.spec.ProcessMode;
+import kontiki.node.setup.spec.ProgramName;
+import kontiki.node.setup.spec.UserKubeconfig;
+import kontiki.node.setup.supervisor.ClusterLocator;
+import kontiki.node.setup.supervisor.SupervisorProcess;
+import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code kontiki up}: starts a cluster on this host. */
+@Command(
+    name = "up",
+    mixinStandardHelpOptions = true,
+    description = {
+      "Start a cluster on this host: etcd, a control plane, and nodes in network namespaces.",
+      "Requires root. Restarts a stopped cluster; on a running one, only applies the given"
+          + " settings."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  sudo " + ProgramName.IN_HELP + " up                        one node, one etcd member",
+      "  sudo " + ProgramName.IN_HELP + " up --nodes 3 --members 3  three of each",
+      "  sudo " + ProgramName.IN_HELP + " up --nodes 2              add or remove nodes",
+      "  sudo " + ProgramName.IN_HELP + " up --processes separate   one process per component",
+      "  sudo " + ProgramName.IN_HELP + " up --gateway              serve Ingresses at 10.200.0.11",
+      "  sudo " + ProgramName.IN_HELP + " up --isolated             no outbound network access",
+      "  sudo " + ProgramName.IN_HELP + " up --name east            another cluster on this host",
+      "  sudo " + ProgramName.IN_HELP + " up --kubelet-arg system-reserved=memory=1Gi",
+      "  sudo "
+          + ProgramName.IN_HELP
+          + " up --yes                  install missing packages without asking",
+      "",
+      "'"
+          + ProgramName.IN_HELP
+          + " status' shows the components; 'sudo "
+          + ProgramName.IN_HELP
+          + " down' deletes the cluster and all its data."
+    })
+public final class UpCommand extends HostCommand {
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description =
+          "The number of nodes (default: 1). An existing cluster adds nodes, or drains and removes"
+              + " the last ones.")
+  private @Nullable Integer nodes;
+
+  @Option(
+      names = "--members",
+      paramLabel = "N",
+      description = "The number of etcd members: 1 or 3 (default: 1).")
+  private @Nullable Integer members;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "The data directory (default: /var/lib/kontiki).")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      converter = ClusterFlags.NameConverter.class,
+      description =
+          "Run a separate cluster next to the default one, with its own CIDRs and ports, the"
+              + " context kontiki-NAME, and its data in /var/lib/kontiki-clusters/NAME.")
+  private @Nullable String name;
+
+  @Option(
+      names = "--processes",
+      paramLabel = "MODE",
+      description = {
+        "shared: one process for the control plane and one per node (default).",
+        "separate: one process per component."
+      })
+  private @Nullable String processes;
+
+  @Option(
+      names = "--gateway",
+      description = "Serve Ingresses at the first node's address, 10.200.0.11. Pods keep running.")
+  private boolean gateway;
+
+  @Mixin private PodNetworkFlag podNetwork = new PodNetworkFlag();
+  @Mixin private ProxyModeFlag proxyMode = new ProxyModeFlag();
+  @Mixin private IpFamilyFlag ipFamily = new IpFamilyFlag();
+  @Mixin private ComponentFlags components = new ComponentFlags();
+  @Mixin private RegistryFlags registries = new RegistryFlags();
+
+  @Option(
+      names = "--isolated",
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description = {
+        "Give nodes and pods no route out of this host. An existing cluster keeps its mode;",
+        "--isolated=false gives it outbound access."
+      })
+  private @Nullable Boolean isolated;
+
+  @Option(names = "--yes", description = "Install missing packages without asking.")
+  private boolean yes;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    checkOptions();
+    StepPrinter printer = new StepPrinter(out());
+    ClusterStarter starter = new ClusterStarter(this, printer, yes);
+    Path directory = ClusterLocator.dataDirectory(name, dataDirectory);
+    if (reportProblems(PreflightChecks.basicProblems(directory))) {
+      return FAILED;
+    }
+    if (SystemdServiceControl.isInsideUnit() && SystemdServiceControl.isHandedOver()) {
+      ClusterSpec prepared =
+          ClusterLocator.find(directory)
+              .orElseThrow(() -> new IOException("there is no cluster in " + directory));
+      registries.save(prepared);
+      SupervisorProcess.replace(prepared);
+      return 0;
+    }
+    try (HostLock _ = HostLock.await(printer::step)) {
+      return start(directory, starter, printer);
+    }
+  }
+
+  private void checkOptions() throws IOException {
+    if (podNetwork.mode().equals(Optional.of(PodNetworkMode.NONE))) {
+      throw usageError(
+          "the nodes of 'up' cannot run another CNI plugin: for --pod-network none, use 'kontiki"
+              + " init'");
+    }
+    proxyMode.check();
+    registries.check();
+    var _ = ipFamily.networkSpec();
+    if (nodes != null && (nodes < 1 || nodes > ClusterNetworkDefaults.MAX_NODES)) {
+      throw usageError("--nodes " + nodes + ": use 1 to " + ClusterNetworkDefaults.MAX_NODES);
+    }
+    if (members != null && members != 1 && members != 3) {
+      throw usageError("--members " + members + ": use 1 or 3");
+    }
+    if (processes != null && !processes.equals("shared") && !processes.equals("separate")) {
+      throw usageError("--processes " + processes + ": use shared or separate");
+    }
+  }
+
+  private int start(Path directory, ClusterStarter starter, StepPrinter printer)
+      throws IOException, InterruptedException {
+    Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(name, directory);
+    if (existing.isPresent()) {
+      checkMatchesExisting(existing.get());
+      ipFamily.check(existing.get());
+    } else {
+      // For the service account key and the admin's certificate.
+      RsaKeys.prepare(2);
+    }
+    ClusterSpec cluster =
+        components.applyTo(
+            withIsolation(
+                proxyMode.applyTo(
+                    existing.isPresent()
+                        ? withStartOptions(existing.get())
+                        : newCluster(directory))));
+    boolean hasNewRegistries = existing.isPresent() && registries.save(cluster);
+    if (existing.isPresent() && ClusterLocator.supervisor(cluster).isPresent()) {
+      boolean isResized = resize(existing.get(), printer);
+      if (!isResized || hasNewRegistries || !cluster.equals(existing.get())) {
+        starter.updateIfRunning(cluster, hasNewRegistries);
+      }
+      if (SystemdServiceControl.isInsideUnit()) {
+        SupervisorProcess.replace(cluster);
+      }
+      changePodNetwork(cluster);
+      return 0;
+    }
+    return startStopped(cluster, existing.isPresent(), starter, printer);
+  }
+
+  /** Applies {@code --nodes}, or completes an interrupted removal. */
+  private boolean resize(ClusterSpec cluster, StepPrinter printer)
+      throws IOException, InterruptedException {
+    int count = nodes == null ? cluster.nodes() : nodes;
+    boolean isResized =
+        !SystemdServiceControl.isInsideUnit() && new ClusterResizer(printer).run(cluster, count);
+    if (isResized) {
+      out().println("The cluster has " + count + (count == 1 ? " node." : " nodes."));
+    }
+    return isResized;
+  }
+
+  private int startStopped(
+      ClusterSpec cluster, boolean exists, ClusterStarter starter, StepPrinter printer)
+      throws IOException, InterruptedException {
+    if (!cluster.network().isHostNode()) {
+      new UserKubeconfig(UserKubeconfig.locate()).check(cluster.slot().context());
+    }
+    if (!starter.runPreflight(cluster, exists)) {
+      return FAILED;
+    }
+    if (!exists) {
+      registries.save(cluster);
+    }
+    printer.step(
+        (exists ? "found" : "starting")
+            + " a cluster in "
+            + cluster.dataDirectory()
+            + ": "
+            + cluster.members()
+            + (cluster.members() == 1 ? " etcd member, " : " etcd members, ")
+            + cluster.nodes()
+            + (cluster.nodes() == 1 ? " node" : " nodes")
+            + " (cgroup "
+            + ClusterCgroups.version().name().toLowerCase(Locale.ROOT)
+            + ")");
+    if (cluster.slot().isNamed()) {
+      NetworkSpec network = cluster.network();
+      printer.step(
+          "API server %s, pods %s, services %s"
+              .formatted(network.server(), network.podCidr(), network.serviceCidr()));
+    }
+    try {
+      new ClusterUpSequence(cluster, printer).run(this::tolerateInService);
+    } catch (ControlPlaneWaitException timeout) {
+      warn(String.valueOf(timeout.getMessage()));
+      return 0;
+    }
+    if (SystemdServiceControl.isInsideUnit()) {
+      return 0;
+    }
+    changePodNetwork(cluster);
+    if (cluster.network().isHostNode()) {
+      out().println("This host has rejoined its cluster as node " + cluster.network().node() + ".");
+      return 0;
+    }
+    if (!resize(cluster, printer)) {
+      printNextSteps(cluster, printer);
+    }
+    return 0;
+  }
+
+  /**
+   * Under systemd, only warns: if this command failed, systemd would stop the supervisor, which is
+   * still retrying.
+   */
+  private void tolerateInService(IOException failure) throws IOException {
+    if (!SystemdServiceControl.isInsideUnit()) {
+      throw failure;
+    }
+    warn("not ready yet: " + failure.getMessage());
+  }
+
+  /** Applies {@code --pod-network}. All nodes pick up the change within seconds. */
+  private void changePodNetwork(ClusterSpec cluster) throws IOException {
+    Optional<PodNetworkMode> mode = podNetwork.mode();
+    if (mode.isEmpty()) {
+      return;
+    }
+    PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
+    try (ApiClient api =
+        ApiClient.connect(new KubeconfigGenerator(pki, cluster.network()).reloadingAdmin())) {
+      PodNetworkModeWatcher.write(api, mode.get());
+      out().println("Pod network mode: " + mode.get().flagValue());
+    }
+  }
+
+  private ClusterSpec newCluster(Path directory) throws IOException {
+    ClusterSlot slot = name == null ? ClusterSlot.DEFAULT : ClusterSlotAllocator.allocate(name);
+    NetworkSpec network = ipFamily.networkSpec().inSlot(slot);
+    ClusterSpec created =
+        ClusterSpec.create(
+            directory,
+            members == null ? 1 : members,
+            nodes == null ? 1 : nodes,
+            processes == null ? ProcessMode.SHARED : ProcessMode.of(processes),
+            network,
+            ExternalTrafficSettings.development(network));
+    return (gateway ? created.withGateway() : created).withOutbound(true);
+  }
+
+  private ClusterSpec withIsolation(ClusterSpec cluster) {
+    if (isolated == null) {
+      return cluster;
+    }
+    if (cluster.network().isHostNode()) {
+      throw usageError(
+          "--isolated does not apply to a node set up by 'init' or 'join', which uses the host's"
+              + " network");
+    }
+    return cluster.withOutbound(!isolated);
+  }
+
+  /** Applies {@code --gateway}, and {@code --processes} if the cluster is stopped. */
+  private ClusterSpec withStartOptions(ClusterSpec existing) throws IOException {
+    ClusterSpec updated = ClusterStarter.isRunning(existing) ? existing : withProcesses(existing);
+    return gateway ? ClusterStarter.withGateway(updated) : updated;
+  }
+
+  private ClusterSpec withProcesses(ClusterSpec existing) {
+    if (processes != null) {
+      return existing.withProcesses(ProcessMode.of(processes));
+    }
+    return existing.processes() == ProcessMode.UNSPECIFIED
+        ? existing.withProcesses(ProcessMode.SHARED)
+        : existing;
+  }
+
+  private void checkMatchesExisting(ClusterSpec existing) throws IOException {
+    if (podNetwork.mode().isPresent() && !existing.hasControlPlane()) {
+      throw new IOException(
+          "--pod-network applies to the whole cluster: set it on a control plane");
+    }
+    if (nodes != null && nodes != existing.nodes() && existing.network().isHostNode()) {
+      throw new IOException(
+          "--nodes does not apply to a host set up by 'init' or 'join': add a node with 'join'. To"
+              + " remove this one, "
+              + existing.teardownAdvice());
+    }
+    if (members != null && members != existing.members()) {
+      throw new IOException(
+          "the cluster in "
+              + existing.dataDirectory()
+              + " has --members "
+              + existing.members()
+              + ", which cannot be changed: omit the flag, or start another cluster with --name."
+              + " To start over, "
+              + existing.teardownAdvice());
+    }
+    ProcessMode current =
+        existing.processes() == ProcessMode.UNSPECIFIED
+            ? ProcessMode.SEPARATE
+            : existing.processes();
+    if (processes != null
+        && current != ProcessMode.of(processes)
+        && ClusterStarter.isRunning(existing)) {
+      throw ClusterStarter.mustStop(existing, "with --processes " + current.flagValue().orElse(""));
+    }
+  }
+
+  private void printNextSteps(ClusterSpec cluster, StepPrinter printer) {
+    String ready = cluster.nodes() == 1 ? "node ready" : cluster.nodes() + " nodes ready";
+    out()
+        .println(
+            String.format(Locale.ROOT, "%n%s after %.1f s. Now try:", ready, printer.seconds()));
+    if (UserKubeconfig.isVariableHidden(System.getenv())) {
+      out().println("  unset KUBECONFIG    # sudo hid it, so it may select another cluster");
+    }
+    out()
+        .println(
+            """
+              ./kontiki ctl create deployment web --image %s
+              ./kontiki ctl expose deployment web --type NodePort --port 80 --target-port %d
+              ./kontiki ctl get pods,services -o wide
+              curl http://%s:NODEPORT/
+              ./kontiki dashboard
+
+            kubectl works too. './kontiki %s' diagnoses host and network problems.
+            './kontiki %s' shows the components.
+            %s.\
+            """
+                .replace("./kontiki", ProgramName.NAME)
+                .formatted(
+                    cluster.outbound() ? "nginx" : "kontiki/kubia",
+                    cluster.outbound() ? 80 : 8080,
+                    IpAddresses.inUrl(cluster.localNodes().getFirst().address()),
+                    cluster.slot().subcommand("doctor"),
+                    cluster.slot().subcommand("status"),
+                    cluster.teardownAdvice()));
+  }
+}

@@ -1,0 +1,3 @@
+/** The commands up and down. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.up;

@@ -1,0 +1,3 @@
+/** The command upgrade. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.cli.upgrade;

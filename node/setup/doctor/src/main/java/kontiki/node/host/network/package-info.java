@@ -1,2 +1,0 @@
-/** Collects and reports node-to-node connectivity for {@code kontiki status --network}. */
-package kontiki.node.host.network;

@@ -1,0 +1,2 @@
+/** Collects and reports node-to-node connectivity for {@code kontiki status --network}. */
+package kontiki.node.setup.doctor.network;

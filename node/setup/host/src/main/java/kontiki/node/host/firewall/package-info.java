@@ -1,3 +1,0 @@
-/** Host firewalls: the rules that Kontiki adds, and the commands that it leaves to the user. */
-@org.jspecify.annotations.NullMarked
-package kontiki.node.host.firewall;

@@ -1,3 +1,0 @@
-/** Outbound access for the nodes of {@code up}: NAT, routes and DNS through the host. */
-@org.jspecify.annotations.NullMarked
-package kontiki.node.host.outbound;

@@ -1,3 +1,0 @@
-/** Running the cluster under its systemd unit. */
-@org.jspecify.annotations.NullMarked
-package kontiki.node.host.service;

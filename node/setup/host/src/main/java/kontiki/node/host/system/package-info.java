@@ -1,3 +1,0 @@
-/** The interface to a host's processes, files and time, and its implementation for this host. */
-@org.jspecify.annotations.NullMarked
-package kontiki.node.host.system;

@@ -1,0 +1,119 @@
+package kontiki.node.setup.host.images;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import kontiki.base.files.FileWatcher;
+import kontiki.node.setup.host.containerd.ContainerdDropIns;
+import kontiki.node.setup.host.containerd.ContainerdSetup;
+import kontiki.node.setup.host.containerd.StandardPaths;
+import kontiki.node.setup.host.processes.ClusterProcessFinder;
+import kontiki.node.setup.host.processes.ProcessIdentity;
+import kontiki.node.setup.host.registry.HttpProxyVariables;
+import kontiki.node.setup.host.registry.RegistrySettings;
+import kontiki.node.setup.host.registry.RegistrySettingsStore;
+import kontiki.node.setup.host.registry.RegistrySync;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.LocalNode;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The supervisor's background tasks that keep the configuration and built-in images of this host's
+ * container runtimes up to date.
+ */
+public final class SupervisorContainerdSync {
+  private static final Logger LOG = LoggerFactory.getLogger(SupervisorContainerdSync.class);
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+
+  private SupervisorContainerdSync() {}
+
+  /**
+   * Updates containerd's configuration, then starts background threads that keep it current and
+   * keep the built-in images imported. Call this before containerd starts.
+   */
+  public static void start(ClusterSpec spec) {
+    keepInheritedProxy(spec);
+    FileWatcher watcher = new FileWatcher(inputs(spec));
+    List<String> problems = refresh(spec, List.of());
+    Thread.ofVirtual()
+        .name("containerd-configuration")
+        .start(() -> refreshOnChange(spec, watcher, problems));
+    Thread.ofVirtual().name("images").start(new BuiltInImageImporter(spec)::run);
+    if (spec.network().isHostNode()) {
+      Thread.ofVirtual().name("registries").start(new RegistrySync(spec)::run);
+    }
+  }
+
+  /**
+   * Saves the proxy settings that a containerd started by an older release inherited from its
+   * supervisor's environment.
+   */
+  private static void keepInheritedProxy(ClusterSpec spec) {
+    Optional<ProcessIdentity> oldRuntime =
+        new ClusterProcessFinder(spec.id())
+            .component(ContainerdSetup.componentName(spec.localNodes().getFirst().name()))
+            .filter(process -> process.variable(ContainerdSetup.CONFIGURATION_HASH).isEmpty());
+    Map<String, String> environment = new TreeMap<>();
+    for (String name : RegistrySettings.PROXY_VARIABLES) {
+      oldRuntime
+          .flatMap(process ->
+              process.variable(name).or(() -> process.variable(name.toLowerCase(Locale.ROOT))))
+          .ifPresent(value -> environment.put(name, value));
+    }
+    try {
+      RegistrySettings proxy = HttpProxyVariables.capture(environment);
+      RegistrySettingsStore files = new RegistrySettingsStore(spec.layout());
+      if (!proxy.isEmpty() && files.effective().all(RegistrySettings.Kind.PROXY).isEmpty()) {
+        files.changeHost(proxy);
+      }
+    } catch (IOException | IllegalArgumentException e) {
+      LOG.warn("cannot preserve containerd's proxy settings: reason={}", e.getMessage());
+    }
+  }
+
+  private static List<Path> inputs(ClusterSpec spec) {
+    List<Path> directories = new ArrayList<>(List.of(spec.layout().nodeSettings()));
+    for (LocalNode node : spec.localNodes()) {
+      directories.addAll(new ContainerdDropIns(spec.layout(), node.name()).directories());
+    }
+    return directories;
+  }
+
+  private static void refreshOnChange(
+      ClusterSpec spec, FileWatcher watcher, List<String> initialProblems) {
+    List<String> problems = initialProblems;
+    try (watcher) {
+      while (true) {
+        watcher.await(problems.isEmpty() ? FileWatcher.RESYNC_INTERVAL : RETRY_DELAY);
+        problems = refresh(spec, problems);
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns the current problems, and logs those that are new. */
+  private static List<String> refresh(ClusterSpec spec, List<String> logged) {
+    List<String> problems = new ArrayList<>();
+    try {
+      ContainerdSetup.refresh(spec);
+      problems.addAll(ContainerdSetup.warnings(spec));
+      problems.addAll(new StandardPaths(spec).create());
+    } catch (IOException | UncheckedIOException failed) {
+      problems.add("cannot update the configuration: " + failed.getMessage());
+    }
+    problems.stream()
+        .filter(problem -> !logged.contains(problem))
+        .forEach(problem -> LOG.warn("containerd: {}", problem));
+    return problems;
+  }
+}

@@ -1,0 +1,3 @@
+/** Finds and installs the distribution's packages. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.host.packages;

@@ -1,0 +1,3 @@
+/** Checks that a cluster can run on this host. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.host.preflight;

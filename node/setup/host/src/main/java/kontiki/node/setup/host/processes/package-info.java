@@ -1,0 +1,3 @@
+/** Finds the processes and cgroups of a cluster. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.host.processes;

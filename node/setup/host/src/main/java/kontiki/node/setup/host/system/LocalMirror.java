@@ -1,0 +1,166 @@
+package kontiki.node.setup.host.system;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import kontiki.node.kubelet.files.FileAttributes;
+import kontiki.node.kubelet.files.FileStatus;
+import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.files.RawFileNameBytes;
+import kontiki.node.kubelet.files.TreeWalker;
+
+/**
+ * Copies trees within a file system. The contents of the files are first kept by inode number, so
+ * that they can be updated whatever was renamed. The tree is built last, with hard links to them.
+ * Not thread-safe.
+ */
+final class LocalMirror implements FileTrees.Mirror {
+  private static final String ACTIVITY = "copying the files";
+
+  /** A file that was changed this recently is probably changed again, which wastes its reflink. */
+  private static final Duration RECENT = Duration.ofMinutes(1);
+
+  private final Host host;
+  private final List<Path> roots;
+  private final Path work;
+  private final boolean clones;
+
+  /** The ctime of each inode whose copy is current for as long as it keeps that ctime. */
+  private final Map<Long, Instant> current = new HashMap<>();
+
+  LocalMirror(Host host, List<Path> roots, Path work, boolean clones) throws IOException {
+    this.host = host;
+    this.roots = roots;
+    this.work = work;
+    this.clones = clones;
+    Files.createDirectory(contents());
+    Files.createDirectory(directory());
+  }
+
+  private Path contents() {
+    return work.resolve("contents");
+  }
+
+  @Override
+  public Path directory() {
+    return work.resolve("tree");
+  }
+
+  @Override
+  public void prepare(Deadline deadline) throws IOException {
+    Stopwatch sync = Stopwatch.start(host);
+    host.trees().sync(work, deadline);
+    copyContents(
+        deadline,
+        status -> {
+          if (clones && sync.minus(RECENT).fileTimes().contains(status.changed())) {
+            return false;
+          }
+          // A ctime from after the sync proves nothing: more writes through mmap keep it.
+          current.remove(status.inode());
+          if (!sync.fileTimes().contains(status.changed())) {
+            current.put(status.inode(), status.changed());
+          }
+          return true;
+        });
+    if (clones) {
+      // A reflink first writes its file's dirty pages.
+      host.trees().sync(work, deadline);
+    }
+  }
+
+  @Override
+  public void complete(Deadline deadline) throws IOException {
+    copyContents(
+        deadline,
+        status -> !status.changed().equals(current.put(status.inode(), status.changed())));
+    for (Path root : roots) {
+      Path copy = Files.createDirectory(directory().resolve(String.valueOf(root.getFileName())));
+      try (PathHandle source = PathHandle.of(root);
+          TreeBuilder builder = new TreeBuilder(PathHandle.of(copy), deadline)) {
+        TreeWalker.walk(source, builder);
+      }
+    }
+  }
+
+  private void copyContents(Deadline deadline, Predicate<FileStatus> isWanted) throws IOException {
+    try (FileCopier copier = new FileCopier(clones, deadline)) {
+      LocalFileTrees.walk(
+          roots,
+          (_, entry) -> {
+            deadline.check(ACTIVITY);
+            if (entry.status().isRegularFile() && isWanted.test(entry.status())) {
+              copier.start(entry, contentOf(entry.status()));
+            }
+          });
+    }
+  }
+
+  private Path contentOf(FileStatus status) {
+    return contents().resolve(Long.toString(status.inode()));
+  }
+
+  private final class TreeBuilder implements TreeWalker.Visitor, AutoCloseable {
+    private final Deadline deadline;
+
+    /** The copy of the directory that is being visited. */
+    private PathHandle target;
+
+    TreeBuilder(PathHandle target, Deadline deadline) {
+      this.target = target;
+      this.deadline = deadline;
+    }
+
+    @Override
+    public void visit(RawFileNameBytes name, PathHandle entry) throws IOException {
+      deadline.check(ACTIVITY);
+      FileStatus status = entry.status();
+      if (status.isDirectory()) {
+        Files.createDirectory(target.entry(name));
+        enter(Objects.requireNonNull(target.child(name)));
+        return;
+      }
+      if (status.isRegularFile()) {
+        Files.createLink(target.entry(name), contentOf(status));
+      } else if (status.isLink()) {
+        target.createLink(name, entry.linkTarget());
+      } else {
+        target.createNode(
+            name, status.mode(), (long) Files.getAttribute(entry.path(), "unix:rdev"));
+      }
+      try (PathHandle copy = Objects.requireNonNull(target.child(name))) {
+        FileAttributes.copy(entry, copy);
+      }
+    }
+
+    /** A directory gets its attributes last, or its entries would inherit its default ACL. */
+    @Override
+    public void leave(PathHandle directory) throws IOException {
+      FileAttributes.copy(directory, target);
+      enter(target.parent());
+    }
+
+    @Override
+    public void moved() throws IOException {
+      throw new IOException("a directory was moved while it was being copied");
+    }
+
+    private void enter(PathHandle next) throws IOException {
+      try (PathHandle _ = target) {
+        target = next;
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      target.close();
+    }
+  }
+}

@@ -1,0 +1,3 @@
+/** Running the cluster under its systemd unit. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.setup.host.systemd;

@@ -1,3 +1,0 @@
-/** Backup and restore of a whole cluster, using one encrypted file. */
-@org.jspecify.annotations.NullMarked
-package kontiki.node.host.backup;

@@ -1,3 +1,0 @@
-/** Encryption of Secrets at rest: finding which keys are in use, and rotating them. */
-@org.jspecify.annotations.NullMarked
-package kontiki.node.host.secrets;

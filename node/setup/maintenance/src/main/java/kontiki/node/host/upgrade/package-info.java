@@ -1,3 +1,0 @@
-/** Rolling upgrades of a host's components to another release, without interrupting clients. */
-@org.jspecify.annotations.NullMarked
-package kontiki.node.host.upgrade;

@@ -1,0 +1,183 @@
+package kontiki.node.setup.maintenance.backup;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import kontiki.node.setup.host.system.ErrorText;
+import kontiki.node.setup.maintenance.backup.BackupRepository.Entry;
+import kontiki.node.setup.maintenance.backup.Manifest.HostCopy;
+import kontiki.node.setup.maintenance.backup.NodeTask.PodHooks;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.ApiException;
+
+/**
+ * Takes a whole backup: a snapshot of the control plane first, then the nodes' data, and last the
+ * manifest that makes it visible. Then it deletes what has expired, and records the result. The
+ * caller keeps other backups from running. Used once, on a platform thread.
+ */
+public final class BackupCreator {
+  /** The control plane's part of a backup. */
+  public interface ControlPlane {
+    /** Writes the datastore's snapshot, the CAs and the spec to a directory. */
+    void export(Path directory) throws IOException, InterruptedException;
+
+    /** Throws if another backup has started, which may have deleted this one's data. */
+    void confirmExclusive() throws BackupRunningException;
+  }
+
+  /**
+   * A stored backup.
+   *
+   * @param bytes its size
+   * @param addedBytes how much of that was new, before compression
+   * @param errors the backup's failures, and those of the cleanup after it
+   */
+  public record Outcome(Manifest manifest, long bytes, long addedBytes, List<String> errors) {}
+
+  private final BackupContext context;
+  private final ClusterApi api;
+  private final BackupStatus status;
+  private final BackupSettings settings;
+  private final ControlPlane controlPlane;
+  private long bytes;
+  private long addedBytes;
+
+  public BackupCreator(BackupContext context, BackupSettings settings, ControlPlane controlPlane) {
+    this.context = context;
+    this.api = context.api();
+    this.status = context.status();
+    this.settings = settings;
+    this.controlPlane = controlPlane;
+  }
+
+  /**
+   * Throws if no backup was stored. The caller then records the failure.
+   *
+   * @param work an empty directory
+   * @param isScheduled whether to check a share of the stored data too
+   */
+  public Outcome run(Path work, boolean isScheduled) throws IOException, InterruptedException {
+    BackupSuspension.publish(context.host(), context.layout(), api);
+    BackupStatus.State state = status.state();
+    BackupRepository repository = context.open(settings);
+    repository.unlock();
+    String cluster = SystemObjects.clusterUid(api);
+    BackupCatalog catalog = repository.catalog(repository.listOwn(cluster), Set.of());
+    Instant now = context.host().now();
+    String id = BackupIds.next(catalog.entries().stream().map(Entry::id).toList(), now);
+    BackupCleaner cleaner = new BackupCleaner(repository, context.progress());
+    if (!state.isSuspended()) {
+      // This frees space before more is needed: after a failed backup, or a lower number to keep.
+      catalog = cleaner.expire(catalog, settings.backups().keep(), state.discarded(), id);
+    }
+    BackupPlan earlier = BackupPlan.of(api.list(ClusterApi.PVS), api.list(VolumeReport.PVCS));
+    controlPlane.export(work);
+    context.progress().accept("took a snapshot of the datastore for backup " + id);
+    List<JsonObject> pvcs = api.list(VolumeReport.PVCS);
+    BackupPlan plan = BackupPlan.of(api.list(ClusterApi.PVS), pvcs).withVolumesOf(earlier);
+    CopyHistory history = catalog.history(stillDiscarded(state.discarded(), plan));
+    TaskPlanner tasks = new TaskPlanner(settings, plan, catalog, history);
+    Map<String, NodeChannel.Outcome> outcomes = runTasks(repository, tasks, id);
+
+    ManifestBuilder builder = new ManifestBuilder(id, now, plan, deletedSince(plan, pvcs));
+    tasks.refusals().forEach(builder::failVolume);
+    for (BackupPlan.Planned volume : plan.volumes().values()) {
+      outcomes.putIfAbsent(
+          volume.node(), new NodeChannel.Outcome(NodeTask.Result.EMPTY, "the Node was deleted"));
+    }
+    outcomes.forEach(builder::addNode);
+    if (isScheduled || state.isDamaged()) {
+      checkShare(repository, catalog, state.checkShare()).forEach(builder::addFailure);
+    }
+    List<HostCopy> hosts =
+        catalog.manifests().isEmpty()
+            ? List.of()
+            : catalog.manifests().lastEntry().getValue().hosts();
+    Manifest manifest = builder.build(history, hosts, repository::nodePassword);
+    controlPlane.confirmExclusive();
+    Restic.Saved saved = repository.store(manifest, work, bytes, cluster);
+    VolumeReport.annotate(context, pvcs, manifest);
+    List<String> errors = new ArrayList<>(manifest.failures());
+    errors.addAll(cleanUp(repository, manifest));
+    return new Outcome(manifest, bytes + saved.bytes(), addedBytes + saved.addedBytes(), errors);
+  }
+
+  /** A discarded volume can return: with a restore of the cluster, or when it loses its label. */
+  private Set<String> stillDiscarded(Set<String> discarded, BackupPlan plan) {
+    Set<String> gone = new HashSet<>(discarded);
+    gone.removeAll(plan.volumes().keySet());
+    status.forgetDiscardedExcept(gone, discarded);
+    return gone;
+  }
+
+  private Map<String, NodeChannel.Outcome> runTasks(
+      BackupRepository repository, TaskPlanner planner, String id) {
+    Map<String, List<PodHooks>> pods =
+        api.list("/api/v1/pods", "", pod -> !PodGroups.claimsOf(pod).isEmpty()).stream()
+            .collect(
+                Collectors.groupingBy(
+                    pod -> pod.stringOrEmpty("spec", "nodeName"),
+                    Collectors.mapping(PodGroups::read, Collectors.toList())));
+    List<String> local = context.nodes().localNodes();
+    Map<String, NodeTask> tasks = new TreeMap<>();
+    for (JsonObject object : api.list(ClusterApi.NODES)) {
+      String node = object.stringOrEmpty("metadata", "name");
+      NodeTask.Save save =
+          planner.taskOf(node, id, pods.getOrDefault(node, List.of()), local.indexOf(node) <= 0);
+      Destination destination =
+          local.contains(node) ? repository.destination() : repository.destination().forWorkers();
+      tasks.put(node, new NodeTask(destination, node, repository.nodePassword(node), save, null));
+    }
+    Map<String, NodeChannel.Outcome> outcomes =
+        new TreeMap<>(context.nodes().runAll(tasks, context.progress()));
+    for (NodeChannel.Outcome outcome : outcomes.values()) {
+      bytes += outcome.result().bytes();
+      addedBytes += outcome.result().addedBytes();
+    }
+    return outcomes;
+  }
+
+  private Set<String> deletedSince(BackupPlan plan, List<JsonObject> pvcs) {
+    Set<String> deleted = new HashSet<>(plan.volumes().keySet());
+    deleted.removeAll(BackupPlan.of(api.list(ClusterApi.PVS), pvcs).volumes().keySet());
+    return deleted;
+  }
+
+  /** A new backup shares the stored data, so it is incomplete while that is damaged. */
+  private List<String> checkShare(BackupRepository repository, BackupCatalog catalog, int share) {
+    List<String> errors = repository.check(catalog.snapshots().keySet(), share);
+    status.recordCheck(context.host().now(), share, errors);
+    return errors;
+  }
+
+  /** The settings and the status are read again, because a backup can take hours. */
+  private List<String> cleanUp(BackupRepository repository, Manifest stored) {
+    try {
+      BackupSettings current = BackupSettings.read(api);
+      status.recordStored(current, context.host().now());
+      BackupStatus.State state = status.state();
+      if (state.isSuspended() || !repository.destination().equals(current.destination())) {
+        return List.of();
+      }
+      BackupCatalog catalog = repository.catalog(repository.list(), stored.repositories());
+      BackupCatalog remaining =
+          new BackupCleaner(repository, context.progress())
+              .expire(catalog, current.backups().keep(), state.discarded(), stored.id());
+      List<String> errors = new ArrayList<>(remaining.errors());
+      if (errors.isEmpty()) {
+        status.forgetDiscardedExcept(remaining.history(Set.of()).handles(), state.discarded());
+      }
+      errors.addAll(remaining.missingData());
+      return errors;
+    } catch (IOException | ApiException failed) {
+      return List.of("old backups are not deleted: " + ErrorText.of(failed));
+    }
+  }
+}

@@ -1,0 +1,163 @@
+package kontiki.node.setup.maintenance.backup;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a control plane asks of a node: to save its data, or to restore one volume. A node gets the
+ * password of one node's repository, never that of the cluster's.
+ *
+ * <p>During an upgrade, the node may run release 1.0.0, which ignores the fields that it lacks.
+ *
+ * @param repositoryNode the node whose repository is used
+ */
+public record NodeTask(
+    Destination destination,
+    String repositoryNode,
+    String password,
+    @Nullable Save save,
+    @Nullable Restore restore) {
+
+  /**
+   * Saves volumes, in the order of their groups' namespaces.
+   *
+   * @param withHost whether to save the host's settings too
+   * @param keptBackups the IDs of the stored backups. A node of 1.0.0 deletes other snapshots.
+   * @param keptSnapshots the snapshots that it must not delete either
+   */
+  public record Save(
+      String backup,
+      List<VolumeGroup> groups,
+      boolean withHost,
+      boolean withImages,
+      List<String> keptBackups,
+      List<String> keptSnapshots,
+      Limits limits) {
+    public Save {
+      limits =
+          Objects.requireNonNullElse(
+              limits, new Limits(BackupSettings.DEFAULT.maxPauseSeconds(), Map.of()));
+    }
+  }
+
+  /**
+   * The limits of a node's part of a backup.
+   *
+   * @param pauseSeconds how long pods may be paused, unless they choose otherwise
+   * @param budgets by namespace
+   */
+  public record Limits(long pauseSeconds, Map<String, Budget> budgets) {
+    Budget of(String namespace) {
+      return budgets.getOrDefault(
+          namespace, new Budget(BackupSettings.DEFAULT.namespaceLimits().seconds(), 0, 0));
+    }
+  }
+
+  /**
+   * What a namespace may use on a node, for its hooks and copies together.
+   *
+   * @param maxBytes 0 for four times the size of the node's disk
+   * @param retainedBytes the part of that in copies of deleted volumes
+   */
+  public record Budget(long seconds, long maxBytes, long retainedBytes) {}
+
+  /**
+   * Restores the volume {@code source} of a snapshot as {@code target}.
+   *
+   * @param ifExists what to do if the target exists
+   */
+  public record Restore(String snapshot, String source, String target, IfExists ifExists) {
+    public Restore {
+      ifExists = Objects.requireNonNullElse(ifExists, IfExists.KEEP);
+    }
+  }
+
+  /** What a restore does with a volume that exists. */
+  public enum IfExists {
+    KEEP,
+    REPLACE
+  }
+
+  /**
+   * What a restore has done.
+   *
+   * @param isNew false if the volume existed, and was kept
+   * @param replaced where the volume's earlier data is now; empty if there was none
+   */
+  public record Restored(boolean isNew, String replaced) {}
+
+  /**
+   * Volumes that share pods, and so are copied together.
+   *
+   * @param pauseSeconds how long the pods may be paused; 0 for not at all
+   */
+  public record VolumeGroup(
+      String namespace, List<Volume> volumes, List<PodHooks> pods, long pauseSeconds) {}
+
+  /**
+   * A volume of the default StorageClass.
+   *
+   * @param hasData whether its directory must exist
+   * @param parent the snapshot with its last good copy; empty if it has none
+   */
+  public record Volume(String handle, String claim, boolean hasData, String parent) {
+    public Volume {
+      parent = Objects.requireNonNullElse(parent, "");
+    }
+  }
+
+  /**
+   * A pod that uses a volume, with the commands to run before and after the copy.
+   *
+   * @param name NAMESPACE/NAME
+   * @param claims its PVCs, as NAMESPACE/NAME
+   * @param pauseSeconds the limit of a pause that it has chosen
+   */
+  public record PodHooks(
+      String uid,
+      String name,
+      @Nullable Hook pre,
+      @Nullable Hook post,
+      List<String> claims,
+      @Nullable Long pauseSeconds) {
+    public PodHooks {
+      claims = Objects.requireNonNullElse(claims, List.of());
+    }
+  }
+
+  /** A command to run in a container. If a required one fails, the backup is incomplete. */
+  public record Hook(
+      String container, List<String> command, long timeoutSeconds, boolean required) {}
+
+  /**
+   * What a node has done.
+   *
+   * @param hostSnapshot the snapshot with the host's settings; empty for none
+   * @param failures each is a subject, a colon and a cause. The subject of a volume's failure is
+   *     its PVC, or several, separated by commas.
+   * @param restored null after a backup, and from a node of 1.0.0
+   */
+  public record Result(
+      List<Manifest.VolumeCopy> volumes,
+      String hostSnapshot,
+      List<String> failures,
+      long bytes,
+      long addedBytes,
+      @Nullable Restored restored) {
+    static final Result EMPTY = new Result(List.of(), "", List.of(), 0, 0, null);
+
+    /** Rejects what a faulty node has left out. */
+    public Result {
+      volumes = List.copyOf(volumes);
+      failures = List.copyOf(failures);
+      Objects.requireNonNull(hostSnapshot);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "NodeTask[" + repositoryNode + "]";
+  }
+}

@@ -1,0 +1,72 @@
+package kontiki.node.setup.maintenance.backup.restore;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import kontiki.node.setup.maintenance.backup.BackupRepository;
+import kontiki.node.setup.maintenance.backup.BackupRepository.Entry;
+import kontiki.node.setup.maintenance.backup.ClusterBackup;
+import kontiki.node.setup.maintenance.backup.Manifest;
+import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
+
+/** One backup to read: a file with the control plane, or a whole backup at a destination. */
+public sealed interface BackupSource {
+
+  /** Returns the backup's ID, or the file's name. */
+  String id();
+
+  /** Extracts and verifies the control plane's part, into an empty directory. */
+  ClusterBackup.Content extract(Path directory) throws IOException;
+
+  /** Returns the copy of a volume that existed at the time. */
+  default Optional<VolumeCopy> copyOf(String handle) {
+    return Optional.empty();
+  }
+
+  /**
+   * A backup file or a local snapshot.
+   *
+   * @param passphrase empty for a local snapshot
+   */
+  record FromFile(Path file, String passphrase) implements BackupSource {
+    @Override
+    public String id() {
+      return String.valueOf(file.getFileName());
+    }
+
+    @Override
+    public ClusterBackup.Content extract(Path directory) throws IOException {
+      return ClusterBackup.read(file, passphrase.toCharArray(), directory);
+    }
+
+    @Override
+    public String toString() {
+      return file.toString();
+    }
+  }
+
+  /** A whole backup. */
+  record Whole(BackupRepository repository, Entry entry, Manifest manifest)
+      implements BackupSource {
+    @Override
+    public String id() {
+      return entry.id();
+    }
+
+    @Override
+    public ClusterBackup.Content extract(Path directory) throws IOException {
+      repository.extract(entry, directory);
+      return ClusterBackup.readExported(directory);
+    }
+
+    @Override
+    public Optional<VolumeCopy> copyOf(String handle) {
+      return manifest.volumes().stream().filter(copy -> copy.handle().equals(handle)).findFirst();
+    }
+
+    @Override
+    public String toString() {
+      return repository.destination().location();
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package kontiki.node.setup.maintenance.backup.restore;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import kontiki.node.setup.maintenance.backup.BackupContext;
+import kontiki.node.setup.maintenance.backup.BackupPlan;
+import kontiki.node.setup.maintenance.backup.BackupSettings;
+import kontiki.node.setup.maintenance.backup.ClusterApi;
+import kontiki.node.setup.maintenance.backup.Destination;
+import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
+import kontiki.node.setup.maintenance.backup.NodeChannel;
+import kontiki.node.setup.maintenance.backup.NodeTask;
+import kontiki.orchestrator.api.tree.JsonArray;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.NodeDisk;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the PVs of restored PVCs, and fills their directories. Stateless. */
+record ClaimVolumes(BackupContext context) {
+  /**
+   * Returns the PV for a PVC, and creates it if it is missing. No pod starts on it before its
+   * directory is complete.
+   *
+   * @param pvc names the PV, which is also its handle
+   * @param original the PV in the backup; empty if there is none
+   */
+  JsonObject ensurePv(JsonObject pvc, String handle, JsonObject original, String node)
+      throws IOException {
+    Optional<JsonObject> existing = context.api().find(ClusterApi.PVS, handle);
+    if (existing.isPresent()) {
+      return existing.get();
+    }
+    return context.api().create(ClusterApi.PVS, pv(pvc, handle, original, requireNode(node)));
+  }
+
+  JsonObject requireNode(String name) throws IOException {
+    return context
+        .api()
+        .find(ClusterApi.NODES, name)
+        .orElseThrow(
+            () -> new IOException("there is no node " + name + ": choose one with --to-node"));
+  }
+
+  private static JsonObject pv(
+      JsonObject pvc, String handle, JsonObject original, JsonObject node) {
+    String name = node.stringOrEmpty("metadata", "name");
+    String hostname = "kubernetes.io/hostname";
+    JsonObject onNode =
+        JsonObject.of("key", hostname, "operator", "In")
+            .put(
+                "values",
+                JsonArray.of(node.objectOrEmpty("metadata", "labels").string(hostname, name)));
+    JsonObject terms =
+        JsonObject.of(
+            "nodeSelectorTerms",
+            JsonArray.of(JsonObject.of("matchExpressions", JsonArray.of(onNode))));
+    JsonObject claim = pvc.objectOrEmpty("spec").deepCopy();
+    JsonObject spec =
+        original.isEmpty()
+            ? JsonObject.of("persistentVolumeReclaimPolicy", "Delete")
+            : original.objectOrEmpty("spec").deepCopy();
+    JsonObject claimRef =
+        JsonObject.of(
+            "namespace", pvc.at("metadata", "namespace"), "name", pvc.at("metadata", "name"));
+    // The PV must match its PVC, which may differ from the one in the backup.
+    spec.put("capacity", claim.objectOrEmpty("resources", "requests"))
+        .put("accessModes", claim.get("accessModes"))
+        .put("storageClassName", claim.string("storageClassName", ""))
+        .put("claimRef", claimRef)
+        .put("nodeAffinity", JsonObject.of("required", terms))
+        .ensureObject("csi")
+        .put("driver", NodeDisk.DRIVER)
+        .put("volumeHandle", handle);
+    JsonObject annotations =
+        JsonObject.of("pv.kubernetes.io/provisioned-by", NodeDisk.DRIVER)
+            .put(Claims.SELECTED_NODE, name)
+            .put(NodeDisk.HAS_DATA, "true");
+    return JsonObject.of("apiVersion", "v1", "kind", "PersistentVolume", "spec", spec)
+        .put("metadata", JsonObject.of("name", handle, "annotations", annotations));
+  }
+
+  static String handle(String uniqueText) {
+    return "pvc-" + UUID.nameUUIDFromBytes(uniqueText.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The empty key of the new nodes stands for all old ones. */
+  static String nodeFor(VolumeCopy copy, Map<String, String> newNodes) {
+    return newNodes.getOrDefault(copy.node(), newNodes.getOrDefault("", copy.node()));
+  }
+
+  static String nodeOf(JsonObject pv) {
+    return pv.stringOrEmpty("metadata", "annotations", Claims.SELECTED_NODE);
+  }
+
+  /** Restores a copy as the directory of a PV. Returns null if the node runs release 1.0.0. */
+  NodeTask.@Nullable Restored fill(
+      JsonObject pv, BackupSource.Whole backup, VolumeCopy copy, NodeTask.IfExists ifExists)
+      throws IOException {
+    String node = nodeOf(pv);
+    Destination destination =
+        backup
+            .repository()
+            .destination()
+            .withWorkerKeysOf(BackupSettings.read(context.api()).destination());
+    NodeTask task =
+        new NodeTask(
+            context.nodes().localNodes().contains(node) ? destination : destination.forWorkers(),
+            copy.node(),
+            backup.manifest().passwords().getOrDefault(copy.node(), ""),
+            null,
+            new NodeTask.Restore(
+                copy.snapshot(), copy.handle(), BackupPlan.handleOf(pv), ifExists));
+    NodeChannel.Outcome outcome = context.nodes().tryRun(node, task, context.progress());
+    if (!outcome.error().isEmpty()) {
+      throw new IOException("node " + node + ": " + outcome.error());
+    }
+    NodeTask.Restored restored = outcome.result().restored();
+    if (restored == null || restored.isNew()) {
+      context.progress().accept(node + ": restored " + copy.describe(backup.manifest()));
+    }
+    return restored;
+  }
+}

@@ -1,0 +1,101 @@
+package kontiki.node.setup.maintenance.carotation;
+
+import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
+import io.fabric8.kubernetes.api.model.rbac.Role;
+import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
+import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
+import java.io.IOException;
+import java.util.Optional;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.KubeconfigGenerator;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Resource;
+import kontiki.pki.ca.ClusterAccess;
+import kontiki.pki.ca.PkiDirectory;
+
+/** Gives users access to the cluster whose data directory has the PKI directory. Stateless. */
+public final class LocalClusterAccess implements ClusterAccess {
+  private static final String RBAC = "rbac.authorization.k8s.io";
+
+  @Override
+  public Optional<String> server(PkiDirectory directory) throws IOException {
+    return cluster(directory).map(spec -> generator(directory, spec).userServer());
+  }
+
+  @Override
+  public String bind(PkiDirectory directory, String user, Grant grant) throws IOException {
+    Optional<ClusterSpec> spec = cluster(directory);
+    if (spec.isEmpty()) {
+      return ClusterAccess.super.bind(directory, user, grant);
+    }
+    try (ApiClient api = ApiClient.connect(generator(directory, spec.get()).reloadingAdmin())) {
+      checkExists(api, grant);
+      return bind(api, binding(user, grant));
+    } catch (ApiException failed) {
+      String advice =
+          failed.isRetriable() ? "; check '" + spec.get().slot().command("status") + "'" : "";
+      throw new IOException(
+          "cannot create the RoleBinding, so no certificate was issued: "
+              + failed.getMessage()
+              + advice,
+          failed);
+    }
+  }
+
+  private static void checkExists(ApiClient api, Grant grant) throws IOException {
+    String namespace = grant.namespace();
+    if (api.resource(Namespace.class).find(namespace).isEmpty()) {
+      throw new IOException(
+          "there is no namespace %1$s: create it with 'kubectl create namespace %1$s'"
+              .formatted(namespace));
+    }
+    if (grant.kind().equals("Role")) {
+      if (api.resource(Role.class).inNamespace(namespace).find(grant.role()).isEmpty()) {
+        throw new IOException(
+            "there is no Role %s in %s: create it, or use --clusterrole for view, edit or admin"
+                .formatted(grant.role(), namespace));
+      }
+    } else if (api.resource(ClusterRole.class).find(grant.role()).isEmpty()) {
+      throw new IOException(
+          "there is no ClusterRole " + grant.role() + ": 'kubectl get clusterroles' lists them");
+    }
+  }
+
+  private static String bind(ApiClient api, RoleBinding wanted) throws IOException {
+    String name = wanted.getMetadata().getName();
+    Resource<RoleBinding> bindings =
+        api.resource(RoleBinding.class).inNamespace(wanted.getMetadata().getNamespace());
+    RoleBinding present = bindings.find(name).orElseGet(() -> bindings.create(wanted));
+    if (!present.getRoleRef().equals(wanted.getRoleRef())
+        || !present.getSubjects().equals(wanted.getSubjects())) {
+      throw new IOException(
+          "the RoleBinding "
+              + name
+              + " exists with another role or other subjects: delete it first");
+    }
+    return name;
+  }
+
+  private static RoleBinding binding(String user, Grant grant) {
+    // The name of an object cannot contain these characters.
+    String name = ("user:" + user + ":" + grant.role()).replaceAll("[/%]", "-");
+    return new RoleBindingBuilder()
+        .withNewMetadata()
+        .withName(name)
+        .withNamespace(grant.namespace())
+        .endMetadata()
+        .withNewRoleRef(RBAC, grant.kind(), grant.role())
+        .addNewSubject(RBAC, "User", user, null)
+        .build();
+  }
+
+  private static Optional<ClusterSpec> cluster(PkiDirectory directory) throws IOException {
+    return CaPropagationWaiter.cluster(directory).filter(ClusterSpec::hasControlPlane);
+  }
+
+  private static KubeconfigGenerator generator(PkiDirectory directory, ClusterSpec spec) {
+    return new KubeconfigGenerator(directory, spec.network());
+  }
+}

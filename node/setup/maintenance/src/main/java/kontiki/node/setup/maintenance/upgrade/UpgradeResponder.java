@@ -1,0 +1,142 @@
+package kontiki.node.setup.maintenance.upgrade;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import kontiki.base.time.Poller;
+import kontiki.node.setup.bootstrap.controlplane.KubeconfigApiServerUpdater;
+import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
+import kontiki.node.setup.bootstrap.start.HostLock;
+import kontiki.node.setup.bootstrap.start.StepPrinter;
+import kontiki.node.setup.host.containerd.RuntimeRestartWaiter;
+import kontiki.node.setup.maintenance.upgrade.UpgradeReport.State;
+import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.KubeconfigGenerator;
+import kontiki.node.setup.spec.Release;
+import kontiki.node.setup.spec.SavedApiServerAddresses;
+import kontiki.node.setup.supervisor.ComponentPhase;
+import kontiki.node.setup.supervisor.ComponentReport;
+import kontiki.node.setup.supervisor.ProcessTopology;
+import kontiki.node.setup.supervisor.SupervisorStateFile;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.PkiException;
+
+/**
+ * Handles the current {@link UpgradeRequest} on this host, and reports the result. It does what
+ * {@code upgrade apply} does, and only if this program is the requested release. Not thread-safe.
+ */
+public final class UpgradeResponder {
+  /** The supervisor's longest restart delay, and the time to start. */
+  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  private final ClusterSpec spec;
+  private final String node;
+  private final StepPrinter printer;
+
+  public UpgradeResponder(ClusterSpec spec, StepPrinter printer) {
+    this.spec = spec;
+    this.node = spec.network().node();
+    this.printer = printer;
+  }
+
+  /** Does nothing if there is no request for this host. */
+  public void run() throws IOException, InterruptedException {
+    try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(spec), "kontiki")) {
+      Optional<UpgradeRequest> request = ApiRetry.call(() -> UpgradeRequest.find(api, node));
+      if (request.isPresent()) {
+        UpgradeReport result = handle(api, request.get());
+        printer.step(
+            "request " + result.requestId() + ": " + result.state() + " " + result.message());
+        var _ =
+            ApiRetry.call(() -> {
+              result.write(api, node);
+              return result;
+            });
+      }
+    }
+  }
+
+  private UpgradeReport handle(ApiClient api, UpgradeRequest request) throws InterruptedException {
+    String installed = Release.current().toString();
+    if (!installed.equals(request.release())) {
+      return new UpgradeReport(
+          request.id(),
+          State.FAILED,
+          "it has " + installed + " installed: install the new package");
+    }
+    // Progress is sent in the background, because the API server may be what is restarting.
+    try (ExecutorService sender = Executors.newSingleThreadExecutor()) {
+      Consumer<String> progress =
+          step -> {
+            printer.step(step);
+            sender.execute(() -> send(api, new UpgradeReport(request.id(), State.WORKING, step)));
+          };
+      try (HostLock _ = HostLock.await(progress)) {
+        if (!request.node().isEmpty()) {
+          upgrade(api, progress);
+        }
+        return new UpgradeReport(request.id(), state(), "");
+      }
+    } catch (IOException | UncheckedIOException | PkiException | ApiException failed) {
+      return new UpgradeReport(request.id(), State.FAILED, String.valueOf(failed.getMessage()));
+    }
+  }
+
+  private State state() throws IOException {
+    List<UpgradePlan.RunningProcess> outdated = plan().outdated();
+    if (outdated.stream().anyMatch(UpgradePlan.RunningProcess::isSupervisor)) {
+      return State.PENDING;
+    }
+    return outdated.isEmpty() && unhealthy().isEmpty() ? State.DONE : State.UNFINISHED;
+  }
+
+  private void send(ApiClient api, UpgradeReport progress) {
+    try {
+      progress.write(api, node);
+    } catch (ApiException failed) {
+      printer.step("warning: cannot report progress: " + failed.getMessage());
+    }
+  }
+
+  private UpgradePlan plan() {
+    PkiDirectory pki = PkiDirectory.open(spec.layout().pki());
+    return UpgradePlan.of(spec, new ProcessTopology(spec, pki).processes());
+  }
+
+  private void upgrade(ApiClient api, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    if (!plan().outdated().isEmpty()) {
+      if (spec.hasControlPlane()) {
+        // The saved list may still lack the control plane that was upgraded just before.
+        var _ =
+            SavedApiServerAddresses.write(
+                spec.layout(), KubeconfigApiServerUpdater.liveServers(api));
+      }
+      PkiDirectory pki = new ClusterUpSequence(spec, printer).prepareCredentials();
+      new ComponentRollingRestart(spec, pki, progress).run(plan());
+      RuntimeRestartWaiter.await(spec);
+    }
+    // A component that failed in an earlier run is no longer outdated, but must stop this one too.
+    Poller poller = new Poller(HEALTH_TIMEOUT, POLL_INTERVAL);
+    for (var report = unhealthy(); report.isPresent(); report = unhealthy()) {
+      if (!poller.pause()) {
+        throw new IOException(ComponentRollingRestart.failureMessage(spec.layout(), report.get()));
+      }
+    }
+  }
+
+  private Optional<ComponentReport> unhealthy() throws IOException {
+    return SupervisorStateFile.read(spec.layout().state()).stream()
+        .filter(report -> report.phase() != ComponentPhase.RUNNING)
+        .findFirst();
+  }
+}

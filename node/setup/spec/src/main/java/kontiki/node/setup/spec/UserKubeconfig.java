@@ -1,0 +1,249 @@
+package kontiki.node.setup.spec;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import kontiki.base.process.CommandRunner;
+import kontiki.orchestrator.api.tree.JsonLimits;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.yaml.Yaml;
+import kontiki.orchestrator.client.KubeConfig;
+
+/**
+ * Edits the kubeconfig of the user who started the cluster. Like kind, it adds and removes one
+ * context and leaves the rest unchanged. A backup of the original file is kept until the last
+ * cluster's context is removed.
+ */
+public final class UserKubeconfig {
+
+  private static final String BACKUP_SUFFIX = ".before-kontiki";
+
+  /** The user and group that own a file. */
+  private record Owner(UserPrincipal user, GroupPrincipal group) {
+    /** Returns the owner of the path, or of its nearest existing ancestor. */
+    static Owner of(Path path) throws IOException {
+      if (!Files.exists(path)) {
+        return of(Objects.requireNonNull(path.getParent()));
+      }
+      PosixFileAttributes attributes = Files.readAttributes(path, PosixFileAttributes.class);
+      return new Owner(attributes.owner(), attributes.group());
+    }
+
+    void applyTo(Path path) throws IOException {
+      if (!of(path).equals(this)) {
+        PosixFileAttributeView view =
+            Files.getFileAttributeView(
+                path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        view.setOwner(user);
+        view.setGroup(group);
+      }
+    }
+  }
+
+  private final Path file;
+
+  public UserKubeconfig(Path file) {
+    this.file = file;
+  }
+
+  /**
+   * Returns the invoking user's kubeconfig: the first file in KUBECONFIG, or else the one in the
+   * home directory of the sudo user or the current user.
+   */
+  public static Path locate() throws IOException {
+    return locate(System.getenv(), "getent");
+  }
+
+  static Path locate(Map<String, String> environment, String getent) throws IOException {
+    for (String named : environment.getOrDefault("KUBECONFIG", "").split(":", -1)) {
+      if (!named.isBlank()) {
+        return Path.of(named).toAbsolutePath();
+      }
+    }
+    return home(environment, getent).resolve(".kube").resolve("config");
+  }
+
+  /** Returns whether sudo may have dropped a KUBECONFIG that the user's next command will use. */
+  public static boolean isVariableHidden(Map<String, String> environment) {
+    return environment.containsKey("SUDO_USER") && !environment.containsKey("KUBECONFIG");
+  }
+
+  private static Path home(Map<String, String> environment, String getent) throws IOException {
+    String user = environment.getOrDefault("SUDO_USER", "");
+    if (!user.isEmpty() && !user.equals("root")) {
+      // Users from LDAP or SSSD are not in /etc/passwd.
+      String[] fields =
+          CommandRunner.tryRun("", List.of(getent, "passwd", user)).output().split(":", -1);
+      if (fields.length > 5) {
+        return Path.of(fields[5]);
+      }
+    }
+    String home = environment.getOrDefault("HOME", "");
+    return Path.of(home.isEmpty() ? System.getProperty("user.home") : home);
+  }
+
+  /**
+   * Validates the file, so that problems are found before anything is created.
+   *
+   * @throws IOException if the file is not a valid kubeconfig, or uses the context's name for a
+   *     cluster on another host; it is left unchanged
+   */
+  public void check(String context) throws IOException {
+    if (!Files.exists(file)) {
+      return;
+    }
+    if (!Files.isRegularFile(file)) {
+      throw new IOException(file + " is not a regular file: set KUBECONFIG to another file");
+    }
+    if (isOtherCluster(load(file), context)) {
+      throw new IOException(
+          "%s already uses the name %s for another cluster: set KUBECONFIG to another file, or use another --name; it was not changed"
+              .formatted(file, context));
+    }
+  }
+
+  /** The entries of {@code up} all have the context's name, and a server on loopback. */
+  private static boolean isOtherCluster(KubeConfig config, String name) {
+    JsonObject document = document(config);
+    return field(document, "context", name, "cluster").anyMatch(cluster -> !cluster.equals(name))
+        || field(document, "cluster", name, "server")
+            .anyMatch(server -> !server.matches("https://(127[.]0[.]0[.]1|localhost):.*"));
+  }
+
+  private static JsonObject document(KubeConfig config) {
+    return Yaml.parseObject(
+        config.yaml().getBytes(StandardCharsets.UTF_8), JsonLimits.REQUEST, _ -> {});
+  }
+
+  private static Stream<String> field(JsonObject document, String kind, String name, String key) {
+    return document.objects(kind + "s").stream()
+        .filter(entry -> entry.string("name", "").equals(name))
+        .map(entry -> entry.ensureObject(kind).string(key, ""));
+  }
+
+  private static KubeConfig load(Path file) throws IOException {
+    try {
+      return KubeConfig.load(file);
+    } catch (IOException unusable) {
+      if (!(unusable.getCause() instanceof IllegalArgumentException malformed)) {
+        throw unusable;
+      }
+      throw new IOException(
+          file
+              + " is not a valid kubeconfig ("
+              + String.valueOf(malformed.getMessage()).lines().findFirst().orElse("")
+              + "): fix it or move it away; it was not changed",
+          malformed);
+    }
+  }
+
+  private Path backup() {
+    return file.resolveSibling(file.getFileName() + BACKUP_SUFFIX);
+  }
+
+  /**
+   * Adds the entries of {@code added} and makes its context the current one.
+   *
+   * @param otherContexts those of the host's other clusters; a file with one is not the original
+   */
+  public void merge(KubeConfig added, List<String> otherContexts) throws IOException {
+    check(added.currentContext());
+    KubeConfig before = KubeConfig.empty();
+    Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    Owner owner = Owner.of(directory);
+    boolean isNew = !Files.exists(directory);
+    if (Files.exists(file)) {
+      before = load(file);
+      owner = Owner.of(file);
+      if (!before.contexts().contains(added.currentContext())
+          && Collections.disjoint(before.contexts(), otherContexts)) {
+        Files.copy(
+            file,
+            backup(),
+            StandardCopyOption.REPLACE_EXISTING,
+            StandardCopyOption.COPY_ATTRIBUTES);
+        owner.applyTo(backup());
+      }
+    }
+    before.merge(added).withCurrentContext(added.currentContext()).write(file);
+    owner.applyTo(file);
+    if (isNew) {
+      owner.applyTo(directory);
+    }
+  }
+
+  /** Replaces the entries of {@code changed}, unless its context has been removed from the file. */
+  public void renew(KubeConfig changed) throws IOException {
+    if (!Files.exists(file)) {
+      return;
+    }
+    KubeConfig before = load(file);
+    if (before.contexts().contains(changed.currentContext())
+        && !isOtherCluster(before, changed.currentContext())) {
+      Owner owner = Owner.of(file);
+      before.merge(changed).write(file);
+      owner.applyTo(file);
+    }
+  }
+
+  /**
+   * Removes the context, and deletes the file if it contained nothing else.
+   *
+   * @param otherContexts those of the host's other clusters; the first replaces a removed current
+   *     context
+   */
+  public void remove(String context, List<String> otherContexts) throws IOException {
+    if (!Files.exists(file)) {
+      return;
+    }
+    KubeConfig current = load(file);
+    if (!current.contexts().contains(context) || isOtherCluster(current, context)) {
+      return;
+    }
+    Owner owner = Owner.of(file);
+    KubeConfig remaining = current.without(context);
+    if (current.currentContext().equals(context)) {
+      remaining =
+          remaining.withCurrentContext(
+              otherContexts.stream().filter(current.contexts()::contains).findFirst().orElse(""));
+    }
+    boolean isUnchanged = Files.exists(backup()) && sameEntries(remaining);
+    if (isUnchanged && Files.isSymbolicLink(file)) {
+      Files.write(file, Files.readAllBytes(backup()));
+      Files.delete(backup());
+    } else if (isUnchanged) {
+      Files.move(
+          backup(), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    } else if (isEmpty(remaining) && !Files.exists(backup())) {
+      Files.delete(file);
+    } else {
+      remaining.write(file);
+      owner.applyTo(file);
+    }
+  }
+
+  private static boolean isEmpty(KubeConfig config) {
+    JsonObject document = document(config);
+    return Stream.of("contexts", "clusters", "users")
+        .allMatch(key -> document.objects(key).isEmpty());
+  }
+
+  /** Returns whether the entries still match the backup, ignoring the current context. */
+  private boolean sameEntries(KubeConfig remaining) throws IOException {
+    // A merge also adds the sections that the original lacks.
+    KubeConfig old = load(backup()).merge(KubeConfig.empty());
+    return remaining.withCurrentContext("").yaml().equals(old.withCurrentContext("").yaml());
+  }
+}

@@ -1,0 +1,193 @@
+package kontiki.node.setup.spec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import kontiki.orchestrator.client.KubeConfig;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UserKubeconfigTest {
+
+  private static final KubeConfig ADDED =
+      KubeConfig.of("kontiki", "kontiki", "https://127.0.0.1:6443", "ca", "cert", "key");
+
+  private static final String OTHERS =
+      """
+      # my clusters
+      apiVersion: v1
+      kind: Config
+      current-context: work
+      contexts:
+      - name: work
+        context: {cluster: work, user: me}
+      clusters:
+      - name: work
+        cluster: {server: "https://work:6443"}
+      users:
+      - name: me
+        user: {token: secret}
+      """;
+
+  @TempDir private Path directory;
+  private Path file;
+
+  @BeforeEach
+  void place() {
+    file = directory.resolve(".kube/config");
+  }
+
+  @Test
+  void createsAndRemovesMissingFile() throws IOException {
+    new UserKubeconfig(file).merge(ADDED, List.of());
+    assertThat(KubeConfig.load(file).currentContext()).isEqualTo("kontiki");
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
+    new UserKubeconfig(file).remove("kontiki", List.of());
+    assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void preservesOtherEntriesAndRestoresFile() throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, OTHERS);
+    new UserKubeconfig(file).merge(ADDED, List.of());
+    new UserKubeconfig(file).merge(ADDED, List.of());
+    assertThat(KubeConfig.load(file).contexts()).containsExactly("work", "kontiki");
+    assertThat(directory.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
+    new UserKubeconfig(file).remove("kontiki", List.of());
+    assertThat(Files.readString(file)).isEqualTo(OTHERS);
+    assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "# nothing yet\n",
+        "kind: Config\n",
+        "clusters: null\ncontexts: null\nusers: null\n",
+        "clusters: []\ncontexts: []\nusers: []\n"
+      })
+  void restoresFileWithoutEntries(String original) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, original);
+
+    new UserKubeconfig(file).merge(ADDED, List.of());
+    new UserKubeconfig(file).remove("kontiki", List.of());
+
+    assertThat(Files.readString(file)).isEqualTo(original);
+    assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
+  }
+
+  @Test
+  void keepsEntriesAddedLater() throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, OTHERS);
+    UserKubeconfig user = new UserKubeconfig(file);
+    user.merge(ADDED, List.of());
+    KubeConfig more = KubeConfig.of("new", "new", "https://new:6443", "ca", "cert", "key");
+    KubeConfig.load(file).merge(more).write(file);
+    user.remove("kontiki", List.of());
+    assertThat(KubeConfig.load(file).contexts()).containsExactly("work", "new");
+    assertThat(directory.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
+  }
+
+  @Test
+  void rejectsCorruptFileWithoutChangingIt() throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, "not: [yaml");
+    UserKubeconfig user = new UserKubeconfig(file);
+    assertThatThrownBy(() -> user.check("kontiki"))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(file + " is not a valid kubeconfig");
+    assertThatThrownBy(() -> user.merge(ADDED, List.of())).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> user.remove("kontiki", List.of())).isInstanceOf(IOException.class);
+    assertThat(file).hasContent("not: [yaml");
+    assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"kontiki, kontiki-east", "kontiki-east, kontiki"})
+  void restoresFileWithTheLastCluster(String first, String last) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, OTHERS);
+    UserKubeconfig user = new UserKubeconfig(file);
+    user.merge(ADDED, List.of());
+    user.merge(
+        KubeConfig.of(
+            "kontiki-east", "kontiki-east", "https://127.0.0.1:6543", "ca", "cert", "key"),
+        List.of("kontiki"));
+
+    user.remove(first, List.of(last));
+    assertThat(KubeConfig.load(file).contexts()).containsExactly("work", last);
+    assertThat(KubeConfig.load(file).currentContext()).isEqualTo(last);
+    user.remove(last, List.of());
+    assertThat(Files.readString(file)).isEqualTo(OTHERS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"work", "kontiki"})
+  void neverReplacesOrRemovesAnotherClusterOfTheSameName(String context) throws IOException {
+    String original =
+        OTHERS
+            .replace("work\n  context:", "CONTEXT\n  context:")
+            .replace("work", "kontiki")
+            .replace("CONTEXT", context);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, original);
+
+    assertThatThrownBy(() -> new UserKubeconfig(file).merge(ADDED, List.of()))
+        .hasMessageContaining("already uses the name kontiki");
+    new UserKubeconfig(file).renew(ADDED);
+    new UserKubeconfig(file).remove("kontiki", List.of());
+
+    assertThat(file).hasContent(original);
+  }
+
+  @Test
+  void restoresTheTargetOfALink() throws IOException {
+    Path target = Files.writeString(directory.resolve("target"), OTHERS);
+    Path link = Files.createSymbolicLink(directory.resolve("link"), target);
+    new UserKubeconfig(link).merge(ADDED, List.of());
+    new UserKubeconfig(link).remove("kontiki", List.of());
+    assertThat(link).isSymbolicLink();
+    assertThat(target).hasContent(OTHERS);
+  }
+
+  @Test
+  void keepsAFileThatHasOnlyTheUsersCredentials() throws IOException {
+    new UserKubeconfig(file).merge(ADDED, List.of());
+    KubeConfig user = KubeConfig.parse("users: [{name: me, user: {token: secret}}]", directory);
+    KubeConfig.load(file).merge(user).write(file);
+    new UserKubeconfig(file).remove("kontiki", List.of());
+    assertThat(file).content().contains("secret");
+  }
+
+  @Test
+  void refusesADevice() {
+    assertThatThrownBy(() -> new UserKubeconfig(Path.of("/dev/null")).check("kontiki"))
+        .hasMessageContaining("not a regular file");
+  }
+
+  @Test
+  void findsTheSudoUserInAnyUserDatabase() throws IOException {
+    Path getent = directory.resolve("getent");
+    Files.writeString(getent, "#!/bin/sh\necho \"$2:*:5000:5000::/net/$1/$2:/bin/sh\"\n");
+    Files.setPosixFilePermissions(getent, PosixFilePermissions.fromString("rwx------"));
+    assertThat(UserKubeconfig.locate(Map.of("SUDO_USER", "ada"), getent.toString()))
+        .isEqualTo(Path.of("/net/passwd/ada/.kube/config"));
+    assertThat(UserKubeconfig.locate(Map.of("KUBECONFIG", ":/a:/b"), getent.toString()))
+        .isEqualTo(Path.of("/a"));
+  }
+}
