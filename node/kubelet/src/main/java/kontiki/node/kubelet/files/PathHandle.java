@@ -24,13 +24,15 @@ public final class PathHandle implements AutoCloseable {
   private static final int O_NOFOLLOW =
       System.getProperty("os.arch").equals("aarch64") ? 0100000 : 0400000;
   private static final int O_CREAT_EXCL = 0100 | 0200;
-  private static final int O_WRONLY_TRUNC = 01 | 01000;
+  private static final int O_WRONLY = 01;
+  private static final int O_WRONLY_TRUNC = O_WRONLY | 01000;
 
   /** Without this flag, a container that holds a lease on a file could block the kubelet. */
   private static final int O_NONBLOCK = 04000;
 
   private static final int PATH_MAX = 4096;
   private static final int FICLONE = 0x40049409;
+  private static final int FICLONERANGE = 0x4020940d;
 
   private final int descriptor;
   private final FileStatus status;
@@ -55,9 +57,14 @@ public final class PathHandle implements AutoCloseable {
     return opened;
   }
 
-  /** Opens a kubelet-owned directory for reading, as ioctl(2) requires. */
+  /** Opens a kubelet-owned file or directory for reading, as ioctl(2) requires. */
   public static PathHandle openForReading(Path directory) throws IOException {
     return open(AT_FDCWD, RawFileNameBytes.of(directory), 0);
+  }
+
+  /** Opens a kubelet-owned file for writing. */
+  public static PathHandle openForWriting(Path file) throws IOException {
+    return open(AT_FDCWD, RawFileNameBytes.of(file), O_WRONLY);
   }
 
   private static PathHandle open(int directory, RawFileNameBytes name, int flags)
@@ -215,6 +222,21 @@ public final class PathHandle implements AutoCloseable {
   public void cloneTo(Path target) throws IOException {
     try (PathHandle copy = open(AT_FDCWD, RawFileNameBytes.of(target), O_WRONLY_TRUNC)) {
       SystemCall.IOCTL.call(copy.descriptor, FICLONE, descriptor);
+    }
+  }
+
+  /**
+   * Makes a range of the target a reflink of the same range of this file, which must be open for
+   * reading.
+   *
+   * @param offset a multiple of the block size
+   * @param length a multiple of the block size, or 0 for the rest of the file
+   */
+  public void cloneRangeTo(PathHandle target, long offset, long length) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment range =
+          arena.allocateFrom(ValueLayout.JAVA_LONG, descriptor, offset, length, offset);
+      SystemCall.IOCTL.call(target.descriptor, FICLONERANGE, range);
     }
   }
 

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
@@ -24,16 +25,34 @@ final class FileCopier implements AutoCloseable {
   private static final int BUFFER_BYTES = 256 << 10;
   private static final int BLOCK_BYTES = 8 << 10;
 
-  private final boolean clones;
+  private final Method method;
+  private final boolean isLast;
   private final Deadline deadline;
   private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
   private final BlockingQueue<Buffers> idle = new ArrayBlockingQueue<>(THREADS);
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
 
+  /** How contents are copied, which depends on the file system. */
+  enum Method {
+    WRITE_CHANGES,
+    CLONE,
+    /** Like {@link #CLONE} for small files, and with a {@link ReflinkUpdater} for large ones. */
+    CLONE_CHANGES;
+
+    /** Returns whether an earlier copy of a file that has changed since is worth nothing. */
+    boolean clonesWhole(long size) {
+      return this == CLONE || (this == CLONE_CHANGES && size <= ReflinkUpdater.MAX_RANGE_BYTES);
+    }
+  }
+
   private record Buffers(ByteBuffer wanted, ByteBuffer found) {}
 
-  FileCopier(boolean clones, Deadline deadline) {
-    this.clones = clones;
+  /**
+   * @param isLast whether these targets will not be updated again
+   */
+  FileCopier(Method method, boolean isLast, Deadline deadline) {
+    this.isLast = isLast;
+    this.method = method;
     this.deadline = deadline;
     for (int i = 0; i < THREADS; i++) {
       idle.add(
@@ -55,18 +74,40 @@ final class FileCopier implements AutoCloseable {
     PathHandle input = source.openForReading();
     threads.execute(() -> {
       try (input) {
-        if (clones) {
-          Files.deleteIfExists(target);
+        if (method.clonesWhole(size)) {
+          ReflinkUpdater.discard(target);
           input.cloneTo(Files.createFile(target));
+        } else if (method == Method.CLONE_CHANGES) {
+          updateReflink(input, target);
         } else {
           update(input.path(), target, size, buffers);
         }
       } catch (IOException failed) {
         failure.compareAndSet(null, failed);
+      } catch (RuntimeException | Error unexpected) {
+        failure.compareAndSet(
+            null, new IOException("cannot copy a file: " + unexpected, unexpected));
       } finally {
         idle.add(buffers);
       }
     });
+  }
+
+  private void updateReflink(PathHandle source, Path target) throws IOException {
+    var updater = new ReflinkUpdater(source, target, deadline);
+    try {
+      updater.update();
+    } catch (IOException failed) {
+      // A range cannot be cloned from a file that has shrunk. It has a new ctime, so it is redone.
+      if (isLast
+          || Files.getAttribute(source.path(), "unix:ctime")
+              .equals(FileTime.from(source.status().changed()))) {
+        throw failed;
+      }
+    }
+    if (!isLast) {
+      updater.saveExtents();
+    }
   }
 
   private void update(Path source, Path target, long size, Buffers buffers) throws IOException {

@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import kontiki.node.kubelet.files.FileAttributes;
 import kontiki.node.kubelet.files.FileStatus;
@@ -24,13 +26,15 @@ import kontiki.node.kubelet.files.TreeWalker;
 final class LocalMirror implements FileTrees.Mirror {
   private static final String ACTIVITY = "copying the files";
 
-  /** A file that was changed this recently is probably changed again, which wastes its reflink. */
+  /**
+   * A file that was changed this recently is probably changed again, which wastes a whole clone.
+   */
   private static final Duration RECENT = Duration.ofMinutes(1);
 
   private final Host host;
   private final List<Path> roots;
   private final Path work;
-  private final boolean clones;
+  private final FileCopier.Method method;
 
   /** The ctime of each inode whose copy is current for as long as it keeps that ctime. */
   private final Map<Long, Instant> current = new HashMap<>();
@@ -39,7 +43,14 @@ final class LocalMirror implements FileTrees.Mirror {
     this.host = host;
     this.roots = roots;
     this.work = work;
-    this.clones = clones;
+    if (clones) {
+      method =
+          ReflinkUpdater.isSupported(work)
+              ? FileCopier.Method.CLONE_CHANGES
+              : FileCopier.Method.CLONE;
+    } else {
+      method = FileCopier.Method.WRITE_CHANGES;
+    }
     Files.createDirectory(contents());
     Files.createDirectory(directory());
   }
@@ -55,12 +66,28 @@ final class LocalMirror implements FileTrees.Mirror {
 
   @Override
   public void prepare(Deadline deadline) throws IOException {
+    copyAhead(deadline);
+    if (method != FileCopier.Method.WRITE_CHANGES) {
+      // Cloning a fragmented file takes long, so catch up with the writes since.
+      copyAhead(deadline);
+      // A reflink first writes its file's dirty pages.
+      host.trees().sync(work, deadline);
+    }
+  }
+
+  private void copyAhead(Deadline deadline) throws IOException {
     Stopwatch sync = Stopwatch.start(host);
     host.trees().sync(work, deadline);
+    // Two threads must not copy the two names of a hard link.
+    Set<Long> seen = new HashSet<>();
     copyContents(
+        new FileCopier(method, false, deadline),
         deadline,
         status -> {
-          if (clones && sync.minus(RECENT).fileTimes().contains(status.changed())) {
+          if (!seen.add(status.inode())
+              || status.changed().equals(current.get(status.inode()))
+              || (method.clonesWhole(status.size())
+                  && sync.minus(RECENT).fileTimes().contains(status.changed()))) {
             return false;
           }
           // A ctime from after the sync proves nothing: more writes through mmap keep it.
@@ -70,15 +97,12 @@ final class LocalMirror implements FileTrees.Mirror {
           }
           return true;
         });
-    if (clones) {
-      // A reflink first writes its file's dirty pages.
-      host.trees().sync(work, deadline);
-    }
   }
 
   @Override
   public void complete(Deadline deadline) throws IOException {
     copyContents(
+        new FileCopier(method, true, deadline),
         deadline,
         status -> !status.changed().equals(current.put(status.inode(), status.changed())));
     for (Path root : roots) {
@@ -90,8 +114,9 @@ final class LocalMirror implements FileTrees.Mirror {
     }
   }
 
-  private void copyContents(Deadline deadline, Predicate<FileStatus> isWanted) throws IOException {
-    try (FileCopier copier = new FileCopier(clones, deadline)) {
+  private void copyContents(FileCopier copier, Deadline deadline, Predicate<FileStatus> isWanted)
+      throws IOException {
+    try (copier) {
       LocalFileTrees.walk(
           roots,
           (_, entry) -> {

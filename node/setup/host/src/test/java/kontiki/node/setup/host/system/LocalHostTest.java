@@ -17,6 +17,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LocalHostTest extends HostContract {
+  /** Makes each kind of change to the file "a". Sometimes "b" then becomes its reflink. */
+  private static final String CHANGE_LARGE_FILE =
+      """
+      import ctypes, fcntl, mmap, os, random, sys
+      random.seed(sys.argv[2])
+      a, b = (os.open(sys.argv[1] + name, os.O_RDWR) for name in ('/a', '/b'))
+      if random.random() < 0.5:
+          os.ftruncate(a, random.randrange(15 << 20, 24 << 20))
+      for _ in range(int(sys.argv[3])):
+          size = os.fstat(a).st_size
+          at, data = random.randrange(size), random.randbytes(random.choice([1, 4096, 9000]))
+          kind = random.choice(['write'] * 6 + ['map', 'append', 'punch', 'zero'])
+          if kind == 'map':
+              with mmap.mmap(a, size) as pages:
+                  pages[at] = data[0]
+          elif kind in ('punch', 'zero'):
+              mode = 3 if kind == 'punch' else 16
+              assert ctypes.CDLL(None).fallocate(a, mode, ctypes.c_long(at), ctypes.c_long(30000)) == 0
+          else:
+              os.pwrite(a, data, size if kind == 'append' else at)
+      if random.random() < 0.3:
+          os.ftruncate(b, 0)
+          fcntl.ioctl(b, 0x40049409, a)
+      """;
+
   /** Prints all that a restore must bring back, in an order that does not depend on inodes. */
   private static final String DESCRIBE =
       """
@@ -112,9 +137,40 @@ class LocalHostTest extends HostContract {
     try {
       assertThat(host.trees().canClone(disk)).isTrue();
       assertMirrorIsExact(disk, 40);
+      assertLargeFilesAreUpdated(disk);
     } finally {
       Command.of(List.of("umount", disk.toString())).runOn(host);
     }
+  }
+
+  private void assertLargeFilesAreUpdated(Path disk) throws IOException {
+    Path source = Files.createDirectory(disk.resolve("large"));
+    Files.write(source.resolve("a"), new byte[20 << 20]);
+    Files.createFile(source.resolve("b"));
+    Files.createLink(source.resolve("link"), source.resolve("a"));
+    Deadline never = Deadline.none(host);
+    for (int seed = 0; seed < 12; seed++) {
+      Path work = Files.createDirectory(disk.resolve("work-of-large"));
+      FileTrees.Mirror mirror = host.trees().mirror(List.of(source), work);
+      changeLargeFile(source, seed + " before", 600);
+      mirror.prepare(never);
+      changeLargeFile(source, seed + " after", 1 + 20 * seed);
+      mirror.complete(never);
+      for (String name : List.of("a", "b", "link")) {
+        assertThat(
+                Files.mismatch(
+                    source.resolve(name), mirror.directory().resolve("large").resolve(name)))
+            .as("the first difference in %s, for the seed %d", name, seed)
+            .isEqualTo(-1);
+      }
+      host.delete(work);
+    }
+  }
+
+  private void changeLargeFile(Path directory, String seed, int changes) throws IOException {
+    Command.of(
+            List.of("python3", "-c", CHANGE_LARGE_FILE, directory.toString(), seed, "" + changes))
+        .runOn(host);
   }
 
   @Test
