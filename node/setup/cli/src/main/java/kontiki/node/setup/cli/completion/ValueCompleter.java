@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.setup.cli.completion.Completion.Fallback;
-import kontiki.node.setup.cli.options.DataDirFlag;
+import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.spec.HostClusters;
 import kontiki.node.setup.spec.IpFamilyMode;
 import kontiki.pki.ca.CertificateSet;
@@ -156,8 +156,7 @@ record ValueCompleter(PartialCommand command, HostClusters clusters, ObjectCompl
 
   /** Other commands use {@code --name} for an object, a member or an image. */
   private static boolean selectsCluster(OptionSpec option) {
-    Package owner = option.command().userObject().getClass().getPackage();
-    return option.paramLabel().equals("NAME") && owner.equals(DataDirFlag.class.getPackage());
+    return Stream.of(option.converters()).anyMatch(ClusterFlags.NameConverter.class::isInstance);
   }
 
   private List<String> clusterNames() {

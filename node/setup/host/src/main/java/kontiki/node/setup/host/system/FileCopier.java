@@ -37,7 +37,9 @@ final class FileCopier implements AutoCloseable {
     WRITE_CHANGES,
     CLONE,
     /** Like {@link #CLONE} for small files, and with a {@link ReflinkUpdater} for large ones. */
-    CLONE_CHANGES;
+    CLONE_CHANGES,
+    /** Writes a reflink onto itself, which gives it its own blocks, except for those of zeros. */
+    UNSHARE;
 
     /** Returns whether an earlier copy of a file that has changed since is worth nothing. */
     boolean clonesWhole(long size) {
@@ -118,7 +120,9 @@ final class FileCopier implements AutoCloseable {
       for (long position = 0; position < size; position += BUFFER_BYTES) {
         deadline.check("copying the files");
         ByteBuffer wanted = read(in, position, size, buffers.wanted());
-        ByteBuffer found = read(out, position, size, buffers.found());
+        // A buffer that has never been read into has zeros.
+        ByteBuffer found =
+            method == Method.UNSHARE ? buffers.found() : read(out, position, size, buffers.found());
         int differsFrom = 0;
         for (int offset = 0; offset < wanted.limit(); offset += BLOCK_BYTES) {
           int length = Math.min(BLOCK_BYTES, wanted.limit() - offset);

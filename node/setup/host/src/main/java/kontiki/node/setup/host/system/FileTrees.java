@@ -49,6 +49,12 @@ public interface FileTrees {
     /** Completes the copy. It is exact if nothing changes meanwhile. Call it once. */
     void complete(Deadline deadline) throws IOException;
 
+    /**
+     * Gives the copies of large, busy files their own blocks, after {@link #complete}. For as long
+     * as a block is shared, a write to it fragments the original.
+     */
+    void unshare(Deadline deadline) throws IOException;
+
     /** Returns the directory that has the copies, under the names of their roots. */
     Path directory();
   }

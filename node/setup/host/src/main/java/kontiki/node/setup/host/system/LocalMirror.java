@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,8 @@ final class LocalMirror implements FileTrees.Mirror {
 
   /** The ctime of each inode whose copy is current for as long as it keeps that ctime. */
   private final Map<Long, Instant> current = new HashMap<>();
+
+  private final List<Path> busyClones = new ArrayList<>();
 
   LocalMirror(Host host, List<Path> roots, Path work, boolean clones) throws IOException {
     this.host = host;
@@ -104,13 +107,55 @@ final class LocalMirror implements FileTrees.Mirror {
     copyContents(
         new FileCopier(method, true, deadline),
         deadline,
-        status -> !status.changed().equals(current.put(status.inode(), status.changed())));
+        status -> {
+          boolean isChanged =
+              !status.changed().equals(current.put(status.inode(), status.changed()));
+          if (isChanged
+              && method != FileCopier.Method.WRITE_CHANGES
+              && status.size() > ReflinkUpdater.MAX_RANGE_BYTES) {
+            busyClones.add(contentOf(status));
+          }
+          return isChanged;
+        });
     for (Path root : roots) {
       Path copy = Files.createDirectory(directory().resolve(String.valueOf(root.getFileName())));
       try (PathHandle source = PathHandle.of(root);
           TreeBuilder builder = new TreeBuilder(PathHandle.of(copy), deadline)) {
         TreeWalker.walk(source, builder);
       }
+    }
+  }
+
+  @Override
+  public void unshare(Deadline deadline) throws IOException {
+    if (busyClones.isEmpty()) {
+      return;
+    }
+    // Writing changes the mtime, and removes capabilities.
+    for (Path file : busyClones) {
+      copyAttributes(file, Files.createFile(savedAttributes(file)));
+    }
+    try (var copier = new FileCopier(FileCopier.Method.UNSHARE, true, deadline)) {
+      for (Path file : busyClones) {
+        try (PathHandle source = PathHandle.of(file)) {
+          copier.start(source, file);
+        }
+      }
+    }
+    for (Path file : busyClones) {
+      copyAttributes(savedAttributes(file), file);
+    }
+    host.trees().sync(work, deadline);
+  }
+
+  private static Path savedAttributes(Path file) {
+    return file.resolveSibling(file.getFileName() + ".attributes");
+  }
+
+  private static void copyAttributes(Path source, Path target) throws IOException {
+    try (PathHandle from = PathHandle.of(source);
+        PathHandle to = PathHandle.of(target)) {
+      FileAttributes.copy(from, to);
     }
   }
 

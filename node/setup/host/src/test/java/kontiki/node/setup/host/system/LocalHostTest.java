@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import kontiki.node.kubelet.files.FileExtents;
+import kontiki.node.kubelet.files.PathHandle;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -145,7 +147,7 @@ class LocalHostTest extends HostContract {
 
   private void assertLargeFilesAreUpdated(Path disk) throws IOException {
     Path source = Files.createDirectory(disk.resolve("large"));
-    Files.write(source.resolve("a"), new byte[20 << 20]);
+    Files.writeString(source.resolve("a"), "x".repeat(20 << 20));
     Files.createFile(source.resolve("b"));
     Files.createLink(source.resolve("link"), source.resolve("a"));
     Deadline never = Deadline.none(host);
@@ -156,6 +158,9 @@ class LocalHostTest extends HostContract {
       mirror.prepare(never);
       changeLargeFile(source, seed + " after", 1 + 20 * seed);
       mirror.complete(never);
+      mirror.unshare(never);
+      assertThat(Files.getLastModifiedTime(mirror.directory().resolve("large/a")))
+          .isEqualTo(Files.getLastModifiedTime(source.resolve("a")));
       for (String name : List.of("a", "b", "link")) {
         assertThat(
                 Files.mismatch(
@@ -163,7 +168,17 @@ class LocalHostTest extends HostContract {
             .as("the first difference in %s, for the seed %d", name, seed)
             .isEqualTo(-1);
       }
+      if (Files.size(source.resolve("a")) > ReflinkUpdater.MAX_RANGE_BYTES) {
+        assertThat(firstAddress(mirror.directory().resolve("large/a")))
+            .isNotEqualTo(firstAddress(source.resolve("a")));
+      }
       host.delete(work);
+    }
+  }
+
+  private static long firstAddress(Path file) throws IOException {
+    try (PathHandle handle = PathHandle.openForReading(file)) {
+      return new FileExtents(handle).next().address();
     }
   }
 

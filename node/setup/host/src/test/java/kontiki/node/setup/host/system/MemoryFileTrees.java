@@ -114,6 +114,9 @@ public final class MemoryFileTrees implements FileTrees {
       }
 
       @Override
+      public void unshare(Deadline deadline) {}
+
+      @Override
       public Path directory() {
         return work.resolve("tree");
       }

@@ -231,9 +231,11 @@ final class GroupCopier {
           mirror.complete(deadline);
           return mirror.directory();
         });
-    return directory.isEmpty()
-        ? Optional.empty()
-        : Optional.of(save(directory.get(), "", job.deadline()));
+    if (directory.isEmpty()) {
+      return Optional.empty();
+    }
+    mirror.unshare(job.deadline());
+    return Optional.of(save(directory.get(), "", job.deadline()));
   }
 
   /** Returns empty if the work took too long, or if the files changed although pods were paused. */
