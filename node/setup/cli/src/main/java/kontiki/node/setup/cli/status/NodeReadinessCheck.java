@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import kontiki.base.cli.ErrorFormatter;
+import kontiki.node.setup.cli.backup.BackupCommand;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.LocalNode;
@@ -25,7 +26,10 @@ final class NodeReadinessCheck {
         cluster.hasControlPlane()
             ? ListOptions.ALL
             : ListOptions.fields("metadata.name=" + cluster.network().node());
-    try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(cluster))) {
+    try (ApiClient api =
+        cluster.hasControlPlane()
+            ? BackupCommand.connect(cluster)
+            : ApiClient.connect(KubeconfigGenerator.hostKubeconfig(cluster))) {
       return problems(
           api.resource(Node.class).listAll(visible).items(),
           cluster.localNodes().stream().map(LocalNode::name).toList());
