@@ -46,7 +46,7 @@ class KubectlDifferentialTest {
   /** The flags that kubectl does not have, and those that the test itself sets or cannot stop. */
   private static final Pattern NOT_GENERATED =
       Pattern.compile(
-          "(problems|timeline|tree|claims|history|undo|bench) .*|.*"
+          "(problems|timeline|tree|claims|history|undo|why|bench) .*|.*"
               + " --(help|version|kubeconfig|context|contexts|connect-timeout|kustomize|history)|logs"
               + " --(search|all-namespaces|field|until|node|join-stack-traces|output|purge|yes)|(logs|events)"
               + " --(grep|fixed-strings|ignore-case)|events --(since|watch)|top node --namespace");

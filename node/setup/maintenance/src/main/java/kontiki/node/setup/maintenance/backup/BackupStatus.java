@@ -105,8 +105,9 @@ public record BackupStatus(ClusterApi api) {
             : JsonObject.of(CHECK_SHARE, "" + share, CHECK_ERROR, errors.getFirst()));
   }
 
+  /** Also forgets the discarded volumes, which may have returned since the backup's snapshot. */
   void suspend(String restoredBackup) {
-    write(JsonObject.of(SUSPENDED, restoredBackup));
+    write(JsonObject.of(SUSPENDED, restoredBackup).put(DISCARDED, null));
   }
 
   /** Lets the last copies of deleted volumes expire. */
