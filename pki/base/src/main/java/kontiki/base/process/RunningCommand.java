@@ -44,7 +44,7 @@ public final class RunningCommand implements AutoCloseable {
     try (OutputStream in = process.getOutputStream()) {
       in.write(input.getBytes(StandardCharsets.UTF_8));
     } catch (IOException notRead) {
-      // The process has closed its input. Its exit code and output tell whether that is an error.
+      // The process closed stdin early. The caller checks its exit code.
     }
   }
 
