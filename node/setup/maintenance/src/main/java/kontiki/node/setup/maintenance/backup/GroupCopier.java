@@ -246,7 +246,6 @@ final class GroupCopier {
       return Optional.empty();
     }
     Set<String> containers = pods.containers(current);
-    Stopwatch time = Stopwatch.start(host);
     Deadline deadline = Deadline.after(host, limit).orEarlier(job.deadline());
     try {
       pods.pause(containers, limit);
@@ -259,8 +258,7 @@ final class GroupCopier {
       job.deadline().check("the copy");
       return Optional.empty();
     } finally {
-      pods.resume();
-      pause = time.elapsed();
+      pause = pods.resume();
       current.forEach(pod -> PauseEvents.record(context, pod, pause));
     }
   }

@@ -15,6 +15,7 @@ import kontiki.node.kubelet.probe.ContainerPauses;
 import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.host.system.Host;
+import kontiki.node.setup.host.system.Stopwatch;
 import kontiki.node.setup.maintenance.backup.NodeTask.Hook;
 import kontiki.node.setup.maintenance.backup.NodeTask.PodHooks;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
@@ -46,6 +47,7 @@ public final class PodControl {
   private final ContainerPauses pauses;
   private final List<PodHooks> begun = new ArrayList<>();
   private final List<String> paused = new ArrayList<>();
+  private @Nullable Stopwatch frozen;
 
   PodControl(Host host, ContainerRuntime runtime, ClusterDataDirLayout layout, String node) {
     this.host = host;
@@ -193,18 +195,23 @@ public final class PodControl {
     paused.addAll(containers);
     notifyKubelet(host.nanoTime() + limit.plus(RECOVERY_TIME).toNanos());
     save(host.now().plus(limit).toEpochMilli());
+    frozen = Stopwatch.start(host);
     for (String id : containers) {
       runtime.pause(id);
     }
   }
 
-  void resume() throws IOException {
+  /** Returns how long the containers were frozen, without the disk writes before and after. */
+  Duration resume() throws IOException {
     for (String id : paused) {
       runtime.resume(id);
     }
+    Duration pause = frozen == null ? Duration.ZERO : frozen.elapsed();
+    frozen = null;
     notifyKubelet(host.nanoTime());
     paused.clear();
     save(0);
+    return pause;
   }
 
   private void notifyKubelet(long endNanos) throws IOException {
