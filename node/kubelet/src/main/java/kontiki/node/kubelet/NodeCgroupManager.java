@@ -7,8 +7,10 @@ import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.kubelet.node.MachineInfo;
 import kontiki.node.kubelet.runtime.CgroupDriverDetector;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.settings.CgroupSettings.Driver;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +20,7 @@ record NodeCgroupManager(KubeletConfig config, CgroupManager cgroups, CriRuntime
   private static final Duration DRIVER_CHECK_INTERVAL = Duration.ofSeconds(30);
 
   void limitAllPods(MachineInfo machine) {
-    String cgroup = config.cgroups().allPods();
+    String cgroup = CgroupLayout.of(config).allPods();
     try {
       cgroups.create(cgroup, machine.podLimits());
       if (cgroups.unified() && cgroups.canLimitSwap(cgroup)) {
@@ -36,7 +38,7 @@ record NodeCgroupManager(KubeletConfig config, CgroupManager cgroups, CriRuntime
 
   /** Blocks until the runtime has restarted with another driver, and returns a message. */
   String awaitDriverChange() throws InterruptedException {
-    Driver own = config.cgroups().driver();
+    Driver own = config.settings().cgroups().driver();
     Driver current = own;
     while (current == own) {
       Thread.sleep(DRIVER_CHECK_INTERVAL);

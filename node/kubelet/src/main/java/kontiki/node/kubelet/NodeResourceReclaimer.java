@@ -2,12 +2,12 @@ package kontiki.node.kubelet;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
+import kontiki.node.kubelet.eviction.EvictionManager;
 import kontiki.node.kubelet.logs.ContainerLogStore;
+import kontiki.node.kubelet.plan.PodKillRequest;
 import kontiki.node.kubelet.pod.ImageGarbageCollector;
 import kontiki.node.kubelet.pod.PodEventRecorder;
-import kontiki.node.kubelet.pod.PodKillRequest;
 import kontiki.node.kubelet.pod.PodWorkers;
-import kontiki.node.kubelet.pressure.EvictionManager;
 import kontiki.node.kubelet.pressure.EvictionSignal;
 import kontiki.node.kubelet.volume.DeletedVolumeStore;
 

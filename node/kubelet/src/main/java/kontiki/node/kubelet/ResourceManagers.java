@@ -19,6 +19,8 @@ import kontiki.node.kubelet.pod.PodAllocators;
 import kontiki.node.kubelet.pod.PodWorkers;
 import kontiki.node.kubelet.podresources.PodResourcesService;
 import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.settings.KubeletConfig;
+import kontiki.node.kubelet.task.PeriodicTask;
 import kontiki.node.kubelet.topology.TopologyManager;
 import kontiki.node.kubelet.userns.UserNamespaceAllocator;
 import org.jspecify.annotations.Nullable;

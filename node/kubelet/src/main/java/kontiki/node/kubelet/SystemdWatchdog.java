@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import kontiki.node.kubelet.task.PeriodicTask;
 import kontiki.pki.transport.SystemdNotifier;
 
 /**

@@ -16,10 +16,10 @@ import kontiki.node.cri.UnixSockets;
 import kontiki.node.cri.fake.FakeRuntime;
 import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.deviceplugin.pb.podresources.PodResourcesListerGrpc;
+import kontiki.node.kubelet.mount.LinuxMounter;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.node.kubelet.settings.KubeletSettings;
-import kontiki.node.kubelet.volume.LinuxMounter;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** A kubelet with an in-memory container runtime and an in-memory API server. */

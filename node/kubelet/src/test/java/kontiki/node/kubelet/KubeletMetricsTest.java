@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.base.metrics.MetricsRegistry;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.stats.KubeletCertificateMetrics;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
@@ -144,7 +145,7 @@ class KubeletMetricsTest {
       Path cgroup =
           Path.of(
               "/sys/fs/cgroup/cpuacct",
-              kubelet.config().cgroups().pod(kubelet.pods().find("web").orElseThrow()));
+              CgroupLayout.of(kubelet.config()).pod(kubelet.pods().find("web").orElseThrow()));
       if (Files.exists(Path.of("/sys/fs/cgroup/cpuacct"))) {
         // With cgroup v1, a real runtime creates this hierarchy.
         Files.createDirectories(cgroup);

@@ -75,7 +75,7 @@ class ModuleDependencyTest {
 
   static Stream<ModuleGraph.Module> modulesWithoutCycles() {
     return ModuleGraph.MODULES.stream()
-        .filter(module -> module.directory().matches("node/(setup/.*|executable|reach)"));
+        .filter(module -> module.directory().matches("node/(setup/.*|executable|kubelet|reach)"));
   }
 
   @Test

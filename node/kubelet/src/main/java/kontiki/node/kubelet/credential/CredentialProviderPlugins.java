@@ -24,11 +24,12 @@ import kontiki.base.limits.FairShare;
 import kontiki.base.process.CommandRunner;
 import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.pb.AuthConfig;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.image.ImageNames;
 import kontiki.node.kubelet.pod.ImagePullManager;
 import kontiki.node.kubelet.pod.RegistryPattern;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
+import kontiki.node.kubelet.settings.KubeletConfig;
+import kontiki.node.kubelet.settings.KubeletSettings.PluginPaths;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -56,9 +57,6 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
   private final Path directory;
   private final InstantSource clock;
   private final ServiceAccounts accounts;
-
-  /** The locations of the CredentialProviderConfig file and the plugin binaries. */
-  public record PluginPaths(Path file, Path directory) {}
 
   /** Gets a pod's service account, and its token for an audience. Both may throw ApiException. */
   public record ServiceAccounts(

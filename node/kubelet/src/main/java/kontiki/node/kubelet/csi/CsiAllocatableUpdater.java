@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import kontiki.node.csi.CsiDriverClient;
-import kontiki.node.kubelet.PeriodicTask;
+import kontiki.node.kubelet.task.PeriodicTask;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import org.slf4j.Logger;

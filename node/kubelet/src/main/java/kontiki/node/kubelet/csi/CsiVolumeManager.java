@@ -16,7 +16,7 @@ import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
 import kontiki.node.csi.pb.NodeStageVolumeRequest;
 import kontiki.node.csi.pb.NodeUnpublishVolumeRequest;
 import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
-import kontiki.node.kubelet.volume.Mounter;
+import kontiki.node.kubelet.mount.Mounter;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeAttachments;

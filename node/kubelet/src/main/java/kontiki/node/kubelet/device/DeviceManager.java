@@ -19,15 +19,16 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import kontiki.node.deviceplugin.pb.Allocation;
 import kontiki.node.deviceplugin.pb.ContainerAllocateResponse;
 import kontiki.node.kubelet.csi.KubeletRootDir;
 import kontiki.node.kubelet.device.DevicePluginRegistry.Plugin;
 import kontiki.node.kubelet.dra.PodClaims;
+import kontiki.node.kubelet.node.DeviceResources;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.node.kubelet.topology.Placement;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,9 +74,11 @@ public final class DeviceManager {
   /**
    * Allocates and prepares all devices in a container's limits.
    *
+   * @param byNumaNodes for a resource, how many devices must come from each set of NUMA nodes
    * @throws IOException if the container must not start yet; the message is for the pod's owner
    */
-  public ContainerDevices prepare(Pod pod, Container container, Placement placement)
+  public ContainerDevices prepare(
+      Pod pod, Container container, Function<String, Map<Long, Long>> byNumaNodes)
       throws IOException {
     ContainerAllocateResponse.Builder merged = ContainerAllocateResponse.newBuilder();
     Map<String, Quantity> limits =
@@ -94,7 +97,7 @@ public final class DeviceManager {
           merged.mergeFrom(
               prepare(
                   new Request(
-                      pod, container.getName(), resource, count, placement.devices(resource))));
+                      pod, container.getName(), resource, count, byNumaNodes.apply(resource))));
         }
       } catch (IOException failure) {
         throw new IOException("cannot allocate " + resource + ": " + failure.getMessage(), failure);

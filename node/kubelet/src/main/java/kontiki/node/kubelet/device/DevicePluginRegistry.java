@@ -21,6 +21,7 @@ import kontiki.node.deviceplugin.pb.Device;
 import kontiki.node.deviceplugin.pb.NUMANode;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.files.ShortSocketPaths;
+import kontiki.node.kubelet.node.DeviceResources;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.orchestrator.api.value.Names;
 import org.jspecify.annotations.Nullable;

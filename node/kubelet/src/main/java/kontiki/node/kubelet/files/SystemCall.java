@@ -37,9 +37,12 @@ public enum SystemCall {
   UTIMENSAT(280, 88),
   LISTXATTR(194, 11),
   GETXATTR(191, 8),
-  SETXATTR(188, 5);
+  SETXATTR(188, 5),
+  MOUNT(165, 40),
+  UMOUNT2(166, 39),
+  QUOTACTL_FD(443, 443);
 
-  private static final int ENOENT = 2;
+  public static final int ENOENT = 2;
   private static final int MAX_ARGUMENTS = 5;
   private static final StructLayout STATE = Linker.Option.captureStateLayout();
   private static final long ERRNO =
@@ -76,11 +79,39 @@ public enum SystemCall {
   /**
    * Invokes the system call.
    *
-   * @param arguments numbers, {@link RawFileNameBytes}s and native memory segments
+   * @param arguments numbers, strings, {@link RawFileNameBytes}s and native memory segments
    * @return the lower 32 bits of the result
    * @throws NoSuchFileException for ENOENT
    */
   public int call(Object... arguments) throws IOException {
+    long result = resultOrNegatedErrno(arguments);
+    if (result >= 0) {
+      return (int) result;
+    }
+    String names =
+        Arrays.stream(arguments)
+            .filter(RawFileNameBytes.class::isInstance)
+            .map(Object::toString)
+            .collect(Collectors.joining(" "));
+    throw -result == ENOENT
+        ? new NoSuchFileException(names)
+        : new IOException(
+            "%s %s: errno %d".formatted(name().toLowerCase(Locale.ROOT), names, -result));
+  }
+
+  /** Like {@link #call}, but returns errno, or 0 on success. */
+  public int tryCall(Object... arguments) throws IOException {
+    return (int) Math.max(0, -resultOrNegatedErrno(arguments));
+  }
+
+  /** Throws if {@link #tryCall} returned an error. The action completes "cannot ...". */
+  public static void check(int errno, String action) throws IOException {
+    if (errno != 0) {
+      throw new IOException("cannot " + action + ": errno " + errno);
+    }
+  }
+
+  private long resultOrNegatedErrno(Object[] arguments) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       long[] words = new long[MAX_ARGUMENTS];
       for (int i = 0; i < arguments.length; i++) {
@@ -88,19 +119,9 @@ public enum SystemCall {
       }
       MemorySegment state = arena.allocate(STATE);
       long result = invoke(state, words);
-      if (result != -1) {
-        return (int) result;
-      }
-      int errno = state.get(ValueLayout.JAVA_INT, ERRNO);
-      String names =
-          Arrays.stream(arguments)
-              .filter(RawFileNameBytes.class::isInstance)
-              .map(Object::toString)
-              .collect(Collectors.joining(" "));
-      throw errno == ENOENT
-          ? new NoSuchFileException(names)
-          : new IOException(
-              "%s %s: errno %d".formatted(name().toLowerCase(Locale.ROOT), names, errno));
+      return result == -1
+          ? -state.get(ValueLayout.JAVA_INT, ERRNO)
+          : Integer.toUnsignedLong((int) result);
     }
   }
 
@@ -110,6 +131,7 @@ public enum SystemCall {
           throw new IOException("a file name must not contain a null character");
       case RawFileNameBytes name ->
           arena.allocateFrom(name.bytes(), StandardCharsets.ISO_8859_1).address();
+      case String text -> arena.allocateFrom(text).address();
       case MemorySegment memory -> memory.address();
       default -> ((Number) argument).longValue();
     };

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import kontiki.node.kubelet.device.DeviceResources;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import org.jspecify.annotations.Nullable;
 

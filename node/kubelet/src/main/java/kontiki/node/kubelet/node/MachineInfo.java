@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import kontiki.node.cri.pb.VersionResponse;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.image.Architecture;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator.PodLimits;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.runtime.HugePages;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.settings.ReservedResources;
 import kontiki.orchestrator.api.quota.Amounts;
 

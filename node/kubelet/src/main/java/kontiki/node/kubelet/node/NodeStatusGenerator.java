@@ -26,8 +26,8 @@ import kontiki.node.cri.pb.RuntimeCondition;
 import kontiki.node.cri.pb.RuntimeFeatures;
 import kontiki.node.cri.pb.RuntimeHandler;
 import kontiki.node.cri.pb.StatusResponse;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.pressure.PressureCondition;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 

@@ -6,8 +6,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.Qos;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator.Qos;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.value.Quantity;
 

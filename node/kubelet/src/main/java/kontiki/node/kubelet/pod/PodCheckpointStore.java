@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import kontiki.node.kubelet.files.DirectoryListing;
-import kontiki.node.kubelet.volume.Mounter;
+import kontiki.node.kubelet.mount.Mounter;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.Json;
 import org.slf4j.Logger;

@@ -7,13 +7,14 @@ import java.io.IOException;
 import java.util.Map;
 import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.cri.pb.LinuxContainerResources;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.node.MachineInfo;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator.PodLimits;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
 import kontiki.node.kubelet.runtime.HugePages;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.topology.TopologyManager;
 
 /**
@@ -27,7 +28,7 @@ record PodLimitManager(
     CgroupManager cgroups,
     TopologyManager topology) {
   void createCgroup(Pod pod) throws IOException {
-    String cgroup = config.cgroups().pod(pod);
+    String cgroup = CgroupLayout.of(config).pod(pod);
     cgroups.create(cgroup, podLimits(pod));
     for (String resource : PodCgroupResourceCalculator.limitedByPod(pod.getSpec())) {
       cgroups.requireController(cgroup, resource);

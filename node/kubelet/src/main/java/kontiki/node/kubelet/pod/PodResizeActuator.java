@@ -10,8 +10,8 @@ import kontiki.node.cri.pb.ContainerStats;
 import kontiki.node.cri.pb.ContainerStatsFilter;
 import kontiki.node.cri.pb.LinuxContainerResources;
 import kontiki.node.kubelet.plan.ContainerInstance;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator.PodLimits;
 import kontiki.node.kubelet.plan.PodSpecContainers;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -22,6 +22,7 @@ import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.PodStatusInputs;
@@ -31,9 +32,9 @@ import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.node.kubelet.topology.Placement;
 import kontiki.node.kubelet.userns.IdRange;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -247,14 +248,9 @@ record PodRuntimeManager(
 
   private ContainerDevices prepareDevices(Pod pod, Container container) throws IOException {
     List<String> claimed = allocators.claims().cdiIds(pod, container);
+    Placement placement = allocators.topology().of(pod.getMetadata().getUid(), container.getName());
     ContainerDevices allocated =
-        allocators
-            .devices()
-            .prepare(
-                pod,
-                container,
-                allocators.topology().of(pod.getMetadata().getUid(), container.getName()))
-            .withCdiDevices(claimed);
+        allocators.devices().prepare(pod, container, placement::devices).withCdiDevices(claimed);
     // A runtime without CDI would start the container without its devices.
     if (allocated.needsCdi()
         && !RuntimeFeatureDetector.supportsCdi(runtime.version(), runtime.status(true))) {

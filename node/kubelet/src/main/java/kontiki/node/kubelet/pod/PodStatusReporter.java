@@ -5,13 +5,13 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.InstantSource;
 import java.util.Map;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.PodActions;
 import kontiki.node.kubelet.plan.PodPhase;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodStatusGenerator;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.probe.PodProbeManager;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.orchestrator.client.Pods;
 import org.jspecify.annotations.Nullable;
 

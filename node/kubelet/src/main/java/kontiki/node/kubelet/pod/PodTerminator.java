@@ -3,11 +3,11 @@ package kontiki.node.kubelet.pod;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.time.InstantSource;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.logs.ContainerLogManager;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.probe.PodProbeManager;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.volume.VolumeManager;
 import org.jspecify.annotations.Nullable;
 

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import kontiki.node.kubelet.plan.PodKillRequest;
 import kontiki.node.kubelet.stats.KubeletTracer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -4,15 +4,16 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.function.Supplier;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.probe.ContainerPauses;
 import kontiki.node.kubelet.probe.PodProbeManager;
 import kontiki.node.kubelet.probe.ProbeAndHookRunner;
 import kontiki.node.kubelet.probe.ProbeMetrics;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.volume.ImageVolumes;
 import kontiki.node.kubelet.volume.SubPathMounter;
 import kontiki.node.kubelet.volume.VolumeManager;
@@ -46,7 +47,7 @@ final class PodWorkerFactory {
     runtime = runtimeManager(config, deps, paths);
     reader =
         new RuntimeStateReader(
-            deps.runtime(), IpFamily.of(config.nodeIp()), config.cgroups().driver());
+            deps.runtime(), IpFamily.of(config.nodeIp()), config.settings().cgroups().driver());
     lifecycle = new ContainerLifecycle(deps.runtime(), handlers, deps.events(), deps.clock());
     admissions =
         new PodAdmissionManager(
@@ -95,7 +96,7 @@ final class PodWorkerFactory {
                     deps.machine().memoryBytes(),
                     deps.machine().swapBytes(),
                     deps.cgroups().unified(),
-                    deps.cgroups().canLimitSwap(config.cgroups().allPods()),
+                    deps.cgroups().canLimitSwap(CgroupLayout.of(config).allPods()),
                     config.settings().cgroups(),
                     config.settings().seccompDefault())),
             deps.cgroups(),

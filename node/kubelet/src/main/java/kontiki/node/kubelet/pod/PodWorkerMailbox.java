@@ -6,8 +6,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.plan.PodKillRequest;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import org.jspecify.annotations.Nullable;
 
 /** Passes updates and wake-ups from other threads to a waiting pod worker. Thread-safe. */

@@ -20,16 +20,18 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.cri.CriException;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.logs.ContainerLogManager;
+import kontiki.node.kubelet.plan.PodKillRequest;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.probe.ProbeMetrics;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.QosCgroupManager;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.node.kubelet.runtime.RuntimeStateReader.PodIdentity;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.volume.VolumeManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,7 +99,7 @@ public final class PodWorkers implements AutoCloseable {
     this.factory = new PodWorkerFactory(config, deps, this);
     this.services = factory.podWorkersServices();
     this.finishedPods = factory.finishedPodCollector(this::pods);
-    this.qos = new QosCgroupManager(deps.cgroups(), config.cgroups());
+    this.qos = new QosCgroupManager(deps.cgroups(), CgroupLayout.of(config));
     this.relist = Thread.ofVirtual().name("relist").unstarted(this::relistUntilClosed);
   }
 

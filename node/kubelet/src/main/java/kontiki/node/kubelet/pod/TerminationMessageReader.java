@@ -10,11 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.logs.CriLogLine;
 import kontiki.node.kubelet.plan.ContainerInstance;
 import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.runtime.PodPaths;
-import kontiki.node.kubelet.server.CriLogLine;
 
 /** Reads exited containers' termination messages (docs: "Customizing the termination message"). */
 final class TerminationMessageReader {

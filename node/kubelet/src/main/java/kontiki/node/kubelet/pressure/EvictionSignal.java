@@ -33,15 +33,15 @@ public enum EvictionSignal {
   }
 
   /** Returns the resource name used in messages. */
-  String resource() {
+  public String resource() {
     return resource;
   }
 
-  PressureCondition pressure() {
+  public PressureCondition pressure() {
     return pressure;
   }
 
-  static Optional<EvictionSignal> named(String apiName) {
+  public static Optional<EvictionSignal> named(String apiName) {
     return Arrays.stream(values()).filter(one -> one.apiName.equals(apiName)).findFirst();
   }
 }

@@ -18,12 +18,12 @@ public record EvictionThreshold(
     return gracePeriod.isZero();
   }
 
-  boolean isCrossed(SignalObservation observation) {
+  public boolean isCrossed(SignalObservation observation) {
     return observation.available() < minAvailable.resolve(observation.capacity());
   }
 
   /** Returns whether a crossed threshold has not yet reached its minimum reclaim. */
-  boolean isUnresolved(SignalObservation observation) {
+  public boolean isUnresolved(SignalObservation observation) {
     return observation.available()
         < minAvailable.resolve(observation.capacity()) + minReclaim.resolve(observation.capacity());
   }

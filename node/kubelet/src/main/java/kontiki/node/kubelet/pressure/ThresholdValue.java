@@ -5,10 +5,10 @@ import kontiki.orchestrator.api.value.Quantity;
 
 /** An eviction threshold value: a fixed quantity plus a fraction (0 to 1) of the capacity. */
 public record ThresholdValue(long fixed, double fraction) {
-  static final ThresholdValue NONE = new ThresholdValue(0, 0);
+  public static final ThresholdValue NONE = new ThresholdValue(0, 0);
 
   /** Parses a quantity ({@code 100Mi}) or percentage, or throws IllegalArgumentException. */
-  static ThresholdValue parse(String text) {
+  public static ThresholdValue parse(String text) {
     if (text.endsWith("%")) {
       BigDecimal percent;
       try {

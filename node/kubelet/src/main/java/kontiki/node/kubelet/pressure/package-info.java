@@ -1,8 +1,3 @@
-/**
- * Node-pressure eviction (docs: "Node-pressure Eviction"). When memory, disk or PIDs run low, the
- * kubelet sets a node condition, reclaims unused resources and evicts pods.
- */
-@NullMarked
+/** The signals, thresholds and node conditions that describe resource pressure. */
+@org.jspecify.annotations.NullMarked
 package kontiki.node.kubelet.pressure;
-
-import org.jspecify.annotations.NullMarked;

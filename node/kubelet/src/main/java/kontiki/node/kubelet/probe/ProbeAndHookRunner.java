@@ -18,9 +18,9 @@ import java.util.function.IntFunction;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.ExecSyncResponse;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.ProbeCommandExpander;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.orchestrator.api.value.IpAddresses;
 import org.jspecify.annotations.Nullable;
 

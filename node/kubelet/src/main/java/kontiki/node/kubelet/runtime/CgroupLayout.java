@@ -2,8 +2,10 @@ package kontiki.node.kubelet.runtime;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.Qos;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator.Qos;
 import kontiki.node.kubelet.settings.CgroupSettings.Driver;
+import kontiki.node.kubelet.settings.KubeletConfig;
 
 /**
  * The paths of the pods' cgroups below the cgroup mount point, with Kubernetes' names. With the
@@ -12,6 +14,11 @@ import kontiki.node.kubelet.settings.CgroupSettings.Driver;
  * @param root the parent of {@code kubepods}; starts with a slash
  */
 public record CgroupLayout(String root, Driver driver) {
+  /** Returns where the cgroups of a kubelet's pods are. */
+  public static CgroupLayout of(KubeletConfig config) {
+    return new CgroupLayout(config.cgroupRoot(), config.settings().cgroups().driver());
+  }
+
   /** Returns the path of {@link #root} itself. */
   public String rootPath() {
     return path("");

@@ -14,7 +14,7 @@ import kontiki.base.metrics.Histogram;
 import kontiki.base.metrics.LabeledMetric;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.kubelet.files.DirectoryListing;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator.PodLimits;
 import org.jspecify.annotations.Nullable;
 
 /**

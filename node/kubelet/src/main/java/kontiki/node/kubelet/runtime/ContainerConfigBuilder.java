@@ -22,8 +22,9 @@ import kontiki.node.cri.pb.LinuxContainerConfig;
 import kontiki.node.cri.pb.LinuxContainerResources;
 import kontiki.node.kubelet.image.ImageNames;
 import kontiki.node.kubelet.plan.ContainerSpecHash;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator.PodLimits;
 import kontiki.node.kubelet.plan.PodSpecContainers;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
 import kontiki.node.kubelet.settings.CgroupSettings;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -228,7 +229,7 @@ public final class ContainerConfigBuilder {
 
   /** Returns the container's resource limits in CRI form. */
   public LinuxContainerResources resources(Pod pod, Container container) {
-    return PodCgroupResourceCalculator.of(pod, container, node);
+    return ContainerCgroupResources.of(pod, container, node);
   }
 
   /** Returns the limits of the pod's cgroup. */

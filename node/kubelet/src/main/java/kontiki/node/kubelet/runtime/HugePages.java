@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import kontiki.node.cri.pb.HugepageLimit;
 import kontiki.node.kubelet.files.DirectoryListing;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.plan.PodResizePlanner;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.orchestrator.api.value.Quantity;

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import kontiki.node.cri.pb.DNSConfig;
-import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.settings.KubeletConfig;
 
 /**
  * The content of a pod's resolv.conf according to its DNS policy (docs: "DNS for Services and

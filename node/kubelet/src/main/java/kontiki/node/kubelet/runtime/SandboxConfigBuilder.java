@@ -11,9 +11,10 @@ import kontiki.node.cri.pb.PodSandboxConfig;
 import kontiki.node.cri.pb.PodSandboxMetadata;
 import kontiki.node.cri.pb.PortMapping;
 import kontiki.node.cri.pb.Protocol;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.plan.KubeletPodSpecLimits;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.settings.KubeletConfig;
 
 /** Builds the CRI configuration of a pod's sandbox. */
 public final class SandboxConfigBuilder {
@@ -84,7 +85,7 @@ public final class SandboxConfigBuilder {
   }
 
   public CgroupLayout cgroups() {
-    return config.cgroups();
+    return CgroupLayout.of(config);
   }
 
   /**

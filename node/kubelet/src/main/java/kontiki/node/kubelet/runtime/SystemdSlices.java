@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import kontiki.base.files.DurableFiles;
 import kontiki.base.process.CommandRunner;
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.PodLimits;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator.PodLimits;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,9 +3,6 @@ package kontiki.node.kubelet.settings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import kontiki.node.kubelet.credential.CredentialProviderPlugins;
-import kontiki.node.kubelet.pressure.EvictionSettings;
-import kontiki.node.kubelet.shutdown.ShutdownSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -25,7 +22,7 @@ public record KubeletSettings(
     EvictionSettings pressure,
     ReservedResources reserved,
     ShutdownSettings shutdown,
-    Optional<CredentialProviderPlugins.PluginPaths> credentialProviders,
+    Optional<PluginPaths> credentialProviders,
     PidLogImageLimits limits,
     Optional<String> resolvConf,
     CloudSettings cloud,
@@ -43,6 +40,9 @@ public record KubeletSettings(
     Duration maxRestartDelay,
     Duration deletedVolumeMaxAge) {
   public static final KubeletSettings DEFAULT = parse(ConfigFields.DEFAULTS);
+
+  /** The locations of the CredentialProviderConfig file and the plugin binaries. */
+  public record PluginPaths(Path file, Path directory) {}
 
   /** Parses a KubeletConfiguration. An IllegalArgumentException names an invalid field. */
   public static KubeletSettings of(JsonObject document) {
@@ -97,8 +97,7 @@ public record KubeletSettings(
     return JsonObject.of("kubeletconfig", document);
   }
 
-  private static Optional<CredentialProviderPlugins.PluginPaths> credentialProviders(
-      ConfigFields fields) {
+  private static Optional<PluginPaths> credentialProviders(ConfigFields fields) {
     Optional<Path> file = path(fields, "--image-credential-provider-config");
     Optional<Path> directory = path(fields, "--image-credential-provider-bin-dir");
     if (file.isPresent() != directory.isPresent()) {
@@ -106,7 +105,7 @@ public record KubeletSettings(
           "--image-credential-provider-config and --image-credential-provider-bin-dir must be set"
               + " together");
     }
-    return file.map(one -> new CredentialProviderPlugins.PluginPaths(one, directory.orElseThrow()));
+    return file.map(one -> new PluginPaths(one, directory.orElseThrow()));
   }
 
   private static Optional<Path> path(ConfigFields fields, String name) {

@@ -5,9 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import kontiki.node.kubelet.pressure.EvictionSettings;
 import kontiki.node.kubelet.pressure.EvictionSignal;
-import kontiki.node.kubelet.runtime.HugePages;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
@@ -104,7 +102,7 @@ public record ReservedResources(Amounts amounts) {
   }
 
   private static long hugePageBytes(Amounts capacity) {
-    return capacity.only(name -> name.startsWith(HugePages.PREFIX)).byName().values().stream()
+    return capacity.only(name -> name.startsWith("hugepages-")).byName().values().stream()
         .mapToLong(Quantity::units)
         .sum();
   }

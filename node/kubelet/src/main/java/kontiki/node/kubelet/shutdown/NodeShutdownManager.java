@@ -4,17 +4,22 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.CriException;
+import kontiki.node.kubelet.node.PodAdmitHandler;
+import kontiki.node.kubelet.plan.PodKillRequest;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
-import kontiki.node.kubelet.pod.PodAdmitHandler;
-import kontiki.node.kubelet.pod.PodKillRequest;
 import kontiki.node.kubelet.pod.PodWorkers;
+import kontiki.node.kubelet.settings.ShutdownSettings;
+import kontiki.node.kubelet.settings.ShutdownSettings.PriorityGroup;
 import kontiki.orchestrator.client.Pods;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,8 +68,7 @@ public final class NodeShutdownManager implements PodAdmitHandler {
     }
     shuttingDown = true;
     try {
-      settings
-          .grouped(pods.pods().stream().filter(pod -> !Pods.isFinished(pod)).toList())
+      grouped(settings.groups(), pods.pods().stream().filter(pod -> !Pods.isFinished(pod)).toList())
           .forEach((group, groupPods) -> {
             LOG.info("priority={} pods={} event=shutdown", group.priority(), groupPods.size());
             terminate(groupPods, group.gracePeriod());
@@ -80,6 +84,25 @@ public final class NodeShutdownManager implements PodAdmitHandler {
     } catch (CriException failure) {
       LOG.warn("event=shutdown-aborted error={}", failure.toString());
     }
+  }
+
+  /** Assigns pods to groups. Pods below the lowest priority go into the lowest group. */
+  static Map<PriorityGroup, List<Pod>> grouped(List<PriorityGroup> groups, List<Pod> pods) {
+    Map<PriorityGroup, List<Pod>> grouped = new LinkedHashMap<>();
+    groups.forEach(group -> grouped.put(group, new ArrayList<>()));
+    for (Pod pod : pods) {
+      int priority =
+          StaticMirrorCriticalPods.isCritical(pod)
+              ? Math.max(ShutdownSettings.CRITICAL_PRIORITY, StaticMirrorCriticalPods.priority(pod))
+              : StaticMirrorCriticalPods.priority(pod);
+      PriorityGroup podGroup =
+          groups.reversed().stream()
+              .filter(group -> group.priority() <= priority)
+              .findFirst()
+              .orElse(groups.getFirst());
+      grouped.getOrDefault(podGroup, new ArrayList<>()).add(pod);
+    }
+    return grouped;
   }
 
   private void terminate(List<Pod> groupPods, Duration timeout) {

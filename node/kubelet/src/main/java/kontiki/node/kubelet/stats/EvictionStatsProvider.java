@@ -15,14 +15,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.FilesystemUsage;
-import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.eviction.DiskContent;
+import kontiki.node.kubelet.eviction.EvictionManager;
+import kontiki.node.kubelet.eviction.PodUsage;
 import kontiki.node.kubelet.node.MachineInfo;
-import kontiki.node.kubelet.pressure.DiskContent;
-import kontiki.node.kubelet.pressure.EvictionManager;
 import kontiki.node.kubelet.pressure.EvictionSignal;
-import kontiki.node.kubelet.pressure.PodUsage;
 import kontiki.node.kubelet.pressure.SignalObservation;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.orchestrator.client.Pods;
 
 /** Provides the node's available resources and the pods' usage for eviction. Not thread-safe. */
@@ -61,7 +62,7 @@ public final class EvictionStatsProvider implements EvictionManager.StatsSource 
         .ifPresent(one -> observations.put(EvictionSignal.MEMORY, one));
     Long podsLimit = machine.podLimits().memoryBytes();
     if (config.settings().cgroups().enforceAllocatable() && podsLimit != null) {
-      memory(config.cgroups().allPods(), podsLimit)
+      memory(CgroupLayout.of(config).allPods(), podsLimit)
           .ifPresent(one -> observations.put(EvictionSignal.ALLOCATABLE_MEMORY, one));
     }
     put(

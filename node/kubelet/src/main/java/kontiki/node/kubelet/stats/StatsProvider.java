@@ -16,9 +16,10 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.ContainerStats;
 import kontiki.node.cri.pb.ContainerStatsFilter;
-import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.CriLabels;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
+import kontiki.node.kubelet.settings.KubeletConfig;
 
 /**
  * Collects node and pod stats from cgroups, and container stats from the container runtime. Nothing
@@ -69,7 +70,7 @@ final class StatsProvider {
 
   /** Returns the usage of a pod, without calling the runtime. */
   Optional<CpuMemoryUsage> podUsage(Pod pod) {
-    return cgroups.usage(config.cgroups().pod(pod), clock.instant());
+    return cgroups.usage(CgroupLayout.of(config).pod(pod), clock.instant());
   }
 
   NodeStatsSnapshot read() {
@@ -91,7 +92,7 @@ final class StatsProvider {
     Instant now = clock.instant();
     List<NodeStatsSnapshot.PodStats> podStats = new ArrayList<>();
     for (Pod pod : pods.get().stream().filter(filter).toList()) {
-      String cgroup = config.cgroups().pod(pod);
+      String cgroup = CgroupLayout.of(config).pod(pod);
       List<Long> processes = processesOf.apply(cgroup);
       podStats.add(
           new NodeStatsSnapshot.PodStats(

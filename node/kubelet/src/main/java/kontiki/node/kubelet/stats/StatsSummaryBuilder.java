@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.FilesystemUsage;
-import kontiki.node.kubelet.KubeletConfig;
 import kontiki.node.kubelet.csi.CsiVolumeStatsProvider;
 import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.settings.KubeletConfig;
 
 /**
  * Builds the {@code /stats/summary} response in the format of Kubernetes' Summary API v1alpha1.

@@ -10,6 +10,7 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.ImageMount;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
+import kontiki.node.kubelet.mount.Mounter;
 import kontiki.node.kubelet.runtime.PodPaths;
 
 /**

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.files.TreeDeleter;
+import kontiki.node.kubelet.mount.Mounter;
 import kontiki.node.kubelet.runtime.PodPaths;
 import org.jspecify.annotations.Nullable;
 

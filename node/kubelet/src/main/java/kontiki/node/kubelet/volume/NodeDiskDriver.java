@@ -22,6 +22,7 @@ import kontiki.node.csi.pb.VolumeUsage;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.files.FilesystemSpace;
 import kontiki.node.kubelet.files.TreeDeleter;
+import kontiki.node.kubelet.mount.Mounter;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

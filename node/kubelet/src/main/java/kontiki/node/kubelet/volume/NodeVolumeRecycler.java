@@ -10,6 +10,7 @@ import java.util.Objects;
 import kontiki.node.kubelet.csi.KubeletRootDir;
 import kontiki.node.kubelet.files.PathHandle;
 import kontiki.node.kubelet.files.TreeDeleter;
+import kontiki.node.kubelet.mount.Mounter;
 import kontiki.node.kubelet.runtime.PodPaths;
 
 /** Empties released hostPath and NFS volumes whose reclaim policy is Recycle. Thread-safe. */

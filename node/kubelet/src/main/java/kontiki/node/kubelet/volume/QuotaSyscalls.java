@@ -1,17 +1,14 @@
 package kontiki.node.kubelet.volume;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.files.SystemCall;
 
 /**
  * The system calls for project quotas on one open directory: quotactl_fd(2), available since Linux
@@ -19,7 +16,6 @@ import kontiki.node.kubelet.files.PathHandle;
  * it.
  */
 final class QuotaSyscalls implements AutoCloseable {
-  private static final long QUOTACTL_FD = 443;
 
   /** Q_GETQUOTA and Q_SETQUOTA, each for PRJQUOTA. */
   private static final long GET_QUOTA = 0x80000702L;
@@ -45,54 +41,35 @@ final class QuotaSyscalls implements AutoCloseable {
   private static final int INHERIT = 0x200;
 
   /** Returned by XFS for a project that has never been used. */
-  private static final int ENOENT = 2;
-
-  private static final MethodHandle SYSCALL =
-      function(
-          "syscall",
-          1,
-          FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, ADDRESS));
-  private static final MethodHandle IOCTL =
-      function("ioctl", 2, FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS));
+  private static final int UNUSED_PROJECT = SystemCall.ENOENT;
 
   private final Path directory;
   private final PathHandle open;
   private final Arena arena;
-  private final MemorySegment state;
 
   QuotaSyscalls(Path directory) throws IOException {
     this.directory = directory;
     this.open = PathHandle.openForReading(directory);
     this.arena = Arena.ofConfined();
-    this.state = arena.allocate(LinuxMounter.STATE);
-  }
-
-  private static MethodHandle function(String name, int fixed, FunctionDescriptor descriptor) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(
-        linker.defaultLookup().findOrThrow(name),
-        descriptor,
-        Linker.Option.captureCallState("errno"),
-        Linker.Option.firstVariadicArg(fixed));
   }
 
   /**
    * Any other error means no support, because kernels, file systems and seccomp filters each use a
    * different errno.
    */
-  boolean hasQuotas() {
-    return quotactl(GET_QUOTA, 0, arena.allocate(QUOTA_BYTES, Long.BYTES)) == 0
-        || LinuxMounter.errno(state) == ENOENT;
+  boolean hasQuotas() throws IOException {
+    int errno = quotactl(GET_QUOTA, 0, arena.allocate(QUOTA_BYTES, Long.BYTES));
+    return errno == 0 || errno == UNUSED_PROJECT;
   }
 
   /** Returns whether a project has neither files nor a limit. */
   boolean isFree(int project) throws IOException {
     MemorySegment quota = arena.allocate(QUOTA_BYTES, Long.BYTES);
-    int result = quotactl(GET_QUOTA, project, quota);
-    if (result != 0 && LinuxMounter.errno(state) == ENOENT) {
+    int errno = quotactl(GET_QUOTA, project, quota);
+    if (errno == UNUSED_PROJECT) {
       return true;
     }
-    LinuxMounter.check(result, state, "read a quota at " + directory);
+    SystemCall.check(errno, "read a quota at " + directory);
     return quota.get(JAVA_LONG, INODES) == 0 && quota.get(JAVA_LONG, LIMIT_KIBIBYTES) == 0;
   }
 
@@ -101,7 +78,7 @@ final class QuotaSyscalls implements AutoCloseable {
     MemorySegment quota = arena.allocate(QUOTA_BYTES, Long.BYTES);
     quota.set(JAVA_LONG, LIMIT_KIBIBYTES, Math.ceilDiv(bytes, 1024));
     quota.set(JAVA_INT, VALID, LIMITS);
-    LinuxMounter.check(quotactl(SET_QUOTA, project, quota), state, "set the quota of " + directory);
+    SystemCall.check(quotactl(SET_QUOTA, project, quota), "set the quota of " + directory);
   }
 
   /** Returns the directory's project ID, or 0 if it has none. */
@@ -114,33 +91,21 @@ final class QuotaSyscalls implements AutoCloseable {
     MemorySegment attributes = attributes();
     attributes.set(JAVA_INT, FLAGS, attributes.get(JAVA_INT, FLAGS) | INHERIT);
     attributes.set(JAVA_INT, PROJECT, project);
-    LinuxMounter.check(ioctl(SET_ATTRIBUTES, attributes), state, "set the project of " + directory);
+    SystemCall.check(ioctl(SET_ATTRIBUTES, attributes), "set the project of " + directory);
   }
 
   private MemorySegment attributes() throws IOException {
     MemorySegment attributes = arena.allocate(ATTRIBUTES_BYTES, Integer.BYTES);
-    LinuxMounter.check(
-        ioctl(GET_ATTRIBUTES, attributes), state, "read the project of " + directory);
+    SystemCall.check(ioctl(GET_ATTRIBUTES, attributes), "read the project of " + directory);
     return attributes;
   }
 
-  private int quotactl(long command, long project, MemorySegment quota) {
-    try {
-      return (int)
-          (long)
-              SYSCALL.invokeExact(
-                  state, QUOTACTL_FD, (long) open.descriptor(), command, project, quota);
-    } catch (Throwable impossible) {
-      throw new IllegalStateException(impossible);
-    }
+  private int quotactl(long command, long project, MemorySegment quota) throws IOException {
+    return SystemCall.QUOTACTL_FD.tryCall(open.descriptor(), command, project, quota);
   }
 
-  private int ioctl(long request, MemorySegment attributes) {
-    try {
-      return (int) IOCTL.invokeExact(state, open.descriptor(), request, attributes);
-    } catch (Throwable impossible) {
-      throw new IllegalStateException(impossible);
-    }
+  private int ioctl(long request, MemorySegment attributes) throws IOException {
+    return SystemCall.IOCTL.tryCall(open.descriptor(), request, attributes);
   }
 
   @Override

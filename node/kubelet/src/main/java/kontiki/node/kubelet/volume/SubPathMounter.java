@@ -10,6 +10,7 @@ import java.util.Optional;
 import kontiki.node.kubelet.files.ConfinedPath;
 import kontiki.node.kubelet.files.ConfinedPath.IfMissing;
 import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.mount.Mounter;
 import kontiki.node.kubelet.runtime.SubPathAccessor;
 import org.jspecify.annotations.Nullable;
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import kontiki.node.cri.pb.AuthConfig;
+import kontiki.node.kubelet.settings.KubeletSettings.PluginPaths;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,7 @@ class CredentialProviderPluginsTest {
   private CredentialProviderPlugins open(String configuration) throws IOException {
     Path file = Files.writeString(directory.resolve("config.yaml"), configuration);
     return CredentialProviderPlugins.open(
-        new CredentialProviderPlugins.PluginPaths(file, directory),
+        new PluginPaths(file, directory),
         new CredentialProviderPlugins.ServiceAccounts(
             pod ->
                 new ObjectMetaBuilder()

@@ -16,7 +16,7 @@ import kontiki.node.cri.pb.ContainerStateValue;
 import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.volume.LinuxMounter;
+import kontiki.node.kubelet.mount.LinuxMounter;
 import kontiki.orchestrator.client.ApiClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -20,7 +20,7 @@ import java.util.Map;
 import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.volume.LinuxMounter;
+import kontiki.node.kubelet.mount.LinuxMounter;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;

@@ -19,8 +19,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import kontiki.node.csi.pb.*;
+import kontiki.node.csi.pb.NodeExpandVolumeRequest;
+import kontiki.node.csi.pb.NodeGetInfoResponse;
+import kontiki.node.csi.pb.NodeGetVolumeStatsRequest;
+import kontiki.node.csi.pb.NodeGetVolumeStatsResponse;
+import kontiki.node.csi.pb.NodePublishVolumeRequest;
 import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
-import kontiki.node.kubelet.volume.LinuxMounter;
+import kontiki.node.csi.pb.NodeStageVolumeRequest;
+import kontiki.node.csi.pb.NodeUnpublishVolumeRequest;
+import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
+import kontiki.node.csi.pb.PluginInfo;
+import kontiki.node.csi.pb.VolumeUsage;
+import kontiki.node.kubelet.mount.LinuxMounter;
 
 /**
  * A minimal CSI driver whose volumes are directories, or devices that are all {@code /dev/zero}. It

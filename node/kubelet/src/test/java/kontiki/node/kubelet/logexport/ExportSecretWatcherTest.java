@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.PeriodicTask;
+import kontiki.node.kubelet.task.PeriodicTask;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;

@@ -3,7 +3,7 @@ package kontiki.node.kubelet.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import kontiki.node.kubelet.volume.NoOpMounts;
+import kontiki.node.kubelet.mount.NoOpMounts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

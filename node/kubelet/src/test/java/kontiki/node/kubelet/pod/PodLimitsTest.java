@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Path;
 import kontiki.node.kubelet.FakeNode;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +22,10 @@ class PodLimitsTest {
       String tree = new CgroupManager(Path.of("/sys/fs/cgroup")).unified() ? "" : "pids";
       assertThat(
               Path.of(
-                  "/sys/fs/cgroup", tree, node.kubelet().config().cgroups().pod(pod), "pids.max"))
+                  "/sys/fs/cgroup",
+                  tree,
+                  CgroupLayout.of(node.kubelet().config()).pod(pod),
+                  "pids.max"))
           .hasContent("77");
     }
   }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
+import kontiki.node.kubelet.runtime.CgroupLayout;
 import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,7 +140,7 @@ class PodResizeManagerTest {
           .isEqualTo(spec.getResources().getRequests());
       assertThat(node.runtime().containerStatus(id).getResources().getLinux().getCpuQuota())
           .isEqualTo(6000);
-      String cgroup = kubelet.config().cgroups().pod(pod);
+      String cgroup = CgroupLayout.of(kubelet.config()).pod(pod);
       Path unified = Path.of("/sys/fs/cgroup", cgroup, "cpu.max");
       assertThat(
               Files.readString(

@@ -25,7 +25,7 @@ import kontiki.node.cri.pb.RuntimeCondition;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
-import kontiki.node.kubelet.volume.LinuxMounter;
+import kontiki.node.kubelet.mount.LinuxMounter;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 

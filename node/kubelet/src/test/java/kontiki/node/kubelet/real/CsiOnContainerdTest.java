@@ -12,7 +12,7 @@ import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.csi.FakeCsiDriver;
 import kontiki.node.kubelet.csi.StorageObjectFactory;
-import kontiki.node.kubelet.volume.LinuxMounter;
+import kontiki.node.kubelet.mount.LinuxMounter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

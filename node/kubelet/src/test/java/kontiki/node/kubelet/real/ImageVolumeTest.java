@@ -10,7 +10,7 @@ import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.volume.LinuxMounter;
+import kontiki.node.kubelet.mount.LinuxMounter;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a pod can read the files of an image that none of its containers runs. */

@@ -6,7 +6,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import kontiki.node.kubelet.KubeletUnderTest;
-import kontiki.node.kubelet.volume.LinuxMounter;
+import kontiki.node.kubelet.mount.LinuxMounter;
 
 /**
  * A kubelet on a dedicated containerd, with one ready pod.

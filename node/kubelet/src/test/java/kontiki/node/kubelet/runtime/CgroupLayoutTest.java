@@ -2,7 +2,7 @@ package kontiki.node.kubelet.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import kontiki.node.kubelet.runtime.PodCgroupResourceCalculator.Qos;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator.Qos;
 import kontiki.node.kubelet.settings.CgroupSettings.Driver;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

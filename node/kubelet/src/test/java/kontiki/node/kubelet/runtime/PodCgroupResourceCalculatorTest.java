@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import kontiki.node.cri.pb.LinuxContainerResources;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.settings.CgroupSettings;
 import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -131,7 +132,7 @@ class PodCgroupResourceCalculatorTest {
   private static LinuxContainerResources resources(
       PodSpec spec, Container container, ContainerConfigBuilder.NodeInfo node) {
     Pod pod = new PodBuilder().withNewMetadata().endMetadata().withSpec(spec).build();
-    return PodCgroupResourceCalculator.of(pod, container, node);
+    return ContainerCgroupResources.of(pod, container, node);
   }
 
   private static ContainerConfigBuilder.NodeInfo withSwap(boolean unified, Object... fields) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import kontiki.node.cri.pb.DNSConfig;
-import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.settings.KubeletSettings;
 import org.junit.jupiter.api.Test;
 

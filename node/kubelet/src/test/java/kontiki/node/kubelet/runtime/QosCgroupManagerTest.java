@@ -68,7 +68,9 @@ class QosCgroupManagerTest {
     try (FakeNode node = FakeNode.start(directory)) {
       Path pods =
           Path.of(
-              "/sys/fs/cgroup", unified ? "" : "cpu", node.kubelet().config().cgroups().allPods());
+              "/sys/fs/cgroup",
+              unified ? "" : "cpu",
+              CgroupLayout.of(node.kubelet().config()).allPods());
       assertThat(pods.resolve("besteffort").resolve(file)).hasContent(minimum);
       node.ready("a", requesting("500m", false));
       awaitContent(pods.resolve("burstable").resolve(file), unified ? "20" : "512");

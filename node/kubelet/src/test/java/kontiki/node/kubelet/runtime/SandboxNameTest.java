@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import kontiki.node.cri.pb.DNSConfig;
-import kontiki.node.kubelet.KubeletConfig;
+import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.settings.KubeletSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

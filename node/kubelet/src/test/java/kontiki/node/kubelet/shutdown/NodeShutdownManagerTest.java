@@ -16,6 +16,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
+import kontiki.node.kubelet.settings.ShutdownSettings;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.Test;
@@ -38,8 +39,8 @@ class NodeShutdownManagerTest {
   }
 
   private static String groups(ShutdownSettings settings, Integer... priorities) {
-    return settings
-        .grouped(Arrays.stream(priorities).map(NodeShutdownManagerTest::pod).toList())
+    return NodeShutdownManager.grouped(
+            settings.groups(), Arrays.stream(priorities).map(NodeShutdownManagerTest::pod).toList())
         .entrySet()
         .stream()
         .map(entry ->

@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.files.PathHandle;
+import kontiki.node.kubelet.mount.LinuxMounter;
+import kontiki.node.kubelet.mount.NoOpMounts;
 import kontiki.pki.transport.HttpsClient;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

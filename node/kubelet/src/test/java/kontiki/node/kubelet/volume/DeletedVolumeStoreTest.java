@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.files.DirectoryListing;
+import kontiki.node.kubelet.mount.LinuxMounter;
+import kontiki.node.kubelet.mount.Mounter;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import kontiki.orchestrator.client.volume.VolumeOwner;

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import kontiki.node.kubelet.files.DeepTree;
+import kontiki.node.kubelet.mount.SymlinkMounts;
 import kontiki.orchestrator.client.Json;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

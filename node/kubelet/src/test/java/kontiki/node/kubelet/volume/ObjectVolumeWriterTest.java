@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import kontiki.node.kubelet.csi.VolumeFixture;
 import kontiki.node.kubelet.files.DeepTree;
+import kontiki.node.kubelet.mount.NoOpMounts;
 import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -14,6 +14,7 @@ import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.csi.VolumeFixture;
 import kontiki.node.kubelet.files.DeepTree;
 import kontiki.node.kubelet.files.TreeDeleter;
+import kontiki.node.kubelet.mount.LinuxMounter;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.csi.VolumeFixture;
+import kontiki.node.kubelet.mount.LinuxMounter;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeOwner;

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.csi.VolumeFixture;
+import kontiki.node.kubelet.mount.LinuxMounter;
+import kontiki.node.kubelet.mount.Mounter;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.transport.HttpsClient;

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
-import kontiki.node.kubelet.shutdown.ShutdownSettings;
+import kontiki.node.kubelet.settings.ShutdownSettings;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
 import picocli.CommandLine;

@@ -1,0 +1,3 @@
+/** Runs the kubelet's periodic background tasks. */
+@org.jspecify.annotations.NullMarked
+package kontiki.node.kubelet.task;
