@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -87,7 +86,8 @@ record CsiApiClient(
             .orElseThrow(
                 () -> new IOException("secret \"" + namespace + "/" + name + "\" not found"));
     Map<String, String> values = new HashMap<>();
-    Objects.requireNonNullElse(secret.getData(), Map.<String, String>of())
+    secret
+        .getData()
         .forEach((key, base64) ->
             values.put(
                 key, new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8)));
@@ -97,8 +97,7 @@ record CsiApiClient(
   /** Returns whether the capacity in the PVC's status is less than the given size. */
   boolean needsExpansion(String namespace, String claim, long bytes) throws IOException {
     var status = claim(namespace, claim).getStatus();
-    Quantity reported =
-        status == null || status.getCapacity() == null ? null : status.getCapacity().get("storage");
+    Quantity reported = status == null ? null : status.getCapacity().get("storage");
     return reported != null && Quantity.getAmountInBytes(reported).longValue() < bytes;
   }
 
@@ -150,9 +149,7 @@ record CsiApiClient(
   void markExpanded(String namespace, String name, String capacity) throws IOException {
     var status = claim(namespace, name).getStatus();
     List<PersistentVolumeClaimCondition> others =
-        Objects.requireNonNullElse(
-                status.getConditions(), List.<PersistentVolumeClaimCondition>of())
-            .stream()
+        status.getConditions().stream()
             .filter(condition -> !RESIZE_CONDITIONS.contains(condition.getType()))
             .toList();
     Map<String, Object> changed = new LinkedHashMap<>();

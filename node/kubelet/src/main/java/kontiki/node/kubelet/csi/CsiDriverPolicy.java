@@ -50,9 +50,8 @@ record CsiDriverPolicy(
         Boolean.TRUE.equals(spec.getPodInfoOnMount()),
         Objects.requireNonNullElse(spec.getFsGroupPolicy(), DEFAULT.fsGroupPolicy),
         Boolean.TRUE.equals(spec.getRequiresRepublish()),
-        Objects.requireNonNullElse(spec.getVolumeLifecycleModes(), List.<String>of())
-            .contains(EPHEMERAL),
-        Objects.requireNonNullElse(spec.getTokenRequests(), List.<TokenRequest>of()),
+        spec.getVolumeLifecycleModes().contains(EPHEMERAL),
+        spec.getTokenRequests(),
         Boolean.TRUE.equals(spec.getServiceAccountTokenInSecrets()),
         Boolean.TRUE.equals(spec.getSeLinuxMount()));
   }

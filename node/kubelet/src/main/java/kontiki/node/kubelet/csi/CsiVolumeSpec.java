@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.Optional;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A CSI volume to mount for a pod.
@@ -51,8 +50,7 @@ public record CsiVolumeSpec(
     var spec = volume.getSpec();
     var csi = spec.getCsi();
     var claimSource = podVolume.getPersistentVolumeClaim();
-    Quantity capacity =
-        Objects.requireNonNullElse(spec.getCapacity(), Map.<String, Quantity>of()).get("storage");
+    Quantity capacity = spec.getCapacity().get("storage");
     return new CsiVolumeSpec(
         csi.getDriver(),
         csi.getVolumeHandle(),
@@ -63,9 +61,9 @@ public record CsiVolumeSpec(
         claimSource != null && Boolean.TRUE.equals(claimSource.getReadOnly()),
         new MountSettings(
             Objects.requireNonNullElse(csi.getFsType(), ""),
-            listOrEmpty(spec.getMountOptions()),
-            listOrEmpty(spec.getAccessModes())),
-        mapOrEmpty(csi.getVolumeAttributes()),
+            spec.getMountOptions(),
+            spec.getAccessModes()),
+        csi.getVolumeAttributes(),
         new Secrets(
             Optional.ofNullable(csi.getNodeStageSecretRef()),
             Optional.ofNullable(csi.getNodePublishSecretRef()),
@@ -85,7 +83,7 @@ public record CsiVolumeSpec(
         false,
         Boolean.TRUE.equals(csi.getReadOnly()),
         new MountSettings(Objects.requireNonNullElse(csi.getFsType(), ""), List.of(), List.of()),
-        mapOrEmpty(csi.getVolumeAttributes()),
+        csi.getVolumeAttributes(),
         new Secrets(
             Optional.empty(),
             Optional.ofNullable(secret)
@@ -157,13 +155,5 @@ public record CsiVolumeSpec(
             node,
             "volumeLifecycleMode",
             isEphemeral() ? CsiDriverPolicy.EPHEMERAL : "Persistent"));
-  }
-
-  private static <T> List<T> listOrEmpty(@Nullable List<T> values) {
-    return values == null ? List.of() : values;
-  }
-
-  private static Map<String, String> mapOrEmpty(@Nullable Map<String, String> values) {
-    return values == null ? Map.of() : values;
   }
 }

@@ -4,18 +4,16 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.SELinuxOptions;
-import io.fabric8.kubernetes.api.model.SecurityContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.node.kubelet.runtime.SeLinuxRelabelPolicy;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +33,7 @@ record SeLinuxMountContext(Path root) {
    * @throws IOException if the label is invalid, or the pod's containers need different ones
    */
   CsiVolumeSpec addTo(CsiVolumeSpec volume, PodSpec pod) throws IOException {
-    PodSecurityContext shared =
-        Objects.requireNonNullElseGet(pod.getSecurityContext(), PodSecurityContext::new);
+    PodSecurityContext shared = PodSpecDefaults.securityContext(pod);
     if (!volume.isSinglePod()
         || volume.mountSettings().options().stream().anyMatch(one -> one.startsWith("context="))
         || "Recursive".equals(shared.getSeLinuxChangePolicy())
@@ -47,11 +44,8 @@ record SeLinuxMountContext(Path root) {
     for (Container container : PodSpecContainers.all(pod)) {
       if (container.getVolumeMounts().stream()
           .anyMatch(one -> one.getName().equals(volume.volume()))) {
-        labels.add(
-            fileLabel(
-                Optional.ofNullable(container.getSecurityContext())
-                    .map(SecurityContext::getSeLinuxOptions)
-                    .orElse(shared.getSeLinuxOptions())));
+        SELinuxOptions own = PodSpecDefaults.securityContext(container).getSeLinuxOptions();
+        labels.add(fileLabel(own != null ? own : shared.getSeLinuxOptions()));
       }
     }
     if (labels.isEmpty() || labels.contains("")) {

@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.csi;
 
-import io.fabric8.kubernetes.api.model.AttachedVolume;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentStatus;
@@ -63,7 +62,7 @@ final class VolumesInUseTracker {
       }
       List<String> now = List.copyOf(used);
       if (reported == null) {
-        reported = orEmpty(objects.node(node).getStatus().getVolumesInUse());
+        reported = objects.node(node).getStatus().getVolumesInUse();
       }
       if (!now.equals(reported)) {
         objects.setVolumesInUse(node, now);
@@ -73,10 +72,6 @@ final class VolumesInUseTracker {
       changed = true;
       throw failure;
     }
-  }
-
-  private static List<String> orEmpty(@Nullable List<String> list) {
-    return list == null ? List.of() : list;
   }
 
   /** Waits until a volume is attached to this node, and returns the driver's publish context. */
@@ -104,8 +99,7 @@ final class VolumesInUseTracker {
       throws IOException {
     Node now = objects.node(node);
     boolean listedAsAttached =
-        Objects.requireNonNullElse(now.getStatus().getVolumesAttached(), List.<AttachedVolume>of())
-            .stream()
+        now.getStatus().getVolumesAttached().stream()
             .anyMatch(each -> volume.uniqueName().equals(each.getName()));
     return !listedAsAttached
         ? Optional.empty()
@@ -113,7 +107,7 @@ final class VolumesInUseTracker {
             .attachment(name)
             .map(VolumeAttachment::getStatus)
             .filter(status -> Boolean.TRUE.equals(status.getAttached()))
-            .map(status -> Objects.requireNonNullElse(status.getAttachmentMetadata(), Map.of()));
+            .map(VolumeAttachmentStatus::getAttachmentMetadata);
   }
 
   /** Returns the publish context of an attachment, or an empty map if the volume needs none. */

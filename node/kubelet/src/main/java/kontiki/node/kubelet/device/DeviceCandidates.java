@@ -42,7 +42,7 @@ record DeviceCandidates(List<String> available, List<String> reusable) {
   /** Two containers run together unless the earlier one is an init container that exits first. */
   private static boolean runTogether(PodSpec spec, String one, String other) {
     return !one.equals(other)
-        && PodSpecContainers.initContainers(spec).stream()
+        && spec.getInitContainers().stream()
             .filter(init -> init.getName().equals(one) || init.getName().equals(other))
             .findFirst()
             .map(PodSpecContainers::isSidecar)

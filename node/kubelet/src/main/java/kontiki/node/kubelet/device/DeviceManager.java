@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceHealth;
-import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,6 +27,7 @@ import kontiki.node.kubelet.device.DevicePluginRegistry.Plugin;
 import kontiki.node.kubelet.dra.PodClaims;
 import kontiki.node.kubelet.node.DeviceResources;
 import kontiki.node.kubelet.plan.PodResourceRequests;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.node.kubelet.runtime.PodPaths;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,10 +81,7 @@ public final class DeviceManager {
       Pod pod, Container container, Function<String, Map<Long, Long>> byNumaNodes)
       throws IOException {
     ContainerAllocateResponse.Builder merged = ContainerAllocateResponse.newBuilder();
-    Map<String, Quantity> limits =
-        Optional.ofNullable(container.getResources())
-            .map(ResourceRequirements::getLimits)
-            .orElse(Map.of());
+    Map<String, Quantity> limits = PodSpecDefaults.resources(container).getLimits();
     for (Map.Entry<String, Quantity> limit : limits.entrySet()) {
       String resource = limit.getKey();
       // The cast saturates, so a huge limit cannot turn into a small one.

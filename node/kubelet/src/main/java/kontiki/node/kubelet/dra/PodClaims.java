@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodExtendedResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.PodStatus;
-import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 
 /** Resolves which ResourceClaims a pod and its containers use. Pure. */
 public final class PodClaims {
@@ -51,9 +51,7 @@ public final class PodClaims {
 
   static List<Use> uses(Pod pod, Container container) throws IOException {
     List<Use> uses = new ArrayList<>();
-    for (var used :
-        Objects.requireNonNullElseGet(container.getResources(), ResourceRequirements::new)
-            .getClaims()) {
+    for (var used : PodSpecDefaults.resources(container).getClaims()) {
       String request = Objects.requireNonNullElse(used.getRequest(), "");
       String statusName = "claim:" + used.getName() + (request.isEmpty() ? "" : "/" + request);
       for (PodResourceClaim entry : pod.getSpec().getResourceClaims()) {

@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.orchestrator.api.value.Quantity;
 
@@ -31,14 +31,14 @@ final class EphemeralStorageLimits {
 
   /** Returns whether any of the pod's containers or emptyDir volumes has a storage limit. */
   static boolean hasLimits(Pod pod) {
-    return volumes(pod.getSpec()).stream().anyMatch(volume -> limit(volume).isPresent())
+    return pod.getSpec().getVolumes().stream().anyMatch(volume -> limit(volume).isPresent())
         || PodSpecContainers.all(pod.getSpec()).stream().anyMatch(one -> limit(one).isPresent());
   }
 
   /** Returns the exceeded limit, or empty if the pod is within its limits. */
   static Optional<Violation> violation(PodUsage usage) {
     PodSpec spec = usage.pod().getSpec();
-    for (Volume volume : volumes(spec)) {
+    for (Volume volume : spec.getVolumes()) {
       Optional<Quantity> limit = limit(volume);
       long used = usage.volumes().getOrDefault(volume.getName(), 0L);
       if (limit.isPresent() && exceeds(used, limit.get())) {
@@ -75,10 +75,6 @@ final class EphemeralStorageLimits {
     return Quantity.ofBytes(bytes).compareTo(limit) > 0;
   }
 
-  private static List<Volume> volumes(PodSpec spec) {
-    return Objects.requireNonNullElse(spec.getVolumes(), List.of());
-  }
-
   private static Optional<Quantity> limit(Volume volume) {
     return Optional.ofNullable(volume.getEmptyDir())
         .map(EmptyDirVolumeSource::getSizeLimit)
@@ -87,9 +83,7 @@ final class EphemeralStorageLimits {
   }
 
   private static Optional<Quantity> limit(Container container) {
-    return Optional.ofNullable(container.getResources())
-        .map(resources -> resources.getLimits())
-        .map(limits -> limits.get(RESOURCE))
+    return Optional.ofNullable(PodCgroupResourceCalculator.limit(container, RESOURCE))
         .map(limit -> Quantity.parse(limit.toString()));
   }
 
@@ -100,7 +94,7 @@ final class EphemeralStorageLimits {
   private static Optional<Quantity> limit(PodSpec spec) {
     Optional<Quantity> total = Optional.empty();
     Optional<Quantity> peak = Optional.empty();
-    for (Container init : PodSpecContainers.initContainers(spec)) {
+    for (Container init : spec.getInitContainers()) {
       if (PodSpecContainers.isSidecar(init)) {
         total = sum(total, limit(init));
       } else if (limit(init).isPresent()) {

@@ -6,9 +6,10 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Map;
+import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.node.kubelet.pressure.EvictionSignal;
-import org.jspecify.annotations.Nullable;
 
 /** The resource usage of a running pod, with the bytes used in each node-local volume by name. */
 public record PodUsage(
@@ -39,9 +40,7 @@ public record PodUsage(
   /** Returns the pod's request for the signal's resource. Inodes and PIDs cannot be requested. */
   long requested(EvictionSignal signal) {
     Quantity podRequest =
-        pod.getSpec().getResources() == null
-            ? null
-            : amount(pod.getSpec().getResources().getRequests(), signal);
+        PodSpecDefaults.resources(pod.getSpec()).getRequests().get(signal.resource());
     return podRequest == null
         ? PodSpecContainers.concurrent(pod.getSpec()).stream()
             .mapToLong(one -> request(one, signal))
@@ -50,19 +49,11 @@ public record PodUsage(
   }
 
   static long request(Container container, EvictionSignal signal) {
-    Quantity request =
-        container.getResources() == null
-            ? null
-            : amount(container.getResources().getRequests(), signal);
+    Quantity request = PodCgroupResourceCalculator.request(container, signal.resource());
     return request == null ? 0 : units(request);
   }
 
   private static long units(Quantity quantity) {
     return quantity.getNumericalAmount().setScale(0, RoundingMode.CEILING).longValueExact();
-  }
-
-  private static @Nullable Quantity amount(
-      @Nullable Map<String, Quantity> requests, EvictionSignal signal) {
-    return requests == null ? null : requests.get(signal.resource());
   }
 }

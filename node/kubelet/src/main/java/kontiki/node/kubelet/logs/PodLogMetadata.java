@@ -51,8 +51,7 @@ public record PodLogMetadata(
   }
 
   static PodLogMetadata of(ObjectMeta pod, String namespaceUid) {
-    Map<String, String> labels =
-        new HashMap<>(Objects.requireNonNullElse(pod.getLabels(), Map.of()));
+    Map<String, String> labels = new HashMap<>(pod.getLabels());
     labels.replaceAll((_, value) -> Objects.requireNonNullElse(value, ""));
     List<Owner> owners = new ArrayList<>();
     for (OwnerReference owner : pod.getOwnerReferences()) {

@@ -55,8 +55,7 @@ final class StaticPodParser {
 
   /** Returns the hash that identifies the manifest version. The mirror pod has the same hash. */
   static String hash(Pod pod) {
-    Map<String, String> annotations = pod.getMetadata().getAnnotations();
-    return annotations == null ? "" : annotations.getOrDefault(HASH_ANNOTATION, "");
+    return pod.getMetadata().getAnnotations().getOrDefault(HASH_ANNOTATION, "");
   }
 
   static String fullName(Pod pod) {

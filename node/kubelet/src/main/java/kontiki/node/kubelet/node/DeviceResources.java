@@ -2,8 +2,6 @@ package kontiki.node.kubelet.node;
 
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Quantity;
-import java.util.Map;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -24,9 +22,7 @@ public final class DeviceResources {
 
   /** Returns a mutable set of the resources in the Node's annotation. */
   public static SortedSet<String> names(Node node) {
-    Map<String, String> annotations =
-        Objects.requireNonNullElse(node.getMetadata().getAnnotations(), Map.of());
-    return Stream.of(annotations.getOrDefault(ANNOTATION, "").split(","))
+    return Stream.of(node.getMetadata().getAnnotations().getOrDefault(ANNOTATION, "").split(","))
         .map(String::strip)
         .filter(PodResourceRequests::isExtended)
         .collect(Collectors.toCollection(TreeSet::new));

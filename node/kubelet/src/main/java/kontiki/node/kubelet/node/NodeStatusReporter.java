@@ -217,7 +217,7 @@ public final class NodeStatusReporter {
     if (found.isPresent()) {
       mayCreateNode = false;
       Node existing = found.get();
-      if (existing.getStatus() != null && existing.getStatus().getConditions() != null) {
+      if (existing.getStatus() != null) {
         conditions = existing.getStatus().getConditions();
       }
       Map<String, String> labels = NodeStatusGenerator.labels(config, machineInfo);

@@ -72,9 +72,7 @@ final class ContainerStatusGenerator {
       boolean ready) {
     String name = container.getName();
     String defaultReason =
-        PodSpecContainers.initContainers(inputs.pod().getSpec()).isEmpty()
-            ? CREATING
-            : INITIALIZING;
+        inputs.pod().getSpec().getInitContainers().isEmpty() ? CREATING : INITIALIZING;
     ContainerStatusBuilder status =
         new ContainerStatusBuilder()
             .withName(name)

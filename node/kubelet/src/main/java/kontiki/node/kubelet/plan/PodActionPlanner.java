@@ -74,7 +74,7 @@ public final class PodActionPlanner {
     boolean initialized =
         input.spec.getContainers().stream()
             .anyMatch(container -> input.runs.newestIn(sandbox.id(), container.getName()) != null);
-    for (Container init : PodSpecContainers.initContainers(input.spec)) {
+    for (Container init : input.spec.getInitContainers()) {
       InitResult step =
           PodSpecContainers.isSidecar(init)
               ? planSidecar(init, sandbox, initialized)
@@ -116,7 +116,7 @@ public final class PodActionPlanner {
   private PodActions withoutSandbox(@Nullable SandboxInstance oldSandbox) {
     boolean neverRestarts = RestartRules.neverRestarts(input.spec);
     boolean initFailed =
-        PodSpecContainers.initContainers(input.spec).stream()
+        input.spec.getInitContainers().stream()
             .anyMatch(init -> failsPod(init, input.runs.newest(init.getName())));
     boolean ranBefore = oldSandbox != null && !input.runs.containers().isEmpty();
     boolean wanted =

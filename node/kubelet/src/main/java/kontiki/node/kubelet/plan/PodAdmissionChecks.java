@@ -1,14 +1,14 @@
 package kontiki.node.kubelet.plan;
 
+import static kontiki.node.kubelet.plan.PodSpecDefaults.securityContext;
+
 import io.fabric8.kubernetes.api.model.AppArmorProfile;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.SecurityContext;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Objects;
@@ -150,15 +150,12 @@ public final class PodAdmissionChecks {
 
   /** Returns why the pod may not set one of its sysctls, or empty if it may set all. */
   public static Optional<StatusReason> checkSysctls(PodSpec spec, SysctlAllowlist allowlist) {
-    PodSecurityContext context = spec.getSecurityContext();
     boolean hostNetwork = Boolean.TRUE.equals(spec.getHostNetwork());
     boolean hostIpc = Boolean.TRUE.equals(spec.getHostIPC());
-    return context == null || context.getSysctls() == null
-        ? Optional.empty()
-        : context.getSysctls().stream()
-            .flatMap(sysctl -> allowlist.problem(sysctl.getName(), hostNetwork, hostIpc).stream())
-            .findFirst()
-            .map(problem -> new StatusReason("SysctlForbidden", "forbidden sysctl: " + problem));
+    return securityContext(spec).getSysctls().stream()
+        .flatMap(sysctl -> allowlist.problem(sysctl.getName(), hostNetwork, hostIpc).stream())
+        .findFirst()
+        .map(problem -> new StatusReason("SysctlForbidden", "forbidden sysctl: " + problem));
   }
 
   /** Validates each hostIP, because the network plugin passes it on to iptables or nft. */
@@ -183,13 +180,8 @@ public final class PodAdmissionChecks {
 
   /** Returns the container's effective profile: its own, or else the pod's. */
   public static @Nullable AppArmorProfile appArmorProfile(PodSpec spec, Container container) {
-    SecurityContext own = container.getSecurityContext();
-    if (own != null && own.getAppArmorProfile() != null) {
-      return own.getAppArmorProfile();
-    }
-    return spec.getSecurityContext() == null
-        ? null
-        : spec.getSecurityContext().getAppArmorProfile();
+    AppArmorProfile own = securityContext(container).getAppArmorProfile();
+    return own != null ? own : securityContext(spec).getAppArmorProfile();
   }
 
   /**
@@ -197,16 +189,13 @@ public final class PodAdmissionChecks {
    * rejection: without SELinux they have no effect (docs: "Assign SELinux labels to a Container").
    */
   public static boolean hasSeLinuxOptions(PodSpec spec) {
-    return spec.getSecurityContext() != null
-            && spec.getSecurityContext().getSeLinuxOptions() != null
+    return securityContext(spec).getSeLinuxOptions() != null
         || PodSpecContainers.allWithEphemeral(spec).stream()
-            .map(Container::getSecurityContext)
-            .anyMatch(context -> context != null && context.getSeLinuxOptions() != null);
+            .anyMatch(container -> securityContext(container).getSeLinuxOptions() != null);
   }
 
   private Optional<StatusReason> checkSupplementalGroups() {
-    PodSecurityContext context = spec.getSecurityContext();
-    boolean strict = context != null && "Strict".equals(context.getSupplementalGroupsPolicy());
+    boolean strict = "Strict".equals(securityContext(spec).getSupplementalGroupsPolicy());
     return rejectIf(
         strict && !node.get().strictGroups,
         "SupplementalGroupsPolicyNotSupported",

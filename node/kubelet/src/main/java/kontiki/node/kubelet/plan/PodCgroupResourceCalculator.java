@@ -1,5 +1,7 @@
 package kontiki.node.kubelet.plan;
 
+import static kontiki.node.kubelet.plan.PodSpecDefaults.resources;
+
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -8,8 +10,6 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import kontiki.node.cri.pb.LinuxContainerResources;
@@ -93,13 +93,11 @@ public final class PodCgroupResourceCalculator {
     List<ResourceRequirements> counted =
         hasPodLevelResources(spec)
             ? List.of(spec.getResources())
-            : PodSpecContainers.all(spec).stream()
-                .map(PodCgroupResourceCalculator::requirements)
-                .toList();
+            : PodSpecContainers.all(spec).stream().map(PodSpecDefaults::resources).toList();
     for (ResourceRequirements one : counted) {
       for (String resource : List.of("cpu", "memory")) {
-        Quantity request = of(one.getRequests(), resource);
-        Quantity limit = of(one.getLimits(), resource);
+        Quantity request = one.getRequests().get(resource);
+        Quantity limit = one.getLimits().get(resource);
         hasAny |= nonZero(request) || nonZero(limit);
         guaranteed &=
             limit != null
@@ -115,10 +113,7 @@ public final class PodCgroupResourceCalculator {
   }
 
   public static boolean hasPodLevelResources(PodSpec spec) {
-    ResourceRequirements podLevel = spec.getResources();
-    return podLevel != null
-        && Stream.of(podLevel.getRequests(), podLevel.getLimits())
-            .anyMatch(amounts -> amounts != null && !amounts.isEmpty());
+    return !resources(spec).getRequests().isEmpty() || !resources(spec).getLimits().isEmpty();
   }
 
   /** Returns a container's CPU and memory. Unset limits default to the pod-level limits. */
@@ -137,7 +132,7 @@ public final class PodCgroupResourceCalculator {
     Quantity cpu = podLevelLimit(spec, "cpu");
     Quantity memory = podLevelLimit(spec, "memory");
     return criResources(
-            cpuRequestMillis(spec) - millis(of(spec.getOverhead(), "cpu")),
+            cpuRequestMillis(spec) - millis(spec.getOverhead().get("cpu")),
             cpu == null ? sum(spec, one -> millis(limit(one, "cpu"))) : millis(cpu),
             memory == null ? sum(spec, one -> bytes(limit(one, "memory"))) : bytes(memory),
             settings)
@@ -145,8 +140,8 @@ public final class PodCgroupResourceCalculator {
   }
 
   public static LinuxContainerResources ofOverhead(PodSpec spec, CgroupSettings settings) {
-    long cpu = millis(of(spec.getOverhead(), "cpu"));
-    long memory = bytes(of(spec.getOverhead(), "memory"));
+    long cpu = millis(spec.getOverhead().get("cpu"));
+    long memory = bytes(spec.getOverhead().get("memory"));
     return cpu + memory == 0
         ? LinuxContainerResources.getDefaultInstance()
         : criResources(cpu, cpu, memory, settings).build();
@@ -187,7 +182,7 @@ public final class PodCgroupResourceCalculator {
         podLevel != null
             ? millis(podLevel)
             : sum(spec, one -> millis(orElse(request(one, "cpu"), limit(one, "cpu"))));
-    return Math.min(MAX_MILLIS, millis + millis(of(spec.getOverhead(), "cpu")));
+    return Math.min(MAX_MILLIS, millis + millis(spec.getOverhead().get("cpu")));
   }
 
   /** Returns which of CPU and memory have a pod-level limit, enforced only by the pod's cgroup. */
@@ -200,13 +195,13 @@ public final class PodCgroupResourceCalculator {
   private static @Nullable Long effectivePodLimit(
       PodSpec spec, String resource, Function<@Nullable Quantity, Long> amount) {
     Quantity podLevel = podLevelLimit(spec, resource);
-    long overhead = amount.apply(of(spec.getOverhead(), resource));
+    long overhead = amount.apply(spec.getOverhead().get(resource));
     if (podLevel != null) {
       return amount.apply(podLevel) + overhead;
     }
     // In Kubernetes, the limit of a sidecar also applies to the init containers after it.
     List<Container> counted = new ArrayList<>(PodSpecContainers.concurrent(spec));
-    PodSpecContainers.initContainers(spec).stream()
+    spec.getInitContainers().stream()
         .takeWhile(one -> !PodSpecContainers.isSidecar(one))
         .forEach(counted::add);
     return counted.stream().allMatch(one -> nonZero(limit(one, resource)))
@@ -215,14 +210,12 @@ public final class PodCgroupResourceCalculator {
   }
 
   private static @Nullable Quantity podLevelRequest(PodSpec spec, String resource) {
-    return spec.getResources() == null ? null : of(spec.getResources().getRequests(), resource);
+    return resources(spec).getRequests().get(resource);
   }
 
   /** Returns the pod-level limit, or null if there is none. */
   public static @Nullable Quantity podLevelLimit(PodSpec spec, String resource) {
-    return spec.getResources() == null
-        ? null
-        : unlessZero(of(spec.getResources().getLimits(), resource));
+    return unlessZero(resources(spec).getLimits().get(resource));
   }
 
   /**
@@ -269,7 +262,7 @@ public final class PodCgroupResourceCalculator {
   private static long sum(PodSpec spec, Function<Container, Long> amount) {
     long total = 0;
     long peak = 0;
-    for (Container init : PodSpecContainers.initContainers(spec)) {
+    for (Container init : spec.getInitContainers()) {
       if (PodSpecContainers.isSidecar(init)) {
         total = Math.min(MAX_BYTES, total + amount.apply(init));
       } else {
@@ -282,16 +275,12 @@ public final class PodCgroupResourceCalculator {
     return Math.max(total, peak);
   }
 
-  private static ResourceRequirements requirements(Container container) {
-    return Objects.requireNonNullElseGet(container.getResources(), ResourceRequirements::new);
-  }
-
   public static @Nullable Quantity request(Container container, String resource) {
-    return of(requirements(container).getRequests(), resource);
+    return resources(container).getRequests().get(resource);
   }
 
   public static @Nullable Quantity limit(Container container, String resource) {
-    return of(requirements(container).getLimits(), resource);
+    return resources(container).getLimits().get(resource);
   }
 
   /** A limit of zero means unlimited. */
@@ -301,10 +290,6 @@ public final class PodCgroupResourceCalculator {
 
   private static @Nullable Quantity orElse(@Nullable Quantity one, @Nullable Quantity other) {
     return one == null ? other : one;
-  }
-
-  private static @Nullable Quantity of(@Nullable Map<String, Quantity> amounts, String resource) {
-    return amounts == null ? null : amounts.get(resource);
   }
 
   private static boolean nonZero(@Nullable Quantity quantity) {

@@ -25,14 +25,13 @@ public final class PodPhase {
     if (!stopping || mains.stream().allMatch(status -> status.getState().getWaiting() != null)) {
       boolean initializing = false;
       for (int i = 0; i < inits.size(); i++) {
-        boolean sidecar =
-            PodSpecContainers.isSidecar(PodSpecContainers.initContainers(spec).get(i));
+        boolean sidecar = PodSpecContainers.isSidecar(spec.getInitContainers().get(i));
         ContainerStatus status = inits.get(i);
         if (!sidecar
             && status.getState().getTerminated() != null
             && RestartRules.failsPod(
                 spec,
-                PodSpecContainers.initContainers(spec).get(i),
+                spec.getInitContainers().get(i),
                 status.getState().getTerminated().getExitCode())) {
           return FAILED;
         }

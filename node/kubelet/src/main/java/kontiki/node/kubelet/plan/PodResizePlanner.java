@@ -2,18 +2,15 @@ package kontiki.node.kubelet.plan;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
-import io.fabric8.kubernetes.api.model.ContainerResizePolicy;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Plans in-place CPU and memory resizes of running containers (KEP-1287). Has no side effects. */
 public final class PodResizePlanner {
@@ -35,14 +32,10 @@ public final class PodResizePlanner {
   public static Map<String, ResourceRequirements> resources(PodSpec spec) {
     Map<String, ResourceRequirements> resources = new LinkedHashMap<>();
     PodSpecContainers.all(spec)
-        .forEach(container -> resources.put(container.getName(), resources(container)));
-    resources.put(
-        POD, Objects.requireNonNullElseGet(spec.getResources(), ResourceRequirements::new));
+        .forEach(
+            container -> resources.put(container.getName(), PodSpecDefaults.resources(container)));
+    resources.put(POD, PodSpecDefaults.resources(spec));
     return resources;
-  }
-
-  private static ResourceRequirements resources(Container container) {
-    return Objects.requireNonNullElseGet(container.getResources(), ResourceRequirements::new);
   }
 
   /** Returns the pod with its container resources replaced by these. */
@@ -53,8 +46,7 @@ public final class PodResizePlanner {
             .withSpec(
                 new PodSpecBuilder(pod.getSpec())
                     .withResources(resources.getOrDefault(POD, pod.getSpec().getResources()))
-                    .withInitContainers(
-                        with(PodSpecContainers.initContainers(pod.getSpec()), resources))
+                    .withInitContainers(with(pod.getSpec().getInitContainers(), resources))
                     .withContainers(with(pod.getSpec().getContainers(), resources))
                     .build())
             .build();
@@ -77,9 +69,9 @@ public final class PodResizePlanner {
     ResizeAction action = ResizeAction.NONE;
     for (String resource : RESIZABLE) {
       boolean same =
-          Objects.equals(of(current.getRequests(), resource), of(desired.getRequests(), resource))
+          Objects.equals(current.getRequests().get(resource), desired.getRequests().get(resource))
               && Objects.equals(
-                  of(current.getLimits(), resource), of(desired.getLimits(), resource));
+                  current.getLimits().get(resource), desired.getLimits().get(resource));
       if (!same) {
         if (requiresRestart(container, resource)) {
           return ResizeAction.RESTART;
@@ -99,14 +91,9 @@ public final class PodResizePlanner {
   }
 
   private static boolean requiresRestart(Container container, String resource) {
-    return Objects.requireNonNullElse(container.getResizePolicy(), List.<ContainerResizePolicy>of())
-        .stream()
+    return container.getResizePolicy().stream()
         .anyMatch(policy ->
             resource.equals(policy.getResourceName())
                 && "RestartContainer".equals(policy.getRestartPolicy()));
-  }
-
-  private static @Nullable Quantity of(@Nullable Map<String, Quantity> amounts, String resource) {
-    return amounts == null ? null : amounts.get(resource);
   }
 }

@@ -8,7 +8,6 @@ import io.fabric8.kubernetes.api.model.EphemeralContainer;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class PodSpecContainers {
   private PodSpecContainers() {}
 
-  /** Returns the init containers in order, including sidecars. */
-  public static List<Container> initContainers(PodSpec spec) {
-    return spec.getInitContainers() == null ? List.of() : spec.getInitContainers();
-  }
-
   /** Returns the init containers and then the regular ones, without ephemeral containers. */
   public static List<Container> all(PodSpec spec) {
-    return Stream.concat(initContainers(spec).stream(), spec.getContainers().stream()).toList();
+    return Stream.concat(spec.getInitContainers().stream(), spec.getContainers().stream()).toList();
   }
 
   /** Returns the init, regular and ephemeral containers. */
@@ -34,7 +28,8 @@ public final class PodSpecContainers {
 
   /** Returns the containers that run together after initialization: sidecars and regular ones. */
   public static List<Container> concurrent(PodSpec spec) {
-    Stream<Container> sidecars = initContainers(spec).stream().filter(PodSpecContainers::isSidecar);
+    Stream<Container> sidecars =
+        spec.getInitContainers().stream().filter(PodSpecContainers::isSidecar);
     return Stream.concat(sidecars, spec.getContainers().stream()).toList();
   }
 
@@ -56,7 +51,6 @@ public final class PodSpecContainers {
   public static List<ContainerPort> hostPorts(List<Container> containers) {
     return containers.stream()
         .map(Container::getPorts)
-        .filter(Objects::nonNull)
         .flatMap(List::stream)
         .filter(port -> port.getHostPort() != null && port.getHostPort() > 0)
         .toList();
@@ -67,19 +61,14 @@ public final class PodSpecContainers {
    * have no restarts, probes, hooks, ports or resources (KEP-277).
    */
   public static List<Container> ephemeral(PodSpec spec) {
-    return spec.getEphemeralContainers() == null
-        ? List.of()
-        : spec.getEphemeralContainers().stream()
-            .limit(KubeletPodSpecLimits.MAX_EPHEMERAL_CONTAINERS)
-            .map(PodSpecContainers::container)
-            .toList();
+    return spec.getEphemeralContainers().stream()
+        .limit(KubeletPodSpecLimits.MAX_EPHEMERAL_CONTAINERS)
+        .map(PodSpecContainers::container)
+        .toList();
   }
 
   /** Returns the name of a container's target, or null if it has none or is not ephemeral. */
   public static @Nullable String target(PodSpec spec, String name) {
-    if (spec.getEphemeralContainers() == null) {
-      return null;
-    }
     return spec.getEphemeralContainers().stream()
         .limit(KubeletPodSpecLimits.MAX_EPHEMERAL_CONTAINERS)
         .filter(container -> container.getName().equals(name))

@@ -77,11 +77,10 @@ public final class PodStatusGenerator {
   }
 
   private PodStatus status(ContainerStatusGenerator statuses) {
-    List<ContainerStatus> inits =
-        PodSpecContainers.initContainers(spec).stream().map(statuses::ofInit).toList();
+    List<ContainerStatus> inits = spec.getInitContainers().stream().map(statuses::ofInit).toList();
     List<String> notInitialized = new ArrayList<>();
     for (int i = 0; i < inits.size(); i++) {
-      boolean sidecar = PodSpecContainers.isSidecar(PodSpecContainers.initContainers(spec).get(i));
+      boolean sidecar = PodSpecContainers.isSidecar(spec.getInitContainers().get(i));
       if (sidecar ? !inits.get(i).getStarted() : !inits.get(i).getReady()) {
         notInitialized.add(inits.get(i).getName());
       }
@@ -196,7 +195,7 @@ public final class PodStatusGenerator {
     boolean succeeded = phase.equals(PodPhase.SUCCEEDED);
     List<String> unready = new ArrayList<>();
     for (int i = 0; i < inits.size(); i++) {
-      if (PodSpecContainers.isSidecar(PodSpecContainers.initContainers(spec).get(i))
+      if (PodSpecContainers.isSidecar(spec.getInitContainers().get(i))
           && !inits.get(i).getReady()) {
         unready.add(inits.get(i).getName());
       }
@@ -226,7 +225,7 @@ public final class PodStatusGenerator {
     if (RestartRules.canRestartAll(spec)) {
       conditions.add(allContainersRestarting(phase));
     }
-    if (previous != null && previous.getConditions() != null) {
+    if (previous != null) {
       previous.getConditions().stream()
           .filter(condition -> !KUBELET_CONDITIONS.contains(condition.getType()))
           .forEach(conditions::add);
@@ -272,9 +271,7 @@ public final class PodStatusGenerator {
     if (!containersReady.getStatus().equals("True")) {
       return condition("Ready", false, containersReady.getReason(), containersReady.getMessage());
     }
-    List<PodReadinessGate> gates =
-        spec.getReadinessGates() == null ? List.of() : spec.getReadinessGates();
-    for (PodReadinessGate gate : gates) {
+    for (PodReadinessGate gate : spec.getReadinessGates()) {
       PodCondition condition = Pods.condition(inputs.pod(), gate.getConditionType()).orElse(null);
       if (condition == null || !"True".equals(condition.getStatus())) {
         String subject = "pod readiness gate \"" + gate.getConditionType() + "\"";

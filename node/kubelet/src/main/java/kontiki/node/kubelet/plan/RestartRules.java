@@ -53,8 +53,7 @@ public final class RestartRules {
   static boolean neverRestarts(PodSpec spec) {
     return Stream.concat(
             spec.getContainers().stream(),
-            PodSpecContainers.initContainers(spec).stream()
-                .filter(init -> !PodSpecContainers.isSidecar(init)))
+            spec.getInitContainers().stream().filter(init -> !PodSpecContainers.isSidecar(init)))
         .allMatch(one -> neverRestarts(spec, one));
   }
 

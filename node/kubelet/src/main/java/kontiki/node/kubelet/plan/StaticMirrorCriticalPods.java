@@ -1,7 +1,6 @@
 package kontiki.node.kubelet.plan;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import java.util.Map;
 import java.util.Objects;
 
 /** Identifies static, mirror and critical pods. */
@@ -25,14 +24,14 @@ public final class StaticMirrorCriticalPods {
    * API server has a resource version.
    */
   public static boolean isStatic(Pod pod) {
-    return FILE_SOURCE.equals(annotations(pod).get(SOURCE_ANNOTATION))
+    return FILE_SOURCE.equals(pod.getMetadata().getAnnotations().get(SOURCE_ANNOTATION))
         && !isMirror(pod)
         && pod.getMetadata().getResourceVersion() == null;
   }
 
   /** Returns whether the pod is the mirror of a static pod. */
   public static boolean isMirror(Pod pod) {
-    return annotations(pod).containsKey(MIRROR_ANNOTATION);
+    return pod.getMetadata().getAnnotations().containsKey(MIRROR_ANNOTATION);
   }
 
   /** Returns whether the pod is critical to the node or the cluster. */
@@ -42,9 +41,5 @@ public final class StaticMirrorCriticalPods {
 
   public static int priority(Pod pod) {
     return Objects.requireNonNullElse(pod.getSpec().getPriority(), 0);
-  }
-
-  private static Map<String, String> annotations(Pod pod) {
-    return Objects.requireNonNullElse(pod.getMetadata().getAnnotations(), Map.of());
   }
 }

@@ -168,7 +168,7 @@ final class ContainerLifecycle {
   /** Returns the non-empty groups of containers that stop together, in order. */
   private static List<List<ContainerInstance>> stopOrder(Pod pod, PodRuntimeState runs) {
     List<String> sidecars =
-        PodSpecContainers.initContainers(pod.getSpec()).reversed().stream()
+        pod.getSpec().getInitContainers().reversed().stream()
             .filter(PodSpecContainers::isSidecar)
             .map(Container::getName)
             .toList();

@@ -6,9 +6,7 @@ import io.fabric8.kubernetes.api.model.Volume;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import kontiki.node.cri.pb.Image;
@@ -39,7 +37,6 @@ final class ContainerStarter implements AutoCloseable {
 
   private record StartedContainer(String name, String id) {}
 
-  private static final List<Volume> NO_VOLUMES = List.of();
   private static final String CREATE_CONTAINER_ERROR = "CreateContainerError";
 
   /** What all pods share. Each is thread-safe. */
@@ -195,8 +192,7 @@ final class ContainerStarter implements AutoCloseable {
   private @Nullable Map<String, Path> withImageVolumes(
       Container container, PodActions.Start start, StartContext context) {
     Map<String, Path> volumes = new LinkedHashMap<>(context.volumes);
-    for (Volume volume :
-        Objects.requireNonNullElse(context.pod.getSpec().getVolumes(), NO_VOLUMES)) {
+    for (Volume volume : context.pod.getSpec().getVolumes()) {
       boolean mounted =
           volume.getImage() != null
               && container.getVolumeMounts().stream()

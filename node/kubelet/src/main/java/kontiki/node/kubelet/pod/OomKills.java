@@ -26,7 +26,6 @@ final class OomKills {
   /** Only the newest exit matters: when a waiting container stops, an older one shows again. */
   private static Stream<Kill> kills(PodStatus pod) {
     return Stream.of(pod.getInitContainerStatuses(), pod.getContainerStatuses())
-        .filter(Objects::nonNull)
         .flatMap(List::stream)
         .flatMap(status ->
             Stream.of(status.getState(), status.getLastState())

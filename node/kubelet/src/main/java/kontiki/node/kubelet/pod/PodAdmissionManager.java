@@ -113,8 +113,7 @@ final class PodAdmissionManager {
     Stream.concat(
             pod.getStatus().getInitContainerStatuses().stream(),
             pod.getStatus().getContainerStatuses().stream())
-        .filter(
-            one -> one.getAllocatedResources() != null && !one.getAllocatedResources().isEmpty())
+        .filter(one -> !one.getAllocatedResources().isEmpty())
         .forEach(one ->
             allocated.replace(
                 one.getName(),

@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.pod;
 
-import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -16,6 +15,7 @@ import kontiki.node.kubelet.dra.DraManager;
 import kontiki.node.kubelet.dra.PodClaims;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.node.kubelet.topology.TopologyManager;
 import kontiki.node.kubelet.userns.UserNamespaceAllocator;
 import org.slf4j.Logger;
@@ -32,8 +32,7 @@ public record PodAllocators(
   static boolean usesDevices(Pod pod) {
     return PodClaims.hasAny(pod)
         || PodSpecContainers.all(pod.getSpec()).stream()
-            .map(Container::getResources)
-            .filter(Objects::nonNull)
+            .map(PodSpecDefaults::resources)
             .flatMap(resources -> resources.getLimits().keySet().stream())
             .anyMatch(PodResourceRequests::isExtended);
   }

@@ -32,7 +32,7 @@ public final class PodEventRecorder implements PodEventSink {
   private static String fieldPath(Pod pod, String container) {
     PodSpec spec = pod.getSpec();
     String list = "containers";
-    if (has(PodSpecContainers.initContainers(spec), container)) {
+    if (has(spec.getInitContainers(), container)) {
       list = "initContainers";
     } else if (has(PodSpecContainers.ephemeral(spec), container)) {
       list = "ephemeralContainers";

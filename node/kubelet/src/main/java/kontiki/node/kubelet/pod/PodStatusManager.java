@@ -345,9 +345,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
     Pod base = pod;
     for (int conflicts = 0; ; conflicts++) {
       List<PodCondition> known =
-          base.getStatus() == null
-              ? List.of()
-              : Objects.requireNonNullElse(base.getStatus().getConditions(), List.of());
+          base.getStatus() == null ? List.of() : base.getStatus().getConditions();
       try {
         return Optional.of(
             pods.updateStatus(

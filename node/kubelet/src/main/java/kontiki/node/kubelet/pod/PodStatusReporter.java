@@ -124,7 +124,7 @@ final class PodStatusReporter {
    * conditions.
    */
   private static PodStatus merged(Pod pod, PodStatus own) {
-    return pod.getStatus() == null || pod.getStatus().getConditions() == null
+    return pod.getStatus() == null
         ? own
         : PodStatusGenerator.withExternalConditions(own, pod.getStatus().getConditions());
   }

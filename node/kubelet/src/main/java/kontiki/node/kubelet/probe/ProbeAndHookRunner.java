@@ -207,8 +207,7 @@ public final class ProbeAndHookRunner {
       return port.getIntVal();
     }
     String name = port.getStrVal();
-    for (ContainerPort candidate :
-        Objects.requireNonNullElse(container.getPorts(), List.<ContainerPort>of())) {
+    for (ContainerPort candidate : container.getPorts()) {
       if (name.equals(candidate.getName())) {
         return candidate.getContainerPort();
       }

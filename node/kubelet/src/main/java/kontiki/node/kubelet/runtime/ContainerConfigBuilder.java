@@ -220,7 +220,7 @@ public final class ContainerConfigBuilder {
 
   private static Map<String, String> sidecarAnnotation(Pod pod, Container container) {
     List<String> inits =
-        PodSpecContainers.initContainers(pod.getSpec()).stream().map(Container::getName).toList();
+        pod.getSpec().getInitContainers().stream().map(Container::getName).toList();
     int index = inits.indexOf(container.getName());
     return index >= 0 && PodSpecContainers.isSidecar(container)
         ? Map.of(CriLabels.SIDECAR_INDEX, Integer.toString(index))
@@ -254,10 +254,10 @@ public final class ContainerConfigBuilder {
   }
 
   private static List<String> expanded(
-      @Nullable List<String> words, Map<String, String> variables, PodSetupHeapLimiter budget) {
+      List<String> words, Map<String, String> variables, PodSetupHeapLimiter budget) {
     List<String> expanded = new ArrayList<>();
     long length = 0;
-    for (String word : Objects.requireNonNullElse(words, List.<String>of())) {
+    for (String word : words) {
       expanded.add(VariableExpander.expand(word, variables::get, budget));
       length += expanded.getLast().length();
       if (length > ContainerEnvBuilder.MAX_BYTES) {

@@ -72,12 +72,11 @@ final class ContainerEnvBuilder {
             .sorted(Comparator.comparing(service -> !isApiServerService(service)))
             .toList(),
         this::put);
-    for (EnvFromSource source :
-        Objects.requireNonNullElse(container.getEnvFrom(), List.<EnvFromSource>of())) {
+    for (EnvFromSource source : container.getEnvFrom()) {
       String prefix = Objects.requireNonNullElse(source.getPrefix(), "");
       from(namespace, source).forEach((name, value) -> put(prefix + name, value));
     }
-    for (EnvVar variable : Objects.requireNonNullElse(container.getEnv(), List.<EnvVar>of())) {
+    for (EnvVar variable : container.getEnv()) {
       String value = value(pod, container, variable);
       if (value != null) {
         put(variable.getName(), value);

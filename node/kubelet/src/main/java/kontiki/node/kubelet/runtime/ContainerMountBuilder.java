@@ -3,7 +3,6 @@ package kontiki.node.kubelet.runtime;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.VolumeDevice;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,7 +12,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -63,7 +61,7 @@ final class ContainerMountBuilder {
   /** Adds the container's volume mounts and, unless one of them replaces it, /etc/hosts. */
   void addVolumes(Container container, Map<String, String> variables, PodSetupHeapLimiter budget) {
     checkSubPathLimit();
-    List<VolumeMount> requested = volumeMounts(container);
+    List<VolumeMount> requested = container.getVolumeMounts();
     for (int i = 0; i < requested.size(); i++) {
       VolumeMount mount = requested.get(i);
       Path volume = context.volumes().get(mount.getName());
@@ -152,8 +150,7 @@ final class ContainerMountBuilder {
   }
 
   List<Device> devices(Container container) {
-    return Objects.requireNonNullElse(container.getVolumeDevices(), List.<VolumeDevice>of())
-        .stream()
+    return container.getVolumeDevices().stream()
         .map(requested -> {
           Path device = context.volumes().get(requested.getName());
           if (device == null) {
@@ -205,14 +202,10 @@ final class ContainerMountBuilder {
     };
   }
 
-  private static List<VolumeMount> volumeMounts(Container container) {
-    return Objects.requireNonNullElse(container.getVolumeMounts(), List.of());
-  }
-
   private void checkSubPathLimit() {
     long count =
         PodSpecContainers.all(pod.getSpec()).stream()
-            .flatMap(container -> volumeMounts(container).stream())
+            .flatMap(container -> container.getVolumeMounts().stream())
             .filter(mount ->
                 !(nullToEmpty(mount.getSubPath()) + nullToEmpty(mount.getSubPathExpr())).isEmpty())
             .count();

@@ -102,14 +102,11 @@ public final class DownwardApiResolver {
   }
 
   private static Map<String, String> entries(Pod pod, String path) {
-    Map<String, String> entries =
-        switch (path) {
-          case "metadata.labels" -> pod.getMetadata().getLabels();
-          case "metadata.annotations" -> pod.getMetadata().getAnnotations();
-          default ->
-              throw new ContainerConfigException("fieldPath \"" + path + "\" is not supported");
-        };
-    return entries == null ? Map.of() : entries;
+    return switch (path) {
+      case "metadata.labels" -> pod.getMetadata().getLabels();
+      case "metadata.annotations" -> pod.getMetadata().getAnnotations();
+      default -> throw new ContainerConfigException("fieldPath \"" + path + "\" is not supported");
+    };
   }
 
   /** Formats a map as in downward API files: sorted {@code key="value"} lines. */

@@ -3,7 +3,6 @@ package kontiki.node.kubelet.runtime;
 import io.fabric8.kubernetes.api.model.HostAlias;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Generates a pod's /etc/hosts. */
@@ -44,7 +43,7 @@ public final class HostsFile {
         text.append(requireValidField(hostname)).append('\n');
       }
     }
-    List<HostAlias> aliases = Objects.requireNonNullElse(pod.getSpec().getHostAliases(), List.of());
+    List<HostAlias> aliases = pod.getSpec().getHostAliases();
     if (!aliases.isEmpty()) {
       text.append("\n# Entries added by HostAliases.\n");
       for (HostAlias alias : aliases) {

@@ -54,12 +54,11 @@ public record PodDnsSettings(DNSConfig config, List<String> warnings) {
   }
 
   private static void add(DNSConfig.Builder config, PodDNSConfig own) {
-    config.addAllServers(Objects.requireNonNullElse(own.getNameservers(), List.of()));
-    config.addAllSearches(Objects.requireNonNullElse(own.getSearches(), List.of()));
+    config.addAllServers(own.getNameservers());
+    config.addAllSearches(own.getSearches());
     Map<String, String> options = new LinkedHashMap<>();
     config.getOptionsList().forEach(option -> options.put(option.split(":", 2)[0], option));
-    for (PodDNSConfigOption option :
-        Objects.requireNonNullElse(own.getOptions(), List.<PodDNSConfigOption>of())) {
+    for (PodDNSConfigOption option : own.getOptions()) {
       String name = Objects.requireNonNullElse(option.getName(), "");
       String value = Objects.requireNonNullElse(option.getValue(), "");
       options.remove(name);

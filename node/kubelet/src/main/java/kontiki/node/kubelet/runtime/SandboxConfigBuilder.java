@@ -3,7 +3,6 @@ package kontiki.node.kubelet.runtime;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import kontiki.node.cri.pb.DNSConfig;
 import kontiki.node.cri.pb.LinuxPodSandboxConfig;
@@ -62,7 +61,7 @@ public final class SandboxConfigBuilder {
             .setHostname(hostNetwork ? "" : kernelHostname(pod))
             .setLogDirectory(paths.logs(pod.getMetadata()).toString())
             .setDnsConfig(dnsSettings(pod).config())
-            .putAllLabels(Objects.requireNonNullElse(pod.getMetadata().getLabels(), Map.of()))
+            .putAllLabels(pod.getMetadata().getLabels())
             .putLabels(CriLabels.POD_NAME, pod.getMetadata().getName())
             .putLabels(CriLabels.POD_NAMESPACE, pod.getMetadata().getNamespace())
             .putLabels(CriLabels.POD_UID, uid)

@@ -1,5 +1,7 @@
 package kontiki.node.kubelet.runtime;
 
+import static kontiki.node.kubelet.plan.PodSpecDefaults.securityContext;
+
 import io.fabric8.kubernetes.api.model.AppArmorProfile;
 import io.fabric8.kubernetes.api.model.Capabilities;
 import io.fabric8.kubernetes.api.model.Container;
@@ -64,7 +66,7 @@ public final class SecurityContextConverter {
   static LinuxSandboxSecurityContext ofSandbox(PodSpec spec) {
     boolean privileged =
         PodSpecContainers.all(spec).stream()
-            .anyMatch(container -> Boolean.TRUE.equals(contextOf(container).getPrivileged()));
+            .anyMatch(container -> Boolean.TRUE.equals(securityContext(container).getPrivileged()));
     LinuxSandboxSecurityContext.Builder context =
         LinuxSandboxSecurityContext.newBuilder()
             .setNamespaceOptions(namespaces(spec))
@@ -74,7 +76,7 @@ public final class SecurityContextConverter {
             .setSeccomp(
                 SecurityProfile.newBuilder()
                     .setProfileType(SecurityProfile.ProfileType.RuntimeDefault));
-    PodSecurityContext pod = contextOf(spec);
+    PodSecurityContext pod = securityContext(spec);
     if (pod.getRunAsUser() != null) {
       context.setRunAsUser(value(pod.getRunAsUser()));
       if (pod.getRunAsGroup() != null) {
@@ -87,11 +89,8 @@ public final class SecurityContextConverter {
 
   static Map<String, String> sysctls(PodSpec spec) {
     Map<String, String> sysctls = new LinkedHashMap<>();
-    PodSecurityContext pod = contextOf(spec);
-    if (pod.getSysctls() != null) {
-      for (Sysctl sysctl : pod.getSysctls()) {
-        sysctls.put(SysctlAllowlist.withDots(sysctl.getName()), sysctl.getValue());
-      }
+    for (Sysctl sysctl : securityContext(spec).getSysctls()) {
+      sysctls.put(SysctlAllowlist.withDots(sysctl.getName()), sysctl.getValue());
     }
     return sysctls;
   }
@@ -104,8 +103,8 @@ public final class SecurityContextConverter {
   static LinuxContainerSecurityContext of(
       Pod owner, Container container, Image image, ContainerConfigBuilder.NodeInfo node) {
     PodSpec spec = owner.getSpec();
-    SecurityContext containerContext = contextOf(container);
-    PodSecurityContext pod = contextOf(spec);
+    SecurityContext containerContext = securityContext(container);
+    PodSecurityContext pod = securityContext(spec);
     boolean privileged = Boolean.TRUE.equals(containerContext.getPrivileged());
     LinuxContainerSecurityContext.Builder context =
         LinuxContainerSecurityContext.newBuilder()
@@ -126,7 +125,7 @@ public final class SecurityContextConverter {
     if (capabilities != null) {
       context.setCapabilities(
           Capability.newBuilder()
-              .addAllAddCapabilities(Objects.requireNonNullElse(capabilities.getAdd(), List.of()))
+              .addAllAddCapabilities(capabilities.getAdd())
               // Container runtimes add this prefix, and would not recognize a name that has it.
               .addAllDropCapabilities(
                   capabilities.getDrop().stream()
@@ -157,8 +156,8 @@ public final class SecurityContextConverter {
 
   private static void applyUser(
       LinuxContainerSecurityContext.Builder context, Pod owner, Container container, Image image) {
-    SecurityContext containerContext = contextOf(container);
-    PodSecurityContext pod = contextOf(owner.getSpec());
+    SecurityContext containerContext = securityContext(container);
+    PodSecurityContext pod = securityContext(owner.getSpec());
     Long user = effective(containerContext.getRunAsUser(), pod.getRunAsUser());
     Long group = effective(containerContext.getRunAsGroup(), pod.getRunAsGroup());
     Boolean runAsNonRoot = effective(containerContext.getRunAsNonRoot(), pod.getRunAsNonRoot());
@@ -190,14 +189,6 @@ public final class SecurityContextConverter {
     if (group != null) {
       context.setRunAsGroup(value(group));
     }
-  }
-
-  private static PodSecurityContext contextOf(PodSpec spec) {
-    return Objects.requireNonNullElseGet(spec.getSecurityContext(), PodSecurityContext::new);
-  }
-
-  private static SecurityContext contextOf(Container container) {
-    return Objects.requireNonNullElseGet(container.getSecurityContext(), SecurityContext::new);
   }
 
   private static <T> @Nullable T effective(@Nullable T ofContainer, @Nullable T ofPod) {
@@ -234,11 +225,8 @@ public final class SecurityContextConverter {
   }
 
   private static List<Long> groups(PodSpec spec) {
-    PodSecurityContext pod = contextOf(spec);
-    List<Long> groups = new ArrayList<>();
-    if (pod.getSupplementalGroups() != null) {
-      groups.addAll(pod.getSupplementalGroups());
-    }
+    PodSecurityContext pod = securityContext(spec);
+    List<Long> groups = new ArrayList<>(pod.getSupplementalGroups());
     if (pod.getFsGroup() != null && !groups.contains(pod.getFsGroup())) {
       groups.add(pod.getFsGroup());
     }
@@ -246,7 +234,7 @@ public final class SecurityContextConverter {
   }
 
   private static SupplementalGroupsPolicy groupsPolicy(PodSpec spec) {
-    return "Strict".equals(contextOf(spec).getSupplementalGroupsPolicy())
+    return "Strict".equals(securityContext(spec).getSupplementalGroupsPolicy())
         ? SupplementalGroupsPolicy.Strict
         : SupplementalGroupsPolicy.Merge;
   }

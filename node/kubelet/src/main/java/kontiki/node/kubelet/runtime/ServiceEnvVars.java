@@ -15,7 +15,7 @@ final class ServiceEnvVars {
   static void forEach(List<Service> services, BiConsumer<String, String> variables) {
     for (Service service : services) {
       String ip = service.getSpec().getClusterIP();
-      if (ip == null || ip.isEmpty() || ip.equals("None") || service.getSpec().getPorts() == null) {
+      if (ip == null || ip.isEmpty() || ip.equals("None")) {
         continue;
       }
       String prefix = variable(service.getMetadata().getName());

@@ -2,6 +2,7 @@ package kontiki.node.kubelet.topology;
 
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.node.kubelet.settings.TopologySettings;
 import kontiki.node.kubelet.topology.MachineTopology.Cpu;
 import kontiki.node.kubelet.topology.Placement.Block;
@@ -70,7 +72,7 @@ final class PlacementPlanner {
     Predicate<Container> exitsFirst =
         one ->
             !PodSpecContainers.isSidecar(one)
-                && PodSpecContainers.initContainers(spec).stream()
+                && spec.getInitContainers().stream()
                     .anyMatch(init -> init.getName().equals(one.getName()));
     Map<String, Long> total = new TreeMap<>();
     containers.forEach(one -> total.putAll(requests(one, pinned)));
@@ -98,23 +100,19 @@ final class PlacementPlanner {
 
   private Map<String, Long> requests(Container container, boolean pinned) {
     Map<String, Long> requests = new TreeMap<>();
-    if (container.getResources() != null) {
-      container
-          .getResources()
-          .getLimits()
-          .forEach((resource, quantity) -> {
-            double amount = Math.min(quantity.getNumericalAmount().doubleValue(), 0x1p50);
-            boolean managed =
-                resource.equals(CPU)
-                    ? pinned && settings.staticCpu() && amount == Math.rint(amount)
-                    : Placement.isMemory(resource)
-                        ? pinned && settings.staticMemory()
-                        : devices.containsKey(resource);
-            if (managed && amount > 0) {
-              requests.put(resource, (long) Math.ceil(amount));
-            }
-          });
-    }
+    Map<String, Quantity> limits = PodSpecDefaults.resources(container).getLimits();
+    limits.forEach((resource, quantity) -> {
+      double amount = Math.min(quantity.getNumericalAmount().doubleValue(), 0x1p50);
+      boolean managed =
+          resource.equals(CPU)
+              ? pinned && settings.staticCpu() && amount == Math.rint(amount)
+              : Placement.isMemory(resource)
+                  ? pinned && settings.staticMemory()
+                  : devices.containsKey(resource);
+      if (managed && amount > 0) {
+        requests.put(resource, (long) Math.ceil(amount));
+      }
+    });
     return requests;
   }
 

@@ -1,9 +1,9 @@
 package kontiki.node.kubelet.volume;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import java.io.IOException;
 import java.nio.file.Path;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when the ownership of a persistent volume is changed to a pod's {@code fsGroup}. */
@@ -14,11 +14,11 @@ enum FsGroupChangePolicy {
 
   /** Returns the pod's {@code fsGroupChangePolicy}, or the default if it is unset. */
   static FsGroupChangePolicy of(Pod pod, FsGroupChangePolicy defaultPolicy) {
-    PodSecurityContext context = pod.getSpec().getSecurityContext();
-    if (context == null || context.getFsGroupChangePolicy() == null) {
+    String policy = PodSpecDefaults.securityContext(pod.getSpec()).getFsGroupChangePolicy();
+    if (policy == null) {
       return defaultPolicy;
     }
-    return context.getFsGroupChangePolicy().equals("Always") ? ALWAYS : ON_ROOT_MISMATCH;
+    return policy.equals("Always") ? ALWAYS : ON_ROOT_MISMATCH;
   }
 
   /** Changes the volume's group according to this policy. Does nothing if the group is null. */

@@ -5,8 +5,6 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
 import kontiki.node.kubelet.csi.KubeletRootDir;
 import kontiki.node.kubelet.files.PathHandle;
 import kontiki.node.kubelet.files.TreeDeleter;
@@ -56,9 +54,9 @@ public final class NodeVolumeRecycler {
   }
 
   private Path emptyExport(String name, PersistentVolumeSpec spec) throws IOException {
-    List<String> options = Objects.requireNonNullElse(spec.getMountOptions(), List.of());
     NfsExport export =
-        NfsExport.of(spec.getNfs().getServer(), spec.getNfs().getPath(), options, false);
+        NfsExport.of(
+            spec.getNfs().getServer(), spec.getNfs().getPath(), spec.getMountOptions(), false);
     Path directory = Files.createDirectories(rootDir.resolve("recycle").resolve(name));
     mounts.unmountBelow(directory);
     try {

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.NFSVolumeSource;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeSpec;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceFieldSelector;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -29,6 +28,7 @@ import kontiki.node.kubelet.csi.KubeletRootDir;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.mount.Mounter;
 import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
 import kontiki.node.kubelet.runtime.DownwardApiResolver;
 import kontiki.node.kubelet.runtime.HugePages;
@@ -93,7 +93,7 @@ public final class VolumeManager {
    * @throws VolumeException for the first volume that is not usable yet
    */
   public PreparedVolumes prepare(Pod pod, DownwardApiResolver fields) {
-    List<Volume> volumes = Objects.requireNonNullElse(pod.getSpec().getVolumes(), List.of());
+    List<Volume> volumes = pod.getSpec().getVolumes();
     PreparedVolumes prepared = new PreparedVolumes(new LinkedHashMap<>(), new ArrayList<>());
     ObjectVolumeWriter files = new ObjectVolumeWriter(paths, mounts, objects, pod, fields);
     VolumeException firstFailure = null;
@@ -233,8 +233,7 @@ public final class VolumeManager {
       return mountCsi(pod, CsiVolumeSpec.of(volume, podVolume, claim), group);
     }
     if (spec.getNfs() != null) {
-      List<String> options = Objects.requireNonNullElse(spec.getMountOptions(), List.<String>of());
-      return mountNfs(pod, podVolume, spec.getNfs(), options);
+      return mountNfs(pod, podVolume, spec.getNfs(), spec.getMountOptions());
     }
     if (spec.getLocal() == null) {
       throw unsupportedType(name, spec);
@@ -360,7 +359,6 @@ public final class VolumeManager {
   }
 
   private static @Nullable Long fsGroup(Pod pod) {
-    PodSecurityContext context = pod.getSpec().getSecurityContext();
-    return context == null ? null : context.getFsGroup();
+    return PodSpecDefaults.securityContext(pod.getSpec()).getFsGroup();
   }
 }

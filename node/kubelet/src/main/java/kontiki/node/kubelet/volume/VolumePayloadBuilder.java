@@ -1,10 +1,10 @@
 package kontiki.node.kubelet.volume;
 
+import static kontiki.node.kubelet.plan.PodSpecDefaults.securityContext;
+
 import io.fabric8.kubernetes.api.model.DownwardAPIVolumeFile;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodSecurityContext;
-import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.ServiceAccountTokenProjection;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeProjection;
@@ -66,7 +66,7 @@ final class VolumePayloadBuilder {
       downward(volume.getDownwardAPI().getItems(), mode(volume.getDownwardAPI().getDefaultMode()));
     } else {
       int mode = mode(volume.getProjected().getDefaultMode());
-      list(volume.getProjected().getSources()).forEach(source -> project(source, mode));
+      volume.getProjected().getSources().forEach(source -> project(source, mode));
     }
     return files;
   }
@@ -110,45 +110,36 @@ final class VolumePayloadBuilder {
   }
 
   private @Nullable Long commonUser() {
-    var ofPod = Optional.ofNullable(pod.getSpec().getSecurityContext());
+    Optional<Long> ofPod = Optional.ofNullable(securityContext(pod.getSpec()).getRunAsUser());
     List<Optional<Long>> users =
         PodSpecContainers.all(pod.getSpec()).stream()
             .map(container ->
-                Optional.ofNullable(container.getSecurityContext())
-                    .map(SecurityContext::getRunAsUser)
-                    .or(() -> ofPod.map(PodSecurityContext::getRunAsUser)))
+                Optional.ofNullable(securityContext(container).getRunAsUser()).or(() -> ofPod))
             .distinct()
             .toList();
     return users.size() == 1 ? users.getFirst().orElse(null) : null;
   }
 
   private boolean hasFsGroup() {
-    var context = pod.getSpec().getSecurityContext();
-    return context != null && context.getFsGroup() != null;
+    return securityContext(pod.getSpec()).getFsGroup() != null;
   }
 
-  private void configMap(
-      String name, @Nullable List<KeyToPath> items, @Nullable Boolean optional, int mode) {
+  private void configMap(String name, List<KeyToPath> items, @Nullable Boolean optional, int mode) {
     budget.charge(PodSetupHeapLimiter.LOOKUP_BYTES);
     objects
         .configMap(pod.getMetadata().getNamespace(), name)
         .ifPresentOrElse(
             found ->
-                select(
-                    new Data(map(found.getData()), map(found.getBinaryData())),
-                    items,
-                    optional,
-                    mode),
+                select(new Data(found.getData(), found.getBinaryData()), items, optional, mode),
             () -> requireOptional(optional, "configmap \"" + name + "\" not found"));
   }
 
-  private void secret(
-      String name, @Nullable List<KeyToPath> items, @Nullable Boolean optional, int mode) {
+  private void secret(String name, List<KeyToPath> items, @Nullable Boolean optional, int mode) {
     budget.charge(PodSetupHeapLimiter.LOOKUP_BYTES);
     objects
         .secret(pod.getMetadata().getNamespace(), name)
         .ifPresentOrElse(
-            found -> select(new Data(Map.of(), map(found.getData())), items, optional, mode),
+            found -> select(new Data(Map.of(), found.getData()), items, optional, mode),
             () -> requireOptional(optional, "secret \"" + name + "\" not found"));
   }
 
@@ -164,13 +155,12 @@ final class VolumePayloadBuilder {
     }
   }
 
-  private void select(
-      Data data, @Nullable List<KeyToPath> items, @Nullable Boolean optional, int mode) {
-    if (list(items).isEmpty()) {
+  private void select(Data data, List<KeyToPath> items, @Nullable Boolean optional, int mode) {
+    if (items.isEmpty()) {
       Stream.concat(data.text.keySet().stream(), data.base64.keySet().stream())
           .forEach(key -> add(key, data.value(key), mode, null));
     }
-    for (KeyToPath item : list(items)) {
+    for (KeyToPath item : items) {
       if (data.has(item.getKey())) {
         int itemMode = Objects.requireNonNullElse(item.getMode(), mode);
         add(item.getPath(), data.value(item.getKey()), itemMode, null);
@@ -180,8 +170,8 @@ final class VolumePayloadBuilder {
     }
   }
 
-  private void downward(@Nullable List<DownwardAPIVolumeFile> items, int mode) {
-    for (DownwardAPIVolumeFile item : list(items)) {
+  private void downward(List<DownwardAPIVolumeFile> items, int mode) {
+    for (DownwardAPIVolumeFile item : items) {
       String text =
           item.getFieldRef() != null
               ? fields.field(pod, item.getFieldRef().getFieldPath())
@@ -200,14 +190,6 @@ final class VolumePayloadBuilder {
     if (!Boolean.TRUE.equals(optional)) {
       throw new ContainerConfigException(message);
     }
-  }
-
-  private static <T> List<T> list(@Nullable List<T> items) {
-    return items == null ? List.of() : items;
-  }
-
-  private static Map<String, String> map(@Nullable Map<String, String> entries) {
-    return entries == null ? Map.of() : entries;
   }
 
   private static int mode(@Nullable Integer mode) {
