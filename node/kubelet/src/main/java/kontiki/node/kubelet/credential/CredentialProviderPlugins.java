@@ -12,11 +12,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -30,6 +28,7 @@ import kontiki.node.kubelet.pod.RegistryPattern;
 import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.settings.KubeletSettings.PluginPaths;
+import kontiki.node.kubelet.task.KeyedLock;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -78,19 +77,9 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
   /** A response, charged to the namespace of the pod for which the plugin ran. */
   private record CacheEntry(List<Entry> entries, Instant expiresAt, String namespace) {}
 
-  /** A provider, its cached responses by cache key, and the namespaces for which it is in use. */
+  /** A provider, its cached responses by cache key, and a lock for each namespace. */
   private record Plugin(
-      CredentialProviderSpec provider, Map<String, CacheEntry> cache, Set<String> busy) {
-    synchronized void lock(String namespace) throws IOException {
-      try {
-        while (!busy.add(namespace)) {
-          wait();
-        }
-      } catch (InterruptedException cancelled) {
-        Thread.currentThread().interrupt();
-        throw new IOException("interrupted", cancelled);
-      }
-    }
+      CredentialProviderSpec provider, Map<String, CacheEntry> cache, KeyedLock namespaces) {
 
     /** In a full cache, the namespace with the most responses loses the one that expires first. */
     synchronized void put(String key, CacheEntry response) {
@@ -104,11 +93,6 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
         FairShare.overBudget(items, MAX_CACHED_RESPONSES).forEach(cache::remove);
       }
     }
-
-    synchronized void unlock(String namespace) {
-      busy.remove(namespace);
-      notifyAll();
-    }
   }
 
   private CredentialProviderPlugins(
@@ -118,7 +102,7 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
       InstantSource clock) {
     this.plugins =
         providers.stream()
-            .map(each -> new Plugin(each, new ConcurrentHashMap<>(), new HashSet<>()))
+            .map(each -> new Plugin(each, new ConcurrentHashMap<>(), new KeyedLock()))
             .toList();
     this.directory = directory;
     this.clock = MonotonicClock.of(clock);
@@ -200,8 +184,7 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
     String registry = repository.replaceFirst("/.*", "");
     // A tenant's token and annotations can make a call slow, which must not delay other tenants.
     String namespace = identity.cacheScope().isEmpty() ? "" : pod.getMetadata().getNamespace();
-    plugin.lock(namespace);
-    try {
+    try (var _ = plugin.namespaces.lock(namespace)) {
       Instant now = clock.instant();
       plugin.cache.values().removeIf(response -> !now.isBefore(response.expiresAt));
       for (String key : List.of(image, registry, GLOBAL_CACHE_KEY)) {
@@ -235,8 +218,6 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
             new CacheEntry(entries, now.plus(cacheDuration), pod.getMetadata().getNamespace()));
       }
       return entries;
-    } finally {
-      plugin.unlock(namespace);
     }
   }
 

@@ -17,6 +17,7 @@ import kontiki.node.csi.pb.NodeStageVolumeRequest;
 import kontiki.node.csi.pb.NodeUnpublishVolumeRequest;
 import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
 import kontiki.node.kubelet.mount.Mounter;
+import kontiki.node.kubelet.task.KeyedLock;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
@@ -33,13 +34,15 @@ public final class CsiVolumeManager {
   private static final Logger LOG = LoggerFactory.getLogger(CsiVolumeManager.class);
 
   private final Dependencies deps;
-  private final VolumeOperationLock operationLock = new VolumeOperationLock();
+
+  /** Serializes driver calls per volume, as the CSI specification requires. */
+  private final KeyedLock operationLock = new KeyedLock();
 
   /**
    * Separate from {@link #operationLock} and never held with it: the pod being waited for needs
    * that lock to unmount.
    */
-  private final VolumeOperationLock acquireLock = new VolumeOperationLock();
+  private final KeyedLock acquireLock = new KeyedLock();
 
   /**
    * The dependencies.
@@ -130,27 +133,23 @@ public final class CsiVolumeManager {
         volume
             .data(deps.node, attachment)
             .with(CsiVolumeData.REPUBLISH, "" + policy.requiresRepublish());
-    acquireLock.runLocked(
-        volume.uniqueName(),
-        () -> {
-          deps.exclusiveAccess.await(volume, request.pod.getMetadata().getUid());
-          data.write(paths.data());
-        });
+    try (var _ = acquireLock.lock(volume.uniqueName())) {
+      deps.exclusiveAccess.await(volume, request.pod.getMetadata().getUid());
+      data.write(paths.data());
+    }
     Map<String, String> publishContext =
         attachment.isEmpty() ? Map.of() : deps.attachments.await(volume, attachment);
-    operationLock.runLocked(
-        volume.uniqueName(),
-        () -> {
-          Set<Type> capabilities = driver.service().capabilities();
-          MountRequest labeled = request.withSeLinuxContext(policy);
-          stage(driver, labeled, capabilities, publishContext);
-          publish(driver, policy, labeled, capabilities, publishContext);
-          boolean driverAppliesGroup = capabilities.contains(Type.VOLUME_MOUNT_GROUP);
-          if (request.group != null && !driverAppliesGroup && policy.appliesFsGroup(volume)) {
-            fsGroupApplier.apply(paths.target());
-          }
-          data.markedDone(deps.bootId, deps.mounts.isMounted(paths.target())).write(paths.data());
-        });
+    try (var _ = operationLock.lock(volume.uniqueName())) {
+      Set<Type> capabilities = driver.service().capabilities();
+      MountRequest labeled = request.withSeLinuxContext(policy);
+      stage(driver, labeled, capabilities, publishContext);
+      publish(driver, policy, labeled, capabilities, publishContext);
+      boolean driverAppliesGroup = capabilities.contains(Type.VOLUME_MOUNT_GROUP);
+      if (request.group != null && !driverAppliesGroup && policy.appliesFsGroup(volume)) {
+        fsGroupApplier.apply(paths.target());
+      }
+      data.markedDone(deps.bootId, deps.mounts.isMounted(paths.target())).write(paths.data());
+    }
     expand(driver, request, paths);
   }
 
@@ -240,18 +239,16 @@ public final class CsiVolumeManager {
     CsiPlugin driver = deps.drivers.await(request.volume.driver());
     if (data.get(CsiVolumeData.REPUBLISH).equals("true")) {
       CsiDriverPolicy policy = driver.rules().read();
-      operationLock.runLocked(
-          request.volume.uniqueName(),
-          () -> {
-            Set<Type> capabilities = driver.service().capabilities();
-            String attachment = data.get(CsiVolumeData.ATTACHMENT);
-            publish(
-                driver,
-                policy,
-                request.withSeLinuxContext(policy),
-                capabilities,
-                deps.attachments.publishContext(attachment));
-          });
+      try (var _ = operationLock.lock(request.volume.uniqueName())) {
+        Set<Type> capabilities = driver.service().capabilities();
+        String attachment = data.get(CsiVolumeData.ATTACHMENT);
+        publish(
+            driver,
+            policy,
+            request.withSeLinuxContext(policy),
+            capabilities,
+            deps.attachments.publishContext(attachment));
+      }
     }
     if (!data.get(CsiVolumeData.CAPACITY).equals(request.volume.capacity())) {
       expand(driver, request, paths);
@@ -274,23 +271,19 @@ public final class CsiVolumeManager {
       if (!isNodeDisk && !deps.objects.beginExpansion(namespace, volume.claim())) {
         return;
       }
-      try {
-        operationLock.runLocked(
-            volume.uniqueName(),
-            () ->
-                driver
-                    .service()
-                    .expand(
-                        NodeExpandVolumeRequest.newBuilder()
-                            .setVolumeId(volume.handle())
-                            .setVolumePath(driver.path(paths.target()))
-                            .setStagingTargetPath(stagingTargetPath(driver, volume, capabilities))
-                            .setCapacityRange(
-                                CapacityRange.newBuilder().setRequiredBytes(volume.capacityBytes()))
-                            .setVolumeCapability(
-                                CsiRequestFields.capability(volume, capabilities, null))
-                            .putAllSecrets(deps.objects.secret(volume.secrets().expand()))
-                            .build()));
+      try (var _ = operationLock.lock(volume.uniqueName())) {
+        driver
+            .service()
+            .expand(
+                NodeExpandVolumeRequest.newBuilder()
+                    .setVolumeId(volume.handle())
+                    .setVolumePath(driver.path(paths.target()))
+                    .setStagingTargetPath(stagingTargetPath(driver, volume, capabilities))
+                    .setCapacityRange(
+                        CapacityRange.newBuilder().setRequiredBytes(volume.capacityBytes()))
+                    .setVolumeCapability(CsiRequestFields.capability(volume, capabilities, null))
+                    .putAllSecrets(deps.objects.secret(volume.secrets().expand()))
+                    .build());
       } catch (CsiException failure) {
         if (!isNodeDisk) {
           deps.objects.markExpansionFailed(namespace, volume.claim(), failure);
@@ -321,8 +314,9 @@ public final class CsiVolumeManager {
       Optional<CsiVolumeData> data = CsiVolumeData.read(paths.data());
       if (data.isPresent()) {
         CsiPlugin driver = deps.drivers.await(data.get().get(CsiVolumeData.DRIVER));
-        operationLock.runLocked(
-            data.get().uniqueName(), () -> release(driver, podVolume, data.get()));
+        try (var _ = operationLock.lock(data.get().uniqueName())) {
+          release(driver, podVolume, data.get());
+        }
         deps.attachments.markChanged();
       } else {
         CsiVolumeData.delete(paths.data());

@@ -15,9 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import kontiki.node.deviceplugin.pb.Allocation;
@@ -29,6 +26,7 @@ import kontiki.node.kubelet.node.DeviceResources;
 import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.task.KeyedLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +47,7 @@ public final class DeviceManager {
    * Serializes the allocations of each resource, including the calls to its plugin, as plugins
    * expect. A thread holds at most one, so a slow plugin delays only its own resource.
    */
-  private final Map<String, Lock> locks = new ConcurrentHashMap<>();
+  private final KeyedLock locks = new KeyedLock();
 
   private record Request(
       Pod pod, String container, String resource, int count, Map<Long, Long> byNumaNodes) {
@@ -121,11 +119,8 @@ public final class DeviceManager {
     if (allocation == null
         || allocation.getIdsCount() != request.count()
         || !plugin.healthy().containsAll(allocation.getIdsList())) {
-      Lock lock = lock(request.resource());
-      try {
+      try (var _ = locks.lock(request.resource())) {
         allocation = allocate(request, ofPod);
-      } finally {
-        lock.unlock();
       }
     }
     plugin.client().preStart(allocation.getIdsList());
@@ -149,17 +144,6 @@ public final class DeviceManager {
   private static IOException noPlugin() {
     return new IOException(
         "no device plugin is registered for it on this node; check that the plugin is running");
-  }
-
-  private Lock lock(String resource) throws IOException {
-    Lock lock = locks.computeIfAbsent(resource, _ -> new ReentrantLock(true));
-    try {
-      lock.lockInterruptibly();
-      return lock;
-    } catch (InterruptedException terminating) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", terminating);
-    }
   }
 
   private Allocation allocate(Request request, List<Allocation> ofPod) throws IOException {

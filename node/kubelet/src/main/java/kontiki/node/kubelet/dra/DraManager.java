@@ -8,10 +8,8 @@ import io.fabric8.kubernetes.api.model.ResourceStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
@@ -20,6 +18,7 @@ import java.util.stream.Stream;
 import kontiki.node.deviceplugin.pb.dra.DriverDevice;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.PodStateFiles;
+import kontiki.node.kubelet.task.KeyedLock;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import org.slf4j.Logger;
@@ -45,8 +44,8 @@ public final class DraManager {
    */
   private final Map<String, PreparedClaim> prepared = new ConcurrentHashMap<>();
 
-  /** The UIDs of the claims that a thread is working on. Guarded by itself. */
-  private final Set<String> busy = new HashSet<>();
+  /** Serializes the work on each claim, by its UID. */
+  private final KeyedLock claimLocks = new KeyedLock();
 
   /** Makes the check for conflicts and the record atomic. Never held while a driver is called. */
   private final Lock reservations = new ReentrantLock();
@@ -79,11 +78,8 @@ public final class DraManager {
       }
     }
     for (PreparedClaim claim : claims) {
-      acquire(claim);
-      try {
+      try (var _ = claimLocks.lock(claim.uid())) {
         prepare(pod.getMetadata().getUid(), claim);
-      } finally {
-        unlock(claim);
       }
     }
   }
@@ -177,8 +173,7 @@ public final class DraManager {
       remaining = new TreeMap<>();
     }
     for (PreparedClaim claim : List.copyOf(remaining.values())) {
-      acquire(claim);
-      try {
+      try (var _ = claimLocks.lock(claim.uid())) {
         if (claimsOfOtherPods(uid).noneMatch(other -> other.uid().equals(claim.uid()))) {
           prepared.remove(claim.uid());
           for (String driver : claim.drivers()) {
@@ -188,8 +183,6 @@ public final class DraManager {
         }
         remaining.remove(claim.name());
         files.write(uid, new Checkpoint(remaining));
-      } finally {
-        unlock(claim);
       }
     }
     files.delete(uid);
@@ -256,25 +249,5 @@ public final class DraManager {
     Map<String, PreparedClaim> claims = claims(uid);
     claims.put(claim.name(), claim);
     files.write(uid, new Checkpoint(claims));
-  }
-
-  private void acquire(PreparedClaim claim) throws IOException {
-    synchronized (busy) {
-      try {
-        while (!busy.add(claim.uid())) {
-          busy.wait();
-        }
-      } catch (InterruptedException terminating) {
-        Thread.currentThread().interrupt();
-        throw new IOException("interrupted", terminating);
-      }
-    }
-  }
-
-  private void unlock(PreparedClaim claim) {
-    synchronized (busy) {
-      busy.remove(claim.uid());
-      busy.notifyAll();
-    }
   }
 }

@@ -1,3 +1,3 @@
-/** Runs the kubelet's periodic background tasks. */
+/** Periodic background tasks, and the locks that serialize operations on one object. */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.kubelet.task;
