@@ -3,7 +3,7 @@ package kontiki.node.kubelet;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import kontiki.base.time.MonotonicClock;
+import kontiki.base.time.Poller;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.VersionResponse;
@@ -17,26 +17,25 @@ final class RuntimeStartup {
 
   /** Returns the runtime's version once it responds. */
   static VersionResponse await(CriRuntime runtime, InstantSource clock) throws IOException {
-    var deadline = MonotonicClock.of(clock).instant().plus(RUNTIME_STARTUP_TIMEOUT);
-    while (true) {
-      try {
-        return runtime.version();
-      } catch (CriException notReady) {
-        if (MonotonicClock.of(clock).instant().isAfter(deadline)) {
-          throw new IOException(
-              "the container runtime is not responding ("
-                  + notReady.getMessage()
-                  + "): check that it is running and that --container-runtime-endpoint is its"
-                  + " socket",
-              notReady);
+    Poller poller = new Poller(clock, RUNTIME_STARTUP_TIMEOUT, RUNTIME_POLL_INTERVAL);
+    try {
+      while (true) {
+        try {
+          return runtime.version();
+        } catch (CriException notReady) {
+          if (!poller.pause()) {
+            throw new IOException(
+                "the container runtime is not responding ("
+                    + notReady.getMessage()
+                    + "): check that it is running and that --container-runtime-endpoint is its"
+                    + " socket",
+                notReady);
+          }
         }
       }
-      try {
-        Thread.sleep(RUNTIME_POLL_INTERVAL);
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        throw new IOException("interrupted while waiting for the container runtime", interrupted);
-      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while waiting for the container runtime", interrupted);
     }
   }
 }

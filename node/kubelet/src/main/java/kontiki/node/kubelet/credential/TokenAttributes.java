@@ -1,5 +1,7 @@
 package kontiki.node.kubelet.credential;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
@@ -35,17 +37,18 @@ record TokenAttributes(
             fields.bool("requireServiceAccount"),
             fields.strings("requiredServiceAccountAnnotationKeys"),
             fields.strings("optionalServiceAccountAnnotationKeys"));
-    require(!parsed.audience.isEmpty(), prefix + "serviceAccountTokenAudience: Required value");
-    require(
+    checkArgument(
+        !parsed.audience.isEmpty(), prefix + "serviceAccountTokenAudience: Required value");
+    checkArgument(
         parsed.cacheByToken || fields.string("cacheType", "").equals("ServiceAccount"),
         prefix + "cacheType: must be Token or ServiceAccount");
-    require(
+    checkArgument(
         fields.get("requireServiceAccount") instanceof Boolean,
         prefix + "requireServiceAccount: must be true or false");
-    require(
+    checkArgument(
         parsed.requireServiceAccount || parsed.requiredKeys.isEmpty(),
         prefix + "requiredServiceAccountAnnotationKeys: needs requireServiceAccount");
-    require(
+    checkArgument(
         parsed.keys().count() == parsed.keys().distinct().count(),
         prefix
             + "optionalServiceAccountAnnotationKeys: each key must be listed once, as required or"
@@ -76,11 +79,5 @@ record TokenAttributes(
 
   private Stream<String> keys() {
     return Stream.concat(requiredKeys.stream(), optionalKeys.stream());
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
   }
 }

@@ -9,9 +9,6 @@ import io.fabric8.kubernetes.api.model.SecretReference;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,17 +78,9 @@ record CsiApiClient(
     }
     String namespace = reference.get().getNamespace();
     String name = reference.get().getName();
-    var secret =
-        invoke(() -> objects.secret(namespace, name))
-            .orElseThrow(
-                () -> new IOException("secret \"" + namespace + "/" + name + "\" not found"));
-    Map<String, String> values = new HashMap<>();
-    secret
-        .getData()
-        .forEach((key, base64) ->
-            values.put(
-                key, new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8)));
-    return values;
+    return invoke(() -> objects.secret(namespace, name))
+        .map(KubeletApiObjectLookup::decode)
+        .orElseThrow(() -> new IOException("secret \"" + namespace + "/" + name + "\" not found"));
   }
 
   /** Returns whether the capacity in the PVC's status is less than the given size. */

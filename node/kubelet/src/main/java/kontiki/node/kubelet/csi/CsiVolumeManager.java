@@ -16,9 +16,11 @@ import kontiki.node.csi.pb.NodeServiceCapability.RPC.Type;
 import kontiki.node.csi.pb.NodeStageVolumeRequest;
 import kontiki.node.csi.pb.NodeUnpublishVolumeRequest;
 import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
+import kontiki.node.kubelet.files.IoAction;
 import kontiki.node.kubelet.mount.Mounter;
 import kontiki.node.kubelet.task.KeyedLock;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
 import org.jspecify.annotations.Nullable;
@@ -93,9 +95,8 @@ public final class CsiVolumeManager {
       } catch (IOException | ApiException failure) {
         // The pod keeps its volume unchanged; the next sync retries.
         LOG.warn(
-            "pod={}/{} volume={} event=not-refreshed error={}",
-            pod.getMetadata().getNamespace(),
-            pod.getMetadata().getName(),
+            "pod={} volume={} event=not-refreshed error={}",
+            Store.key(pod),
             volume.name(),
             failure.getMessage());
       }
@@ -381,12 +382,8 @@ public final class CsiVolumeManager {
     return false;
   }
 
-  private interface Call {
-    void run() throws IOException;
-  }
-
   /** Ignores NOT_FOUND: a driver that does not know the volume has nothing to unmount. */
-  private static void ignoreNotFound(Call call) throws IOException {
+  private static void ignoreNotFound(IoAction call) throws IOException {
     try {
       call.run();
     } catch (CsiException failure) {

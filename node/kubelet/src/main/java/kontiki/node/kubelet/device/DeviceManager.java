@@ -27,6 +27,7 @@ import kontiki.node.kubelet.plan.PodResourceRequests;
 import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.task.KeyedLock;
+import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,9 +179,8 @@ public final class DeviceManager {
         request.allocation().addAllIds(ids).setResponse(plugin.client().allocate(ids)).build();
     checkpoints.put(request.uid(), allocation);
     LOG.info(
-        "pod={}/{} container={} event=devices-allocated resource={} ids={}",
-        request.pod().getMetadata().getNamespace(),
-        request.pod().getMetadata().getName(),
+        "pod={} container={} event=devices-allocated resource={} ids={}",
+        Store.key(request.pod()),
         request.container(),
         request.resource(),
         ids);

@@ -35,6 +35,7 @@ import kontiki.node.kubelet.pressure.EvictionSignal;
 import kontiki.node.kubelet.pressure.PressureCondition;
 import kontiki.node.kubelet.pressure.SignalObservation;
 import kontiki.node.kubelet.settings.EvictionSettings;
+import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Tolerations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -309,11 +310,7 @@ public final class EvictionManager implements PodAdmitHandler {
   private void evict(
       String signal, Pod pod, PodStatusInputs.StatusReason reason, long graceSeconds) {
     evictionsBySignal.merge(signal, 1L, Long::sum);
-    LOG.warn(
-        "pod={}/{} event=evicted reason={}",
-        pod.getMetadata().getNamespace(),
-        pod.getMetadata().getName(),
-        reason.message());
+    LOG.warn("pod={} event=evicted reason={}", Store.key(pod), reason.message());
     reclaimer.evict(pod, new PodKillRequest(reason, graceSeconds));
   }
 

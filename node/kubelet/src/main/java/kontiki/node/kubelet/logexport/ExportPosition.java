@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.logexport;
 
-import java.util.Comparator;
 import kontiki.node.kubelet.logs.LogPosition;
 
 /**
@@ -10,19 +9,12 @@ import kontiki.node.kubelet.logs.LogPosition;
 record ExportPosition(LogPosition stdout, LogPosition stderr) {
   static final ExportPosition START = new ExportPosition(LogPosition.START, LogPosition.START);
 
-  private static final Comparator<LogPosition> ORDER =
-      Comparator.comparingLong(LogPosition::segment).thenComparingLong(LogPosition::offset);
-
-  static boolean isBefore(LogPosition first, LogPosition second) {
-    return ORDER.compare(first, second) < 0;
-  }
-
   static LogPosition later(LogPosition first, LogPosition second) {
-    return isBefore(first, second) ? second : first;
+    return first.isBefore(second) ? second : first;
   }
 
   LogPosition earliest() {
-    return isBefore(stdout, stderr) ? stdout : stderr;
+    return stdout.isBefore(stderr) ? stdout : stderr;
   }
 
   LogPosition latest() {

@@ -1,14 +1,13 @@
 package kontiki.node.kubelet.logexport;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static kontiki.node.kubelet.runtime.KubeletApiObjectLookup.decode;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import java.time.Duration;
-import java.util.Base64;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Backoff;
@@ -66,7 +65,7 @@ final class ExportSecretWatcher {
     ListOptions byName = ListOptions.fields("metadata.name=" + NAME);
     try {
       ResourceList<Secret> list = secrets.list(byName);
-      setData(list.items().stream().findFirst().map(ExportSecretWatcher::decode));
+      setData(list.items().stream().findFirst().map(KubeletApiObjectLookup::decode));
       int seconds = MIN_WATCH_SECONDS + random.nextInt(MIN_WATCH_SECONDS);
       try (Watch<Secret> watch = secrets.watch(byName.watchFrom(list.resourceVersion(), seconds))) {
         backoff.reset();
@@ -85,17 +84,5 @@ final class ExportSecretWatcher {
       }
     }
     return backoff.next();
-  }
-
-  private static Map<String, String> decode(Secret secret) {
-    Map<String, String> decoded = new HashMap<>();
-    if (secret.getData() != null) {
-      secret
-          .getData()
-          .forEach((key, value) ->
-              decoded.put(
-                  key, value == null ? "" : new String(Base64.getDecoder().decode(value), UTF_8)));
-    }
-    return decoded;
   }
 }

@@ -53,7 +53,7 @@ final class LineAssembler {
       int end = CriLineParser.lineEnd(buffer, start, read.length());
       LogPosition position = read.start().plus(start);
       boolean isValid = addCriLine(position, buffer, start, end, chunk);
-      if (!ExportPosition.isBefore(position, counted)) {
+      if (!position.isBefore(counted)) {
         chunk.malformedLines += isValid ? 0 : 1;
         chunk.truncatedLines += isValid && read.truncated() ? 1 : 0;
       }
@@ -73,7 +73,7 @@ final class LineAssembler {
       return false;
     }
     Stream stream = parser.isStderr() ? stderr : stdout;
-    if (!ExportPosition.isBefore(position, stream.from)) {
+    if (!position.isBefore(stream.from)) {
       int text = parser.text();
       if (parser.isPartial() && (stream.line == null || stream.span() > MAX_LINE_SPAN_BYTES)) {
         text = stream.finishCharacter(buffer, text, end, chunk);

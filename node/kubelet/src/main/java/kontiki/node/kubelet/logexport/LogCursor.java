@@ -95,7 +95,7 @@ final class LogCursor {
         case LogReader.Removed(long segments) -> {
           assembler.flush(chunk);
           chunk.removedFiles += segments;
-          if (ExportPosition.isBefore(reader.position(), before)) {
+          if (reader.position().isBefore(before)) {
             // The position belonged to an earlier log with this ID.
             scanned = reader.position();
             read = new ExportPosition(scanned, scanned);
@@ -110,7 +110,7 @@ final class LogCursor {
           chunk.reachedEnd = true;
         }
       }
-    } while (!chunk.reachedEnd && !ExportPosition.isBefore(scanned, reader.position()));
+    } while (!chunk.reachedEnd && !scanned.isBefore(reader.position()));
     scanned = ExportPosition.later(scanned, reader.position());
     read = assembler.position(reader.position());
   }

@@ -16,6 +16,7 @@ import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.Container;
 import kontiki.node.cri.pb.ContainerFilter;
 import kontiki.node.cri.pb.ContainerState;
+import kontiki.node.kubelet.files.IoAction;
 import kontiki.node.kubelet.logs.ContainerLogFiles.State;
 import kontiki.node.kubelet.runtime.CriLabels;
 import kontiki.node.kubelet.settings.PidLogImageLimits;
@@ -271,7 +272,7 @@ public final class ContainerLogManager {
         || logFailure(() -> store.change(pod, () -> change.run(pod, files)));
   }
 
-  private static boolean logFailure(ContainerLogStore.Change change) {
+  private static boolean logFailure(IoAction change) {
     try {
       change.run();
       return true;

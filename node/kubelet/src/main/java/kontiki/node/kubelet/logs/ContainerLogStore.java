@@ -16,6 +16,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.kubelet.files.DirectoryListing;
+import kontiki.node.kubelet.files.IoAction;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.logs.ArchiveEvictionPlanner.ArchivedFile;
 import kontiki.node.kubelet.logs.LogCounters.Reason;
@@ -41,11 +42,6 @@ public final class ContainerLogStore implements ContainerLogs {
   private final Map<String, PodLogFiles> pods = new ConcurrentHashMap<>();
   private final LogCounters counters = new LogCounters();
   private final Semaphore podsWithoutNamespaceUid = new Semaphore(0);
-
-  /** A change to the files of a pod. */
-  interface Change {
-    void run() throws IOException;
-  }
 
   private ContainerLogStore(PodPaths paths, LogArchiveSettings settings, InstantSource clock) {
     this.directories = new LogDirectories(paths);
@@ -209,7 +205,7 @@ public final class ContainerLogStore implements ContainerLogs {
   }
 
   /** Runs a change under the pod's lock. Returns false if the pod has left the index. */
-  boolean change(PodLogFiles pod, Change change) throws IOException {
+  boolean change(PodLogFiles pod, IoAction change) throws IOException {
     pod.lock.lock();
     try {
       boolean indexed = pod.equals(pods.get(pod.metadata().uid()));

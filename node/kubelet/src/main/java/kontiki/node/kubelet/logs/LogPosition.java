@@ -10,7 +10,7 @@ package kontiki.node.kubelet.logs;
 public record LogPosition(long segment, long offset) {
   public static final LogPosition START = new LogPosition(0, 0);
 
-  boolean isBefore(LogPosition other) {
+  public boolean isBefore(LogPosition other) {
     return segment == other.segment ? offset < other.offset : segment < other.segment;
   }
 

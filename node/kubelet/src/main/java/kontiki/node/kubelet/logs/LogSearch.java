@@ -1,5 +1,8 @@
 package kontiki.node.kubelet.logs;
 
+import static com.google.common.collect.Comparators.max;
+import static com.google.common.collect.Comparators.min;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -253,14 +256,6 @@ final class LogSearch implements AutoCloseable {
     if (count > 0) {
       response.send(new LogItem.Warning(LogItem.Reason.LinesSkipped, "", count + " " + text));
     }
-  }
-
-  private static Instant min(Instant one, Instant other) {
-    return one.isBefore(other) ? one : other;
-  }
-
-  private static Instant max(Instant one, Instant other) {
-    return one.isAfter(other) ? one : other;
   }
 
   @Override

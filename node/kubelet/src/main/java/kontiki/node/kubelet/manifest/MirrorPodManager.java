@@ -18,6 +18,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +69,7 @@ public final class MirrorPodManager implements PodStatusSink {
 
   /** Records a mirror pod that was added or updated in the API server. */
   public synchronized void mirrorUpdated(Pod mirror) {
-    mirrors.put(StaticPodParser.fullName(mirror), mirror);
+    mirrors.put(Store.key(mirror), mirror);
     notifyAll();
     PodStatus status = latestStatuses.get(StaticPodParser.hash(mirror));
     if (status != null) {
@@ -78,7 +79,7 @@ public final class MirrorPodManager implements PodStatusSink {
 
   /** Records that a mirror pod was deleted from the API server. */
   public synchronized void mirrorDeleted(Pod mirror) {
-    mirrors.remove(StaticPodParser.fullName(mirror));
+    mirrors.remove(Store.key(mirror));
     statuses.forget(mirror.getMetadata().getUid());
   }
 
@@ -90,7 +91,7 @@ public final class MirrorPodManager implements PodStatusSink {
     }
     latestStatuses.put(pod.getMetadata().getUid(), status);
     notifyAll();
-    Pod mirror = mirrors.get(StaticPodParser.fullName(pod));
+    Pod mirror = mirrors.get(Store.key(pod));
     if (mirror != null && StaticPodParser.hash(mirror).equals(StaticPodParser.hash(pod))) {
       statuses.report(mirror, status);
     }
@@ -147,13 +148,13 @@ public final class MirrorPodManager implements PodStatusSink {
           pod,
           () -> {
             Pod created = pods(pod).create(mirror(pod, self));
-            LOG.info("pod={} event=mirror-created", StaticPodParser.fullName(created));
+            LOG.info("pod={} event=mirror-created", Store.key(created));
           });
     }
   }
 
   private void write(Pod pod, Runnable write) {
-    String name = StaticPodParser.fullName(pod);
+    String name = Store.key(pod);
     try {
       write.run();
       lastLoggedErrors.remove(name);
@@ -174,10 +175,10 @@ public final class MirrorPodManager implements PodStatusSink {
     Map<String, Pod> pods = new LinkedHashMap<>();
     activePods.stream()
         .filter(StaticMirrorCriticalPods::isStatic)
-        .forEach(pod -> pods.put(StaticPodParser.fullName(pod), pod));
+        .forEach(pod -> pods.put(Store.key(pod), pod));
     List<Pod> deletions = new ArrayList<>();
     for (Pod mirror : mirrors) {
-      Pod pod = pods.remove(StaticPodParser.fullName(mirror));
+      Pod pod = pods.remove(Store.key(mirror));
       if (pod == null
           || mirror.getMetadata().getDeletionTimestamp() != null
           || !StaticPodParser.hash(mirror).equals(StaticPodParser.hash(pod))) {

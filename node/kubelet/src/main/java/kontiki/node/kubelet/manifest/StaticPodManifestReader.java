@@ -2,17 +2,17 @@ package kontiki.node.kubelet.manifest;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import kontiki.node.kubelet.files.DirectoryListing;
+import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,12 +82,9 @@ final class StaticPodManifestReader {
     if (!Files.isDirectory(path)) {
       return List.of(path);
     }
-    List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> entries =
-        Files.newDirectoryStream(path, entry -> !entry.getFileName().toString().startsWith("."))) {
-      entries.forEach(files::add);
-    }
-    return files.stream().filter(Files::isRegularFile).sorted().toList();
+    return DirectoryListing.of(path).stream()
+        .filter(file -> !file.getFileName().toString().startsWith(".") && Files.isRegularFile(file))
+        .toList();
   }
 
   /** Returns the file's version, or empty if it was deleted in the meantime. */
@@ -105,7 +102,7 @@ final class StaticPodManifestReader {
     Optional<Pod> lastValid = previous == null ? Optional.empty() : previous.pod;
     try {
       Pod pod = StaticPodParser.read(Files.readAllBytes(file), file.toString(), node);
-      LOG.info("file={} pod={} event=manifest-read", file, StaticPodParser.fullName(pod));
+      LOG.info("file={} pod={} event=manifest-read", file, Store.key(pod));
       return new CachedManifest(version, Optional.of(pod), true);
     } catch (IOException | IllegalArgumentException invalid) {
       LOG.warn(

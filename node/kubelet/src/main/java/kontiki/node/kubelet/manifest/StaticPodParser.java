@@ -58,10 +58,6 @@ final class StaticPodParser {
     return pod.getMetadata().getAnnotations().getOrDefault(HASH_ANNOTATION, "");
   }
 
-  static String fullName(Pod pod) {
-    return pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
-  }
-
   /**
    * Parses a YAML or JSON manifest and applies defaults. The node name is appended to the pod name,
    * and the UID is a hash of the content.

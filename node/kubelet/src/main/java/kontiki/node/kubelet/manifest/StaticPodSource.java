@@ -10,6 +10,7 @@ import java.util.Map;
 import kontiki.base.files.FileWatcher;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.node.kubelet.pod.PodWorkers;
+import kontiki.orchestrator.client.Store;
 
 /**
  * Runs the static pods defined by the host's manifests, with or without an API server. Polls every
@@ -71,11 +72,11 @@ public final class StaticPodSource implements AutoCloseable {
    */
   static Changes decide(List<Pod> desired, List<Pod> activePods) {
     Map<String, Pod> byName = new LinkedHashMap<>();
-    desired.forEach(pod -> byName.putIfAbsent(StaticPodParser.fullName(pod), pod));
+    desired.forEach(pod -> byName.putIfAbsent(Store.key(pod), pod));
     List<String> stops = new ArrayList<>();
     for (Pod pod : activePods) {
       if (StaticMirrorCriticalPods.isStatic(pod)) {
-        Pod replacement = byName.remove(StaticPodParser.fullName(pod));
+        Pod replacement = byName.remove(Store.key(pod));
         String uid = pod.getMetadata().getUid();
         if (replacement == null || !replacement.getMetadata().getUid().equals(uid)) {
           stops.add(uid);

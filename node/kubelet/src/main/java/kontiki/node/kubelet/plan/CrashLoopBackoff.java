@@ -31,8 +31,7 @@ public record CrashLoopBackoff(Duration delay, Instant restartedAt) {
     if (backoff == null || backoff.isExpired(endedAt)) {
       return new CrashLoopBackoff(INITIAL_DELAY, now);
     }
-    Duration doubled = backoff.delay.multipliedBy(2);
-    return new CrashLoopBackoff(doubled.compareTo(MAX_DELAY) > 0 ? MAX_DELAY : doubled, now);
+    return new CrashLoopBackoff(backoff.delay.multipliedBy(2), now).atMost(MAX_DELAY);
   }
 
   public CrashLoopBackoff atMost(Duration max) {

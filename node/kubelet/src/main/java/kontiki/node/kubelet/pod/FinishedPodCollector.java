@@ -19,6 +19,7 @@ import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.client.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,7 +139,7 @@ public final class FinishedPodCollector {
     if (!removed || runs.sandboxes().isEmpty()) {
       return false;
     }
-    LOG.info("pod={} event=finished-pod-collected", PodRuntimeManager.name(pod));
+    LOG.info("pod={} event=finished-pod-collected", Store.key(pod));
     return true;
   }
 

@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.pod;
 
+import com.google.common.collect.Comparators;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.ImageVolumeSource;
@@ -319,11 +320,9 @@ public final class ImagePullManager {
   }
 
   private static Duration nextBackoff(@Nullable Failure previous) {
-    if (previous == null) {
-      return INITIAL_BACKOFF;
-    }
-    Duration doubled = previous.backoff().multipliedBy(2);
-    return doubled.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : doubled;
+    return previous == null
+        ? INITIAL_BACKOFF
+        : Comparators.min(previous.backoff().multipliedBy(2), MAX_BACKOFF);
   }
 
   /** Returns the policy. The default is Always for the latest tag and IfNotPresent otherwise. */

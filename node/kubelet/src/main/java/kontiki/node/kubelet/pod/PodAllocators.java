@@ -18,6 +18,7 @@ import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.node.kubelet.topology.TopologyManager;
 import kontiki.node.kubelet.userns.UserNamespaceAllocator;
+import kontiki.orchestrator.client.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,9 +71,7 @@ public record PodAllocators(
       }
     } catch (IOException unreadable) {
       LOG.warn(
-          "pod={} event=device-health-unknown error={}",
-          PodRuntimeManager.name(pod),
-          unreadable.getMessage());
+          "pod={} event=device-health-unknown error={}", Store.key(pod), unreadable.getMessage());
     }
   }
 }

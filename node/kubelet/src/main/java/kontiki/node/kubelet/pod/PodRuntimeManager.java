@@ -36,6 +36,7 @@ import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.runtime.SandboxConfigBuilder;
 import kontiki.node.kubelet.topology.Placement;
 import kontiki.node.kubelet.userns.IdRange;
+import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,7 +99,7 @@ record PodRuntimeManager(
           });
       String id =
           runtime.runPodSandbox(sandboxConfig(pod, attempt, userIds(pod)), runtimeHandler(pod));
-      LOG.debug("pod={} event=sandbox-created id={}", name(pod), id);
+      LOG.debug("pod={} event=sandbox-created id={}", Store.key(pod), id);
     } catch (CriException | IllegalArgumentException | IOException failure) {
       checkInterrupted("creating a sandbox");
       events.warning(
@@ -242,7 +243,7 @@ record PodRuntimeManager(
     }
     logs.containerStarted(pod, name, request.start().attempt(), id);
     events.normal(pod, name, "Started", "Started container " + name);
-    LOG.info("pod={} container={} event=started id={}", name(pod), name, id);
+    LOG.info("pod={} container={} event=started id={}", Store.key(pod), name, id);
     return id;
   }
 
@@ -303,7 +304,7 @@ record PodRuntimeManager(
         cgroups.remove(sandboxes.cgroups().pod(qos, pod.getMetadata().getUid()));
       }
     } catch (IOException busy) {
-      LOG.warn("pod={} event=cgroup-not-removed error={}", name(pod), busy.toString());
+      LOG.warn("pod={} event=cgroup-not-removed error={}", Store.key(pod), busy.toString());
     }
     return true;
   }
@@ -322,7 +323,8 @@ record PodRuntimeManager(
       if (failure.reason() == CriException.Reason.UNAVAILABLE) {
         throw failure;
       }
-      LOG.warn("pod={} event=remove-failed id={} error={}", name(pod), id, failure.getMessage());
+      LOG.warn(
+          "pod={} event=remove-failed id={} error={}", Store.key(pod), id, failure.getMessage());
       return false;
     }
   }
@@ -367,9 +369,5 @@ record PodRuntimeManager(
       }
     }
     return unremovable;
-  }
-
-  static String name(Pod pod) {
-    return pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
   }
 }

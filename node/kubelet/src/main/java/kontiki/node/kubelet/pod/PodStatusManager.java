@@ -21,6 +21,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -267,7 +268,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
           .setCause(KubeletErrorClassifier.filter(failure))
           .log(
               "pod={} event=status-not-sent code={} error={}",
-              PodRuntimeManager.name(work.pod),
+              Store.key(work.pod),
               code,
               failure.getMessage());
       if (!UNAVAILABLE.contains(code)) {
@@ -304,10 +305,7 @@ public final class PodStatusManager implements PodStatusSink, AutoCloseable {
     } catch (RuntimeException failure) {
       LOG.atWarn()
           .setCause(KubeletErrorClassifier.filter(failure))
-          .log(
-              "pod={} event=not-deleted error={}",
-              PodRuntimeManager.name(pod),
-              failure.getMessage());
+          .log("pod={} event=not-deleted error={}", Store.key(pod), failure.getMessage());
       return false;
     }
   }

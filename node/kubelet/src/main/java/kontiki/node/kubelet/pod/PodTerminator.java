@@ -9,6 +9,7 @@ import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.probe.PodProbeManager;
 import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.volume.VolumeManager;
+import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,7 +119,7 @@ final class PodTerminator {
       cleanup.run(pod.getMetadata().getUid());
     } catch (IOException busy) {
       throw new IllegalStateException(
-          "cannot remove the volumes of pod " + PodRuntimeManager.name(pod) + ": " + busy, busy);
+          "cannot remove the volumes of pod " + Store.key(pod) + ": " + busy, busy);
     }
   }
 }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import kontiki.node.kubelet.plan.PodKillRequest;
 import kontiki.node.kubelet.stats.KubeletTracer;
+import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,7 +117,7 @@ final class PodWorker implements AutoCloseable {
     Duration retry = syncer.backOff();
     LOG.warn(
         "pod={} event=sync-blocked retryMillis={} reason={}",
-        PodRuntimeManager.name(pod()),
+        Store.key(pod()),
         retry.toMillis(),
         reason);
     return services.clock().instant().plus(retry);
@@ -133,7 +134,7 @@ final class PodWorker implements AutoCloseable {
         .setCause(unexpected)
         .log(
             "pod={} event=sync-failed retryMillis={} error={}",
-            PodRuntimeManager.name(pod()),
+            Store.key(pod()),
             retry.toMillis(),
             // Log only the reason: the message quotes the pod's spec, and is in the pod's status
             // and events.

@@ -33,6 +33,7 @@ import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.node.kubelet.runtime.RuntimeStateReader.PodIdentity;
 import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.volume.VolumeManager;
+import kontiki.orchestrator.client.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -219,7 +220,7 @@ public final class PodWorkers implements AutoCloseable {
       }
       for (PodWorker worker : closing) {
         if (!worker.awaitTermination(Duration.between(services.clock().instant(), deadline))) {
-          LOG.warn("pod={} event=worker-still-running", PodRuntimeManager.name(worker.pod()));
+          LOG.warn("pod={} event=worker-still-running", Store.key(worker.pod()));
         }
       }
     } catch (InterruptedException interrupted) {

@@ -19,6 +19,7 @@ import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,7 +124,7 @@ public final class PullSecretCredentials implements ImagePullManager.Credentials
     } catch (ApiException unreadable) {
       LOG.warn(
           "pod={} secret={} event=pull-secret-unreadable error={}",
-          PodRuntimeManager.name(pod),
+          Store.key(pod),
           name,
           unreadable.getMessage());
       return Optional.empty();

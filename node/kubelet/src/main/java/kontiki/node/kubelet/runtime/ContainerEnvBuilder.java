@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.runtime;
 
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapKeySelector;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvFromSource;
@@ -9,8 +10,6 @@ import io.fabric8.kubernetes.api.model.FileKeySelector;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.SecretKeySelector;
 import io.fabric8.kubernetes.api.model.Service;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import org.jspecify.annotations.Nullable;
 
@@ -113,26 +111,18 @@ final class ContainerEnvBuilder {
   private Optional<Map<String, String>> configMap(String namespace, String name) {
     return source(
         List.of("configmap", name),
-        () ->
-            objects.configMap(namespace, name).map(map -> converted(map.getData(), text -> text)));
+        () -> objects.configMap(namespace, name).map(ContainerEnvBuilder::data));
   }
 
   private Optional<Map<String, String>> secret(String namespace, String name) {
     return source(
         List.of("secret", name),
-        () ->
-            objects
-                .secret(namespace, name)
-                .map(secret -> converted(secret.getData(), ContainerEnvBuilder::decoded)));
+        () -> objects.secret(namespace, name).map(KubeletApiObjectLookup::decode));
   }
 
-  private static Map<String, String> converted(
-      @Nullable Map<String, String> data, UnaryOperator<String> conversion) {
-    Map<String, String> values = new LinkedHashMap<>();
-    if (data != null) {
-      data.forEach(
-          (key, value) -> values.put(key, conversion.apply(Objects.requireNonNullElse(value, ""))));
-    }
+  private static Map<String, String> data(ConfigMap configMap) {
+    Map<String, String> values = new LinkedHashMap<>(configMap.getData());
+    values.replaceAll((_, value) -> Objects.requireNonNullElse(value, ""));
     return values;
   }
 
@@ -232,9 +222,5 @@ final class ContainerEnvBuilder {
       throw new ContainerConfigException("couldn't find key " + key + " in " + source);
     }
     return value;
-  }
-
-  private static String decoded(String base64) {
-    return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
   }
 }

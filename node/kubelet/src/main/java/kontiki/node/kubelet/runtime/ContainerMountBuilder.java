@@ -1,5 +1,7 @@
 package kontiki.node.kubelet.runtime;
 
+import static com.google.common.base.Strings.nullToEmpty;
+
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -213,10 +215,6 @@ final class ContainerMountBuilder {
       throw new ContainerConfigException(
           "a pod can have at most " + MAX_SUB_PATHS + " subPath mounts: mount whole directories");
     }
-  }
-
-  private static String nullToEmpty(@Nullable String field) {
-    return field == null ? "" : field;
   }
 
   /** Returns the mount's expanded subPath, or an empty string for the whole volume. */

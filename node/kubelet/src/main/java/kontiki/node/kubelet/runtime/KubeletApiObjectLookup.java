@@ -1,12 +1,17 @@
 package kontiki.node.kubelet.runtime;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
+import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -45,4 +50,12 @@ public interface KubeletApiObjectLookup {
    * @param expirationSeconds null for the default
    */
   String serviceAccountToken(Pod pod, @Nullable String audience, @Nullable Long expirationSeconds);
+
+  /** Returns the values of a Secret as text. */
+  static Map<String, String> decode(Secret secret) {
+    Map<String, String> values = new LinkedHashMap<>(secret.getData());
+    values.replaceAll(
+        (_, base64) -> base64 == null ? "" : new String(Base64.getDecoder().decode(base64), UTF_8));
+    return values;
+  }
 }

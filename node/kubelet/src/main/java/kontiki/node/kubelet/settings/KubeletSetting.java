@@ -1,9 +1,5 @@
 package kontiki.node.kubelet.settings;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import kontiki.base.files.ClassPathText;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 
@@ -48,16 +45,9 @@ public record KubeletSetting(
   public record Group(Status status, String text) {}
 
   private static List<KubeletSetting> readTable() {
-    String text;
-    try (InputStream in =
-        Objects.requireNonNull(KubeletSetting.class.getResourceAsStream("kubelet-settings.txt"))) {
-      text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
     List<KubeletSetting> rows = new ArrayList<>();
     Group group = null;
-    for (String line : text.lines().toList()) {
+    for (String line : ClassPathText.lines(KubeletSetting.class, "kubelet-settings.txt")) {
       if (line.startsWith(" ")) {
         rows.add(row(Objects.requireNonNull(group), line.strip()));
       } else if (!line.isEmpty() && !line.startsWith("#")) {

@@ -2,7 +2,6 @@ package kontiki.node.kubelet.shutdown;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import kontiki.base.time.MonotonicClock;
+import kontiki.base.time.Poller;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.node.PodAdmitHandler;
 import kontiki.node.kubelet.plan.PodKillRequest;
@@ -44,7 +43,7 @@ public final class NodeShutdownManager implements PodAdmitHandler {
   public NodeShutdownManager(ShutdownSettings settings, PodWorkers pods, InstantSource clock) {
     this.settings = settings;
     this.pods = pods;
-    this.clock = MonotonicClock.of(clock);
+    this.clock = clock;
   }
 
   /** Returns why the node rejects pods, or an empty string if it is not shutting down. */
@@ -116,13 +115,12 @@ public final class NodeShutdownManager implements PodAdmitHandler {
 
   /** Waits for the condition, and returns whether it held before the timeout. */
   private boolean await(BooleanSupplier condition, Duration timeout) {
-    Instant deadline = clock.instant().plus(timeout);
+    Poller poller = new Poller(clock, timeout, POLL);
     try {
       while (!condition.getAsBoolean()) {
-        if (clock.instant().isAfter(deadline)) {
+        if (!poller.pause()) {
           return false;
         }
-        Thread.sleep(POLL);
       }
       return true;
     } catch (InterruptedException interrupted) {

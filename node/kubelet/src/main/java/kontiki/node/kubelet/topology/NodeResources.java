@@ -1,5 +1,7 @@
 package kontiki.node.kubelet.topology;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +41,10 @@ record NodeResources(
                 .map(Cpu::id)
                 .collect(Collectors.toSet())
             : settings.reservedCpus();
-    require(
+    checkArgument(
         machine.cpus().stream().map(Cpu::id).toList().containsAll(reserved),
         "reservedSystemCPUs must list only online CPUs");
-    require(
+    checkArgument(
         !settings.staticCpu() || (!reserved.isEmpty() && reserved.size() < machine.cpus().size()),
         "the static CPU policy needs some, but not all, CPUs in reservedSystemCPUs, systemReserved"
             + " or kubeReserved");
@@ -50,7 +52,7 @@ record NodeResources(
         settings.reservedMemory().values().stream()
             .mapToLong(node -> node.getOrDefault("memory", 0L))
             .sum();
-    require(
+    checkArgument(
         !settings.staticMemory()
             || (listed > 0
                 && listed == reservedBytes
@@ -60,7 +62,7 @@ record NodeResources(
     boolean needsSets = settings.aligns() || settings.staticMemory();
     int limit =
         settings.aligns() ? Math.min(settings.maxNumaNodes(), MAX_NUMA_NODES) : MAX_NUMA_NODES;
-    require(
+    checkArgument(
         !needsSets
             || (machine.nodes().size() <= limit && machine.nodes().lastKey() < Long.SIZE - 1),
         "the host has more than "
@@ -74,12 +76,6 @@ record NodeResources(
         needsSets
             ? machine.nodeSets(settings.options().contains(TopologySettings.CLOSEST_NODES))
             : List.of());
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
   }
 
   long allocatableBytes(String resource, long nodes) {

@@ -35,6 +35,7 @@ import kontiki.node.kubelet.runtime.PodStateFiles;
 import kontiki.node.kubelet.runtime.RuntimeStateReader;
 import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.node.kubelet.settings.KubeletSettings;
+import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -136,11 +137,7 @@ public final class TopologyManager {
               .plan(pod.getSpec());
       if (!placed.isEmpty()) {
         files.write(uid, new Checkpoint(uid, placed));
-        LOG.info(
-            "pod={}/{} event=placed placements={}",
-            pod.getMetadata().getNamespace(),
-            pod.getMetadata().getName(),
-            placed);
+        LOG.info("pod={} event=placed placements={}", Store.key(pod), placed);
       }
       return new AdmissionResult.Admitted();
     } catch (PlacementPlanner.RejectedException rejected) {

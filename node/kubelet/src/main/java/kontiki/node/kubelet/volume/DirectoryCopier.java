@@ -1,13 +1,13 @@
 package kontiki.node.kubelet.volume;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import java.util.UUID;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.kubelet.files.FileStatus;
 import kontiki.node.kubelet.files.PathHandle;
 import kontiki.node.kubelet.files.RawFileNameBytes;
@@ -77,7 +77,7 @@ final class DirectoryCopier implements TreeWalker.Visitor {
 
   private static void finish(PathHandle directory, Path copy) throws IOException {
     Files.setLastModifiedTime(copy, Files.getLastModifiedTime(directory.path()));
-    sync(copy);
+    DurableFiles.sync(copy);
   }
 
   /** The JDK's copy would open a FIFO or device, and might wait forever. */
@@ -113,13 +113,6 @@ final class DirectoryCopier implements TreeWalker.Visitor {
     if (status.links() > 1) {
       Files.createLink(firstCopy, copy);
     }
-    sync(copy);
-  }
-
-  /** Syncs a file or directory to disk. Fails if the thread is interrupted. */
-  static void sync(Path path) throws IOException {
-    try (FileChannel open = FileChannel.open(path)) {
-      open.force(true);
-    }
+    DurableFiles.sync(copy); // Also fails if the thread is interrupted.
   }
 }

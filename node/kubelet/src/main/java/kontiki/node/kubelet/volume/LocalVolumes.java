@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.mount.Mounter;
 import kontiki.node.kubelet.runtime.PodPaths;
@@ -74,9 +74,8 @@ record LocalVolumes(PodPaths paths, Mounter mounts) {
   }
 
   private boolean anyPodHasMarker(Path marker) throws IOException {
-    try (Stream<Path> pods = Files.list(paths.pods())) {
-      return pods.anyMatch(pod -> Files.exists(pod.resolve(marker)));
-    }
+    return DirectoryListing.of(paths.pods()).stream()
+        .anyMatch(pod -> Files.exists(pod.resolve(marker)));
   }
 
   /** Unmounts the volumes of a pod whose containers have stopped. Idempotent. */

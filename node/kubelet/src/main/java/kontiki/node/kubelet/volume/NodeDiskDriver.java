@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Set;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.csi.CsiException;
 import kontiki.node.csi.CsiNodeService;
 import kontiki.node.csi.pb.NodeExpandVolumeRequest;
@@ -21,6 +22,7 @@ import kontiki.node.csi.pb.NodeUnstageVolumeRequest;
 import kontiki.node.csi.pb.VolumeUsage;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.files.FilesystemSpace;
+import kontiki.node.kubelet.files.IoAction;
 import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.mount.Mounter;
 import kontiki.orchestrator.client.volume.NodeDisk;
@@ -92,7 +94,7 @@ public final class NodeDiskDriver implements CsiNodeService {
         TreeDeleter.delete(hidden);
       }
     }
-    DirectoryCopier.sync(root);
+    DurableFiles.sync(root);
     return directory;
   }
 
@@ -202,10 +204,6 @@ public final class NodeDiskDriver implements CsiNodeService {
               .setUsed(disk.inodes() - disk.inodesFree()));
     });
     return response.build();
-  }
-
-  private interface IoAction {
-    void run() throws IOException;
   }
 
   private static void runOrThrow(IoAction action) throws CsiException {

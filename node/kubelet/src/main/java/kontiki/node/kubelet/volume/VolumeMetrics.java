@@ -12,6 +12,8 @@ import java.util.function.Predicate;
 import kontiki.base.metrics.Histogram;
 import kontiki.base.metrics.LabeledMetric;
 import kontiki.base.metrics.MetricsWriter;
+import kontiki.node.kubelet.files.IoAction;
+import kontiki.node.kubelet.runtime.PodPaths;
 
 /**
  * The number of volumes by state, and the durations of mounts and unmounts. Thread-safe, if only
@@ -42,10 +44,6 @@ final class VolumeMetrics {
   private final Map<String, Map<String, VolumeState>> pods = new ConcurrentHashMap<>();
 
   private record VolumeState(String plugin, boolean mounted) {}
-
-  interface Unmount {
-    void run() throws IOException;
-  }
 
   VolumeMetrics() {
     // Nearly every pod has a projected volume, for its service account token.
@@ -100,7 +98,7 @@ final class VolumeMetrics {
   /**
    * Runs an action that unmounts the pod's volumes whose plugin matches, and records it for each.
    */
-  void unmount(String uid, Predicate<String> plugins, Unmount action) throws IOException {
+  void unmount(String uid, Predicate<String> plugins, IoAction action) throws IOException {
     long startNanos = System.nanoTime();
     boolean succeeded = false;
     try {
@@ -156,21 +154,13 @@ final class VolumeMetrics {
 
   /** An inline CSI volume's driver is omitted, because a pod can name any. */
   private static String plugin(Volume volume) {
-    if (volume.getProjected() != null) {
-      return PROJECTED;
-    } else if (volume.getConfigMap() != null) {
-      return "kubernetes.io/configmap";
-    } else if (volume.getSecret() != null) {
-      return "kubernetes.io/secret";
-    } else if (volume.getDownwardAPI() != null) {
-      return "kubernetes.io/downward-api";
-    } else if (volume.getEmptyDir() != null) {
+    if (volume.getEmptyDir() != null) {
       return "kubernetes.io/empty-dir";
     } else if (volume.getHostPath() != null) {
       return "kubernetes.io/host-path";
     } else if (volume.getNfs() != null) {
       return "kubernetes.io/nfs";
     }
-    return volume.getCsi() != null ? CSI : "n/a";
+    return volume.getCsi() != null ? CSI : PodPaths.objectVolumePlugin(volume).orElse("n/a");
   }
 }

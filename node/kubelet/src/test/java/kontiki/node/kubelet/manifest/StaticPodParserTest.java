@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import kontiki.orchestrator.client.Store;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +30,7 @@ class StaticPodParserTest {
   @Test
   void parsesManifestIntoPodBoundToNode() {
     Pod pod = read(WEB);
-    assertThat(StaticPodParser.fullName(pod)).isEqualTo("default/web-node1");
+    assertThat(Store.key(pod)).isEqualTo("default/web-node1");
     assertThat(pod.getSpec().getNodeName()).isEqualTo("node1");
     assertThat(pod.getSpec().getRestartPolicy()).as("a default").isEqualTo("Always");
     assertThat(pod.getMetadata().getUid()).isEqualTo(StaticPodParser.hash(pod)).hasSize(32);
