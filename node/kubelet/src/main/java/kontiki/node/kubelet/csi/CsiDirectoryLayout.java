@@ -85,4 +85,11 @@ record CsiDirectoryLayout(Path directory) {
   CsiVolumePaths of(PodVolume volume) {
     return of(volume.uid(), volume.name(), volume.block());
   }
+
+  /** Returns whether a pod's volume is the volume with this unique name. */
+  boolean uses(PodVolume podVolume, String uniqueName) throws IOException {
+    return CsiVolumeData.read(of(podVolume).data())
+        .filter(data -> data.uniqueName().equals(uniqueName))
+        .isPresent();
+  }
 }

@@ -96,10 +96,6 @@ record CsiVolumeData(Map<String, String> entries) {
     return get(DONE_BOOT_ID).equals(bootId) && (mounted || get(MOUNTED).equals("false"));
   }
 
-  boolean isSameVolume(CsiVolumeData other) {
-    return uniqueName().equals(other.uniqueName());
-  }
-
   /** Returns the name that identifies the volume in the node status. */
   String uniqueName() {
     return VolumeAttachments.uniqueVolumeName(get(DRIVER), get(HANDLE));

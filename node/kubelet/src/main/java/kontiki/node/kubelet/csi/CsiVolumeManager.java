@@ -372,10 +372,7 @@ public final class CsiVolumeManager {
   private boolean isUsedByOthers(CsiDirectoryLayout.PodVolume podVolume, CsiVolumeData data)
       throws IOException {
     for (CsiDirectoryLayout.PodVolume other : deps.layout.podVolumes()) {
-      if (!other.equals(podVolume)
-          && CsiVolumeData.read(deps.layout.of(other).data())
-              .filter(data::isSameVolume)
-              .isPresent()) {
+      if (!other.equals(podVolume) && deps.layout.uses(other, data.uniqueName())) {
         return true;
       }
     }

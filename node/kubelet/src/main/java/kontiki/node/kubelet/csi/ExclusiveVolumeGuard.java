@@ -26,7 +26,7 @@ record ExclusiveVolumeGuard(
     }
     List<CsiDirectoryLayout.PodVolume> holders = new ArrayList<>();
     for (CsiDirectoryLayout.PodVolume podVolume : layout.podVolumes()) {
-      if (!podVolume.uid().equals(uid) && uses(podVolume, volume)) {
+      if (!podVolume.uid().equals(uid) && layout.uses(podVolume, volume.uniqueName())) {
         holders.add(podVolume);
       }
     }
@@ -40,7 +40,7 @@ record ExclusiveVolumeGuard(
     Optional<Boolean> released =
         poller.await(() -> {
           for (CsiDirectoryLayout.PodVolume podVolume : holders) {
-            if (uses(podVolume, volume)) {
+            if (layout.uses(podVolume, volume.uniqueName())) {
               return Optional.empty();
             }
           }
@@ -54,12 +54,5 @@ record ExclusiveVolumeGuard(
               : "volume is still in use by a force-deleted pod that has not terminated yet";
       throw new IOException(reason + ": uid " + holder);
     }
-  }
-
-  private boolean uses(CsiDirectoryLayout.PodVolume podVolume, CsiVolumeSpec volume)
-      throws IOException {
-    return CsiVolumeData.read(layout.of(podVolume).data())
-        .filter(data -> data.uniqueName().equals(volume.uniqueName()))
-        .isPresent();
   }
 }

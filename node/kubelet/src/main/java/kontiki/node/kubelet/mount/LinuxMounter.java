@@ -106,7 +106,7 @@ public final class LinuxMounter implements Mounter {
       throw new IOException(
           "this node's kernel does not support \"nfs\" volumes: load the nfs kernel module");
     }
-    NfsMountCommand.find().mount(export, directory, options);
+    NfsMountCommand.mount(export, directory, options);
   }
 
   @Override

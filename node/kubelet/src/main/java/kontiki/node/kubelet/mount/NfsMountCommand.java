@@ -20,25 +20,21 @@ final class NfsMountCommand {
   /** The kubelet retries by itself. A retry option in the volume's mountOptions overrides this. */
   private static final String NO_RETRY = "retry=0";
 
-  private final Path program;
-
-  private NfsMountCommand(Path program) {
-    this.program = program;
-  }
+  private NfsMountCommand() {}
 
   /** Locates mount.nfs, or throws an IOException that says how to install it. */
-  static NfsMountCommand find() throws IOException {
+  private static Path find() throws IOException {
     return Stream.of("/usr/sbin/mount.nfs", "/sbin/mount.nfs")
         .map(Path::of)
         .filter(Files::isExecutable)
         .findFirst()
-        .map(NfsMountCommand::new)
         .orElseThrow(() ->
             new IOException(
                 "this node has no mount.nfs for \"nfs\" volumes: install the package nfs-common"));
   }
 
-  void mount(String export, Path directory, List<String> options) throws IOException {
+  static void mount(String export, Path directory, List<String> options) throws IOException {
+    Path program = find();
     List<String> all = new ArrayList<>(List.of(NO_RETRY));
     all.addAll(options);
     // A daemon that mount.nfs starts could keep a pipe open.

@@ -4,7 +4,6 @@ import io.fabric8.kubernetes.api.model.ContainerImage;
 import io.fabric8.kubernetes.api.model.ContainerImageBuilder;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
-import io.fabric8.kubernetes.api.model.NodeAddressBuilder;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
@@ -29,7 +28,6 @@ import kontiki.node.cri.pb.StatusResponse;
 import kontiki.node.kubelet.pressure.PressureCondition;
 import kontiki.node.kubelet.settings.KubeletConfig;
 import kontiki.orchestrator.client.Timestamps;
-import org.jspecify.annotations.Nullable;
 
 /** Builds the Node object and its status. Has no side effects. */
 public final class NodeStatusGenerator {
@@ -126,13 +124,9 @@ public final class NodeStatusGenerator {
 
   private static List<NodeAddress> addresses(KubeletConfig config) {
     return Stream.concat(
-            config.nodeIps().stream().map(address -> address("InternalIP", address)),
-            Stream.of(address("Hostname", config.nodeName())))
+            config.nodeIps().stream().map(address -> new NodeAddress(address, "InternalIP")),
+            Stream.of(new NodeAddress(config.nodeName(), "Hostname")))
         .toList();
-  }
-
-  private static NodeAddress address(String type, String address) {
-    return new NodeAddressBuilder().withType(type).withAddress(address).build();
   }
 
   /** Returns the current status. Transition times come from the last reported conditions. */
@@ -242,21 +236,20 @@ public final class NodeStatusGenerator {
       String message) {
     String status = active ? "True" : "False";
     String time = Timestamps.format(now);
-    NodeCondition old =
-        previous.stream().filter(one -> one.getType().equals(type)).findFirst().orElse(null);
+    String since =
+        previous.stream()
+            .filter(one -> one.getType().equals(type))
+            .findFirst()
+            .filter(old -> status.equals(old.getStatus()))
+            .map(NodeCondition::getLastTransitionTime)
+            .orElse(time);
     return new NodeConditionBuilder()
         .withType(type)
         .withStatus(status)
         .withReason(reason)
         .withMessage(message)
         .withLastHeartbeatTime(time)
-        .withLastTransitionTime(transitionTime(old, status, time))
+        .withLastTransitionTime(since)
         .build();
-  }
-
-  private static String transitionTime(@Nullable NodeCondition old, String status, String now) {
-    return old != null && status.equals(old.getStatus()) && old.getLastTransitionTime() != null
-        ? old.getLastTransitionTime()
-        : now;
   }
 }

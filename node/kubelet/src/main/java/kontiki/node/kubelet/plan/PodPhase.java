@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.plan;
 
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
@@ -25,14 +26,12 @@ public final class PodPhase {
     if (!stopping || mains.stream().allMatch(status -> status.getState().getWaiting() != null)) {
       boolean initializing = false;
       for (int i = 0; i < inits.size(); i++) {
-        boolean sidecar = PodSpecContainers.isSidecar(spec.getInitContainers().get(i));
+        Container init = spec.getInitContainers().get(i);
+        boolean sidecar = PodSpecContainers.isSidecar(init);
         ContainerStatus status = inits.get(i);
         if (!sidecar
             && status.getState().getTerminated() != null
-            && RestartRules.failsPod(
-                spec,
-                spec.getInitContainers().get(i),
-                status.getState().getTerminated().getExitCode())) {
+            && RestartRules.failsPod(spec, init, status.getState().getTerminated().getExitCode())) {
           return FAILED;
         }
         initializing |= !(sidecar ? status.getStarted() : status.getReady());

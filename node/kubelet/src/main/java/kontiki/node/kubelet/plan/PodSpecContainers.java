@@ -111,13 +111,4 @@ public final class PodSpecContainers {
   public static boolean isSidecar(Container init) {
     return "Always".equals(init.getRestartPolicy());
   }
-
-  /** Returns the pod's restart policy, which defaults to Always. */
-  public static RestartPolicy restartPolicy(PodSpec spec) {
-    return switch (spec.getRestartPolicy()) {
-      case "OnFailure" -> RestartPolicy.ON_FAILURE;
-      case "Never" -> RestartPolicy.NEVER;
-      case null, default -> RestartPolicy.ALWAYS;
-    };
-  }
 }

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a container restarts: by its first matching rule, else by its own policy, else by
@@ -21,11 +22,16 @@ public final class RestartRules {
   private RestartRules() {}
 
   static RestartPolicy policy(PodSpec spec, Container container) {
-    return switch (container.getRestartPolicy()) {
+    RestartPolicy ofPod = parse(spec.getRestartPolicy(), RestartPolicy.ALWAYS);
+    return parse(container.getRestartPolicy(), ofPod);
+  }
+
+  private static RestartPolicy parse(@Nullable String policy, RestartPolicy ifUnset) {
+    return switch (policy) {
       case "Always" -> RestartPolicy.ALWAYS;
       case "OnFailure" -> RestartPolicy.ON_FAILURE;
       case "Never" -> RestartPolicy.NEVER;
-      case null, default -> PodSpecContainers.restartPolicy(spec);
+      case null, default -> ifUnset;
     };
   }
 

@@ -348,11 +348,13 @@ public final class ImagePullManager {
 
   /** Runtimes also find an image by ID, which must not let a pod bypass the credential check. */
   static boolean isImportedTag(String name, Image image) {
-    boolean byTag =
-        image.getRepoTagsList().stream()
-            .map(ImageNames::normalized)
-            .anyMatch(ImageNames.normalized(name)::equals);
-    return isImported(name, image) && (byTag || image.getRepoDigestsCount() == 0);
+    return isImported(name, image) && (hasTag(name, image) || image.getRepoDigestsCount() == 0);
+  }
+
+  static boolean hasTag(String name, Image image) {
+    return image.getRepoTagsList().stream()
+        .map(ImageNames::normalized)
+        .anyMatch(ImageNames.normalized(name)::equals);
   }
 
   private static String seconds(Duration duration) {

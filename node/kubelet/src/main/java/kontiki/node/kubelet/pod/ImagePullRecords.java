@@ -60,10 +60,8 @@ final class ImagePullRecords {
     String repository = ImageNames.repository(name);
     // A loaded tag stays preloaded even if a tenant pulls the same content from elsewhere.
     boolean imported =
-        ImagePullManager.isImportedTag(name, image)
-            && image.getRepoTagsList().stream()
-                .map(ImageNames::normalized)
-                .anyMatch(ImageNames.normalized(name)::equals)
+        ImagePullManager.isImported(name, image)
+            && ImagePullManager.hasTag(name, image)
             && !cameFrom(running, image, repository);
     // A pull writes its record before it deletes its intent, so the intents are read first.
     if (ImageArchive.isBuiltInRepository(repository)

@@ -177,18 +177,22 @@ final class PodAdmissionManager {
     }
     PodAdmissionChecks.NodeFeatures nodeFeatures = features.detect();
     PodResourceRequests requests = PodResourceRequests.of(pod.getSpec());
+    if (!runs.sandboxes().isEmpty()) {
+      // The pod was admitted before the kubelet restarted.
+      synchronized (decisions) {
+        decisions.put(uid, new Decision(Optional.empty(), requests));
+      }
+      return null;
+    }
     Optional<StatusReason> handlerRejection =
-        runs.sandboxes().isEmpty()
-            ? admitHandler
-                .admissionFailure(pod)
-                .or(() ->
-                    runtime
-                        .userNamespaceError(pod)
-                        .map(error -> new StatusReason("UserNamespacesNotSupported", error)))
-            : Optional.empty();
+        admitHandler
+            .admissionFailure(pod)
+            .or(() ->
+                runtime
+                    .userNamespaceError(pod)
+                    .map(error -> new StatusReason("UserNamespacesNotSupported", error)));
     boolean extended =
-        runs.sandboxes().isEmpty()
-            && requests.amounts().names().stream().anyMatch(PodResourceRequests::isExtended);
+        requests.amounts().names().stream().anyMatch(PodResourceRequests::isExtended);
     Amounts available =
         requests
             .effectiveAllocatable(
@@ -201,12 +205,10 @@ final class PodAdmissionManager {
       List<PodResourceRequests> others =
           decisions.values().stream().map(Decision::requests).filter(Objects::nonNull).toList();
       reason =
-          runs.sandboxes().isEmpty()
-              ? handlerRejection
-                  .or(() -> PodAdmissionChecks.check(pod, nodeFeatures))
-                  .or(() -> PodAdmissionChecks.checkSysctls(pod.getSpec(), sysctls))
-              : Optional.empty();
-      if (runs.sandboxes().isEmpty() && reason.isEmpty()) {
+          handlerRejection
+              .or(() -> PodAdmissionChecks.check(pod, nodeFeatures))
+              .or(() -> PodAdmissionChecks.checkSysctls(pod.getSpec(), sysctls));
+      if (reason.isEmpty()) {
         reason = PodAdmissionChecks.checkResources(requests, others, available);
         // Preemption does not resolve a conflict of host ports.
         if (reason.isPresent()

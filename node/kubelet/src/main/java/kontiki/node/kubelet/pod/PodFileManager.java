@@ -144,20 +144,19 @@ final class PodFileManager {
 
   /** Returns the downward API values for the pod. */
   DownwardApiResolver fields(Pod pod, @Nullable SandboxInstance sandbox) {
-    List<String> ips = List.of();
-    if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
-      ips = services.config().nodeIps();
-    } else if (sandbox != null) {
-      ips = sandbox.ips();
-    }
-    return new DownwardApiResolver(ips, services.config().nodeIps(), services.nodeAllocatable());
+    return new DownwardApiResolver(
+        podIps(pod, sandbox), services.config().nodeIps(), services.nodeAllocatable());
   }
 
   /** Returns the pod's IP address, or an empty string if it has none yet. */
   String podIp(Pod pod, @Nullable SandboxInstance sandbox) {
+    return podIps(pod, sandbox).stream().findFirst().orElse("");
+  }
+
+  private List<String> podIps(Pod pod, @Nullable SandboxInstance sandbox) {
     if (Boolean.TRUE.equals(pod.getSpec().getHostNetwork())) {
-      return services.config().nodeIp();
+      return services.config().nodeIps();
     }
-    return sandbox == null || sandbox.ips().isEmpty() ? "" : sandbox.ips().getFirst();
+    return sandbox == null ? List.of() : sandbox.ips();
   }
 }

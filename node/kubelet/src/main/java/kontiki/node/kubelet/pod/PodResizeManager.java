@@ -92,7 +92,7 @@ final class PodResizeManager {
   /** Allocates the spec's resources if they fit, and returns the pod with its allocation. */
   Pod allocated(Pod pod, PodRuntimeState runs) {
     Map<String, ResourceRequirements> desired = PodResizePlanner.resources(pod.getSpec());
-    Allocation previous = allocation == null ? load().orElse(null) : allocation;
+    Allocation previous = allocation == null ? load() : allocation;
     if (previous == null) {
       previous = new Allocation(desired, Map.of());
       actuator.created(pod);
@@ -270,7 +270,7 @@ final class PodResizeManager {
   /** Adds the resize conditions and the container resources to a status. */
   PodStatus applyToStatus(PodStatus status, Pod pod, PodRuntimeState runs) {
     // After a kubelet restart, a finished pod has no allocation in memory.
-    Allocation current = allocation == null ? load().orElse(null) : allocation;
+    Allocation current = allocation == null ? load() : allocation;
     if (current == null) {
       return status;
     }
@@ -318,11 +318,9 @@ final class PodResizeManager {
         .build();
   }
 
-  private Optional<Allocation> load() {
+  private @Nullable Allocation load() {
     try {
-      return Files.exists(file)
-          ? Optional.of(Json.read(Files.readAllBytes(file), Allocation.class))
-          : Optional.empty();
+      return Files.exists(file) ? Json.read(Files.readAllBytes(file), Allocation.class) : null;
     } catch (IOException unreadable) {
       throw new UncheckedIOException("cannot read " + file, unreadable);
     }

@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import kontiki.node.kubelet.plan.PodKillRequest;
 import kontiki.node.kubelet.stats.KubeletTracer;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
@@ -56,24 +55,8 @@ final class PodWorker implements AutoCloseable {
     return syncer.status();
   }
 
-  /** Handles an update from the pod's source. */
-  void update(Pod pod) {
-    mailbox.update(pod);
-  }
-
-  /** Stops the pod because it was removed from its source. */
-  void remove() {
-    mailbox.remove();
-  }
-
-  /** Terminates the pod permanently, for an eviction or a node shutdown. */
-  void requestKill(PodKillRequest request) {
-    mailbox.requestKill(request);
-  }
-
-  /** Triggers a sync. */
-  void wake() {
-    mailbox.wake();
+  PodWorkerMailbox mailbox() {
+    return mailbox;
   }
 
   /** Stops the worker thread without waiting for it. The pod's containers keep running. */

@@ -59,6 +59,7 @@ final class PodWorkerMailbox {
     wake();
   }
 
+  /** Stops the pod because it was removed from its source. */
   synchronized void remove() {
     desired = new DesiredState(desired.pod, true, desired.killRequest);
     wake();
@@ -78,6 +79,7 @@ final class PodWorkerMailbox {
     wake();
   }
 
+  /** Triggers a sync. */
   synchronized void wake() {
     woken = true;
     notifyAll();

@@ -118,7 +118,7 @@ public final class PodWorkers implements AutoCloseable {
       }
       PodWorker worker = workers.get(uid);
       if (worker != null) {
-        worker.update(pod);
+        worker.mailbox().update(pod);
         return;
       }
       // A new pod must see current ConfigMaps and Secrets, not those cached for other pods.
@@ -136,13 +136,13 @@ public final class PodWorkers implements AutoCloseable {
     worker(uid)
         .ifPresent(worker -> {
           services.admissions().release(uid);
-          worker.remove();
+          worker.mailbox().remove();
         });
   }
 
   /** Terminates a pod for an eviction or a node shutdown. */
   public void requestKill(String uid, PodKillRequest request) {
-    worker(uid).ifPresent(worker -> worker.requestKill(request));
+    worker(uid).ifPresent(worker -> worker.mailbox().requestKill(request));
   }
 
   /** Signals that all sources have synced, so any other pod in the runtime is an orphan. */
@@ -155,7 +155,7 @@ public final class PodWorkers implements AutoCloseable {
   public void devicesChanged() {
     pods().stream()
         .filter(PodAllocators::usesDevices)
-        .forEach(pod -> worker(pod.getMetadata().getUid()).ifPresent(PodWorker::wake));
+        .forEach(pod -> wake(pod.getMetadata().getUid()));
   }
 
   /** Returns the pods that have a worker. */
@@ -272,7 +272,7 @@ public final class PodWorkers implements AutoCloseable {
     all.addAll(now.keySet());
     for (PodIdentity pod : all) {
       if (!Objects.equals(before.get(pod), now.get(pod))) {
-        worker(pod.uid()).ifPresent(PodWorker::wake);
+        wake(pod.uid());
       }
     }
     if (sourcesComplete) {
@@ -301,6 +301,10 @@ public final class PodWorkers implements AutoCloseable {
       }
     }
     var _ = newWorkers.tryAcquire(EMPTY_RELIST_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void wake(String uid) {
+    worker(uid).ifPresent(worker -> worker.mailbox().wake());
   }
 
   private boolean hasWorker(String uid) {

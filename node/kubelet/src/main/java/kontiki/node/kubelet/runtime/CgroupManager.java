@@ -6,9 +6,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import kontiki.base.metrics.Histogram;
 import kontiki.base.metrics.LabeledMetric;
@@ -53,8 +52,7 @@ public final class CgroupManager {
   /** Creates a pod's cgroup and sets its limits. */
   public void create(String path, PodLimits limits) throws IOException {
     long startNanos = System.nanoTime();
-    boolean exists =
-        Files.exists((unified ? mountPoint : mountPoint.resolve("cpu")).resolve(path.substring(1)));
+    boolean exists = Files.exists(group("cpu", path));
     if (SystemdSlices.isSlice(path)) {
       SystemdSlices.start(path);
       SystemdSlices.setLimits(path, limits, unified);
@@ -67,26 +65,22 @@ public final class CgroupManager {
   }
 
   private void createVersion1(String path, PodLimits limits) throws IOException {
-    Path cpu = directory(mountPoint.resolve("cpu"), path);
+    Path cpu = createGroup("cpu", path);
     if (cpu != null) {
       write(cpu.resolve("cpu.shares"), limits.cpuShares());
       write(cpu.resolve("cpu.cfs_period_us"), limits.cpuPeriodMicros());
-      write(
-          cpu.resolve("cpu.cfs_quota_us"),
-          limits.cpuQuotaMicros() == null ? -1 : limits.cpuQuotaMicros());
+      write(cpu.resolve("cpu.cfs_quota_us"), Objects.toString(limits.cpuQuotaMicros(), "-1"));
     }
-    Path memory = directory(mountPoint.resolve("memory"), path);
+    Path memory = createGroup("memory", path);
     if (memory != null) {
-      write(
-          memory.resolve("memory.limit_in_bytes"),
-          limits.memoryBytes() == null ? -1 : limits.memoryBytes());
+      write(memory.resolve("memory.limit_in_bytes"), Objects.toString(limits.memoryBytes(), "-1"));
     }
   }
 
   /** Throws unless the existing cgroup can limit the resource, which is "cpu" or "memory". */
   public void requireController(String path, String resource) throws IOException {
     String version1 = resource.equals("cpu") ? "cpu.cfs_quota_us" : "memory.limit_in_bytes";
-    Path group = (unified ? mountPoint : mountPoint.resolve(resource)).resolve(path.substring(1));
+    Path group = group(resource, path);
     if (Files.notExists(group.resolve(unified ? resource + ".max" : version1))) {
       throw new IOException(
           "the pod's %s limit cannot be enforced: enable that cgroup controller on the node"
@@ -100,7 +94,7 @@ public final class CgroupManager {
       SystemdSlices.set(path, "TasksMax=" + maxPids);
       return;
     }
-    Path group = directory(unified ? mountPoint : mountPoint.resolve("pids"), path);
+    Path group = createGroup("pids", path);
     if (group == null || Files.notExists(group.resolve("pids.max"))) {
       throw new IOException(
           "podPidsLimit requires the \"pids\" cgroup controller, which is not available in "
@@ -119,7 +113,7 @@ public final class CgroupManager {
         parent = parent.resolve(part);
       }
     }
-    Path group = directory(unified ? mountPoint : mountPoint.resolve("hugetlb"), path);
+    Path group = createGroup("hugetlb", path);
     String prefix = "hugetlb." + HugePages.kernelName(resource);
     String suffix = unified ? ".max" : ".limit_in_bytes";
     if (group == null || Files.notExists(group.resolve(prefix + suffix))) {
@@ -161,9 +155,7 @@ public final class CgroupManager {
   }
 
   private Path memoryFile(String path, String version2, String version1) {
-    return (unified ? mountPoint : mountPoint.resolve("memory"))
-        .resolve(path.substring(1))
-        .resolve(unified ? version2 : version1);
+    return group("memory", path).resolve(unified ? version2 : version1);
   }
 
   private void createUnified(String path, PodLimits limits) throws IOException {
@@ -181,21 +173,10 @@ public final class CgroupManager {
       // Another pod of the same QoS class may be creating it concurrently.
       Files.createDirectories(current);
     }
-    Map<String, String> values = new LinkedHashMap<>();
-    values.put("cpu.weight", Long.toString(limits.cpuWeight()));
-    values.put(
-        "cpu.max",
-        (limits.cpuQuotaMicros() == null ? "max" : limits.cpuQuotaMicros().toString())
-            + " "
-            + limits.cpuPeriodMicros());
-    values.put(
-        "memory.max", limits.memoryBytes() == null ? "max" : limits.memoryBytes().toString());
-    for (Map.Entry<String, String> value : values.entrySet()) {
-      Path file = current.resolve(value.getKey());
-      if (Files.exists(file)) {
-        Files.writeString(file, value.getValue());
-      }
-    }
+    String quota = Objects.toString(limits.cpuQuotaMicros(), "max");
+    write(current.resolve("cpu.weight"), limits.cpuWeight());
+    write(current.resolve("cpu.max"), quota + " " + limits.cpuPeriodMicros());
+    write(current.resolve("memory.max"), Objects.toString(limits.memoryBytes(), "max"));
   }
 
   /**
@@ -217,7 +198,7 @@ public final class CgroupManager {
 
   /** Stops a slice and those below it, and returns whether it existed. */
   private boolean removeSlices(String path) throws IOException {
-    Path top = (unified ? mountPoint : mountPoint.resolve("systemd")).resolve(path.substring(1));
+    Path top = group("systemd", path);
     if (!Files.isDirectory(top)) {
       return false;
     }
@@ -245,15 +226,19 @@ public final class CgroupManager {
     }
   }
 
-  private static @Nullable Path directory(Path tree, String path) throws IOException {
-    return Files.isDirectory(tree)
-        ? Files.createDirectories(tree.resolve(path.substring(1)))
+  private @Nullable Path createGroup(String controller, String path) throws IOException {
+    return Files.isDirectory(group(controller, "/"))
+        ? Files.createDirectories(group(controller, path))
         : null;
   }
 
-  private static void write(Path file, long value) throws IOException {
+  private Path group(String controller, String path) {
+    return (unified ? mountPoint : mountPoint.resolve(controller)).resolve(path.substring(1));
+  }
+
+  private static void write(Path file, Object value) throws IOException {
     if (Files.exists(file)) {
-      Files.writeString(file, Long.toString(value));
+      Files.writeString(file, value.toString());
     }
   }
 }

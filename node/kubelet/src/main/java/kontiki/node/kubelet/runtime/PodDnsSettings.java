@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodDNSConfig;
 import io.fabric8.kubernetes.api.model.PodDNSConfigOption;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,38 +76,34 @@ public record PodDnsSettings(DNSConfig config, List<String> warnings) {
     List<String> servers = validEntries(config.getServersList());
     List<String> searches = validEntries(config.getSearchesList());
     List<String> options = validEntries(config.getOptionsList());
-    Stream<String> malformed =
-        Stream.of(config.getServersList(), config.getSearchesList(), config.getOptionsList())
-            .flatMap(List::stream)
-            .filter(value -> !HostsFile.isValidField(value))
-            .limit(1)
-            .map(_ ->
-                "DNS settings that contain whitespace or special characters have been omitted:"
-                    + " correct dnsConfig");
+    List<String> warnings = new ArrayList<>();
+    if (!Stream.of(config.getServersList(), config.getSearchesList(), config.getOptionsList())
+        .flatMap(List::stream)
+        .allMatch(HostsFile::isValidField)) {
+      warnings.add(
+          "DNS settings that contain whitespace or special characters have been omitted:"
+              + " correct dnsConfig");
+    }
     List<String> usedServers = servers.stream().limit(MAX_NAMESERVERS).toList();
     List<String> usedSearches = searches.stream().limit(MAX_SEARCHES).toList();
     while (String.join(" ", usedSearches).length() > MAX_SEARCH_CHARACTERS) {
       usedSearches = usedSearches.subList(0, usedSearches.size() - 1);
     }
-    Stream<String> nameserverWarning =
-        servers.size() == usedServers.size()
-            ? Stream.empty()
-            : Stream.of(
-                "Nameserver limits were exceeded, some nameservers have been omitted, the applied"
-                    + " nameserver line is: "
-                    + String.join(" ", usedServers));
-    Stream<String> searchWarning =
-        searches.size() == usedSearches.size()
-            ? Stream.empty()
-            : Stream.of(
-                "Search Line limits were exceeded, some search paths have been omitted, the applied"
-                    + " search line is: "
-                    + String.join(" ", usedSearches));
+    if (usedServers.size() < servers.size()) {
+      warnings.add(
+          "Nameserver limits were exceeded, some nameservers have been omitted, the applied"
+              + " nameserver line is: "
+              + String.join(" ", usedServers));
+    }
+    if (usedSearches.size() < searches.size()) {
+      warnings.add(
+          "Search Line limits were exceeded, some search paths have been omitted, the applied"
+              + " search line is: "
+              + String.join(" ", usedSearches));
+    }
     config.clearServers().addAllServers(usedServers);
     config.clearSearches().addAllSearches(usedSearches);
     config.clearOptions().addAllOptions(options);
-    return new PodDnsSettings(
-        config.build(),
-        Stream.concat(malformed, Stream.concat(nameserverWarning, searchWarning)).toList());
+    return new PodDnsSettings(config.build(), List.copyOf(warnings));
   }
 }

@@ -29,6 +29,7 @@ import kontiki.node.cri.pb.NamespaceMode;
 import kontiki.node.cri.pb.NamespaceOption;
 import kontiki.node.cri.pb.SELinuxOption;
 import kontiki.node.cri.pb.SecurityProfile;
+import kontiki.node.cri.pb.SecurityProfile.ProfileType;
 import kontiki.node.cri.pb.SupplementalGroupsPolicy;
 import kontiki.node.kubelet.plan.PodAdmissionChecks;
 import kontiki.node.kubelet.plan.PodSpecContainers;
@@ -73,9 +74,7 @@ public final class SecurityContextConverter {
             .setPrivileged(privileged)
             .addAllSupplementalGroups(groups(spec))
             .setSupplementalGroupsPolicy(groupsPolicy(spec))
-            .setSeccomp(
-                SecurityProfile.newBuilder()
-                    .setProfileType(SecurityProfile.ProfileType.RuntimeDefault));
+            .setSeccomp(SecurityProfile.newBuilder().setProfileType(ProfileType.RuntimeDefault));
     PodSecurityContext pod = securityContext(spec);
     if (pod.getRunAsUser() != null) {
       context.setRunAsUser(value(pod.getRunAsUser()));
@@ -245,16 +244,9 @@ public final class SecurityContextConverter {
     if (profile == null) {
       return;
     }
-    SecurityProfile.ProfileType type =
-        switch (profile.getType()) {
-          case "RuntimeDefault" -> SecurityProfile.ProfileType.RuntimeDefault;
-          case "Localhost" -> SecurityProfile.ProfileType.Localhost;
-          case "Unconfined" -> SecurityProfile.ProfileType.Unconfined;
-          case null, default -> throw unknownProfile("AppArmor", profile.getType());
-        };
     context.setApparmor(
         SecurityProfile.newBuilder()
-            .setProfileType(type)
+            .setProfileType(profileType("AppArmor", profile.getType()))
             .setLocalhostRef(Objects.requireNonNullElse(profile.getLocalhostProfile(), "")));
   }
 
@@ -271,24 +263,14 @@ public final class SecurityContextConverter {
 
   private static SecurityProfile seccomp(
       @Nullable SeccompProfile profile, ContainerConfigBuilder.NodeInfo node) {
-    SecurityProfile.Builder seccomp =
-        SecurityProfile.newBuilder().setProfileType(SecurityProfile.ProfileType.Unconfined);
-    if (profile == null) {
-      return node.seccompDefault()
-          ? seccomp.setProfileType(SecurityProfile.ProfileType.RuntimeDefault).build()
-          : seccomp.build();
+    ProfileType nodeDefault =
+        node.seccompDefault() ? ProfileType.RuntimeDefault : ProfileType.Unconfined;
+    ProfileType type = profile == null ? nodeDefault : profileType("seccomp", profile.getType());
+    SecurityProfile.Builder seccomp = SecurityProfile.newBuilder().setProfileType(type);
+    if (profile != null && type == ProfileType.Localhost) {
+      seccomp.setLocalhostRef(profileFile(node.seccompDir(), profile.getLocalhostProfile()));
     }
-    return switch (profile.getType()) {
-      case "RuntimeDefault" ->
-          seccomp.setProfileType(SecurityProfile.ProfileType.RuntimeDefault).build();
-      case "Localhost" ->
-          seccomp
-              .setProfileType(SecurityProfile.ProfileType.Localhost)
-              .setLocalhostRef(profileFile(node.seccompDir(), profile.getLocalhostProfile()))
-              .build();
-      case "Unconfined" -> seccomp.build();
-      case null, default -> throw unknownProfile("seccomp", profile.getType());
-    };
+    return seccomp.build();
   }
 
   private static String profileFile(Path directory, @Nullable String name) {
@@ -304,8 +286,15 @@ public final class SecurityContextConverter {
         "seccompProfile.localhostProfile must name a file below " + directory + ", in ASCII");
   }
 
-  private static ContainerConfigException unknownProfile(String kind, @Nullable String type) {
-    return new ContainerConfigException("unsupported " + kind + " profile type \"" + type + "\"");
+  private static ProfileType profileType(String kind, @Nullable String type) {
+    return switch (type) {
+      case "RuntimeDefault" -> ProfileType.RuntimeDefault;
+      case "Localhost" -> ProfileType.Localhost;
+      case "Unconfined" -> ProfileType.Unconfined;
+      case null, default ->
+          throw new ContainerConfigException(
+              "unsupported " + kind + " profile type \"" + type + "\"");
+    };
   }
 
   private static Int64Value value(long value) {

@@ -22,11 +22,9 @@ final class BackupTaskHandler {
   void handle(HttpExchange exchange) throws IOException, InterruptedException {
     String launcher = System.getenv("KONTIKI_LAUNCHER");
     if (launcher == null || !exchange.path().equals("/backup")) {
-      throw new KubeletHttpException(404, "404 page not found: " + exchange.path());
+      throw KubeletServer.notFound(exchange);
     }
-    if (!exchange.method().equals("POST")) {
-      throw new KubeletHttpException(405, "405: Method Not Allowed");
-    }
+    KubeletServer.requirePost(exchange);
     if (!running.tryAcquire(WAIT_FOR_PREVIOUS.toSeconds(), TimeUnit.SECONDS)) {
       throw new KubeletHttpException(409, "a backup or a restore is running on this node");
     }

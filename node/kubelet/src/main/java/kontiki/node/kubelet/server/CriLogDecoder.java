@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import kontiki.node.kubelet.logs.CriLineParser;
 import kontiki.node.kubelet.logs.CriLogLine;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
@@ -89,10 +90,7 @@ final class CriLogDecoder {
   }
 
   private int readText(int start, int length) throws IOException {
-    int end = start;
-    while (end < length && buffer[end] != '\n') {
-      end++;
-    }
+    int end = CriLineParser.lineEnd(buffer, start, length);
     boolean complete = end < length;
     if (line != null) {
       continuesLine = line.partial();

@@ -85,9 +85,7 @@ public final class DiagnosticsHandler {
     if (path.length != 4) {
       throw KubeletServer.notFound(exchange);
     }
-    if (!exchange.method().equals("POST")) {
-      throw new KubeletHttpException(405, "405: Method Not Allowed");
-    }
+    KubeletServer.requirePost(exchange);
     Pod pod =
         pods.find(path[1], path[2])
             .orElseThrow(() -> new KubeletHttpException(404, "pod does not exist"));
@@ -118,9 +116,6 @@ public final class DiagnosticsHandler {
           "checkpointing of %s/%s/%s failed (%s)"
               .formatted(path[1], path[2], path[3], failure.getMessage()));
     }
-    exchange.respond(
-        200,
-        Headers.of("content-type", "application/json"),
-        Json.write(Map.of("items", List.of(archive))));
+    KubeletServer.respondJson(exchange, Json.write(Map.of("items", List.of(archive))));
   }
 }

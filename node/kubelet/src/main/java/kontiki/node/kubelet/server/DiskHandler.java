@@ -11,7 +11,6 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeOwner;
-import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 
 /** Serves the requests for the volumes on this node's disk. Thread-safe. */
@@ -76,7 +75,7 @@ public record DiskHandler(
     } else {
       throw KubeletServer.notFound(exchange);
     }
-    exchange.respond(200, Headers.of("content-type", "application/json"), Json.write(response));
+    KubeletServer.respondJson(exchange, Json.write(response));
   }
 
   private static JsonObject parse(byte[] body) {

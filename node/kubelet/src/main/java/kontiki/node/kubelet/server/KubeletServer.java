@@ -160,10 +160,7 @@ public final class KubeletServer implements AutoCloseable {
     if (!exchange.path().equals("/configz")) {
       throw notFound(exchange);
     }
-    exchange.respond(
-        200,
-        Headers.of("content-type", "application/json"),
-        kontiki.orchestrator.api.tree.Json.write(settings.configz()));
+    respondJson(exchange, kontiki.orchestrator.api.tree.Json.write(settings.configz()));
   }
 
   private void pods(HttpExchange exchange) {
@@ -171,7 +168,7 @@ public final class KubeletServer implements AutoCloseable {
       throw notFound(exchange);
     }
     PodList list = new PodListBuilder().withItems(pods.pods()).build();
-    exchange.respond(200, Headers.of("content-type", "application/json"), Json.write(list));
+    respondJson(exchange, Json.write(list));
   }
 
   private void stats(HttpExchange exchange) {
@@ -184,7 +181,7 @@ public final class KubeletServer implements AutoCloseable {
                   .history(exchange.query("namespace").orElse(""), isTrue(exchange, "only_node"));
           default -> throw notFound(exchange);
         };
-    exchange.respond(200, Headers.of("content-type", "application/json"), json);
+    respondJson(exchange, json);
   }
 
   private static boolean isTrue(HttpExchange exchange, String parameter) {
@@ -201,5 +198,15 @@ public final class KubeletServer implements AutoCloseable {
 
   static KubeletHttpException notFound(HttpExchange exchange) {
     return new KubeletHttpException(404, "404 page not found: " + exchange.path());
+  }
+
+  static void requirePost(HttpExchange exchange) {
+    if (!exchange.method().equals("POST")) {
+      throw new KubeletHttpException(405, "405: Method Not Allowed");
+    }
+  }
+
+  static void respondJson(HttpExchange exchange, byte[] body) {
+    exchange.respond(200, Headers.of("content-type", "application/json"), body);
   }
 }

@@ -19,11 +19,9 @@ public record LogSearchHandler(LogSearchService service) {
   void handle(HttpExchange exchange) throws IOException {
     boolean isPurge = exchange.path().equals(NodeLogRequest.PURGE_PATH);
     if (!isPurge && !exchange.path().equals(NodeLogRequest.SEARCH_PATH)) {
-      throw new KubeletHttpException(404, "404 page not found: " + exchange.path());
+      throw KubeletServer.notFound(exchange);
     }
-    if (!exchange.method().equals("POST")) {
-      throw new KubeletHttpException(405, "405: Method Not Allowed");
-    }
+    KubeletServer.requirePost(exchange);
     NodeLogRequest request;
     try {
       request = NodeLogRequest.parse(exchange.body().readNBytes(NodeLogRequest.MAX_BYTES));
@@ -59,7 +57,7 @@ public record LogSearchHandler(LogSearchService service) {
     try {
       ContainerLogManager.Purged purged = service.purge(request);
       LOG.info("event=logs-purged files={} bytes={}", purged.files(), purged.bytes());
-      exchange.respond(200, Headers.of("content-type", "application/json"), Json.write(purged));
+      KubeletServer.respondJson(exchange, Json.write(purged));
     } catch (CriException | IOException failure) {
       throw new KubeletHttpException(500, String.valueOf(failure.getMessage()));
     }

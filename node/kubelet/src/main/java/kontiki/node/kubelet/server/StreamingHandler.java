@@ -144,7 +144,7 @@ public final class StreamingHandler implements AutoCloseable {
               .formatted(String.join(" ", command), response.getExitCode(), errors));
     }
     ByteString output = response.getStdout().concat(response.getStderr());
-    exchange.respond(200, Headers.of("content-type", "application/json"), output.toByteArray());
+    KubeletServer.respondJson(exchange, output.toByteArray());
   }
 
   /** Returns the pod that the path identifies, with or without a UID. */

@@ -35,8 +35,6 @@ public final class EvictionStatsProvider implements EvictionManager.StatsSource 
   private final InstantSource clock;
   private final Supplier<List<Pod>> pods;
   private final StatsProvider stats;
-  private final CgroupStatsReader cgroups =
-      new CgroupStatsReader(Path.of("/sys/fs/cgroup"), Path.of("/proc"));
   private final VolumeStatsProvider volumes = new VolumeStatsProvider();
 
   public EvictionStatsProvider(
@@ -85,7 +83,8 @@ public final class EvictionStatsProvider implements EvictionManager.StatsSource 
   }
 
   private Optional<SignalObservation> memory(String cgroup, long capacity) {
-    return cgroups
+    return stats
+        .cgroups()
         .usage(cgroup, clock.instant())
         .map(usage ->
             new SignalObservation(Math.max(0, capacity - usage.workingSetBytes()), capacity));

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Reads host-wide stats from /proc. */
 final class HostStats {
@@ -16,15 +16,11 @@ final class HostStats {
   private HostStats() {}
 
   static Instant bootTime() {
-    return orFail(() -> {
-      try (Stream<String> lines = Files.lines(PROC.resolve("stat"))) {
-        return lines
-            .filter(line -> line.startsWith("btime "))
-            .map(line -> Instant.ofEpochSecond(Long.parseLong(line.substring(6).strip())))
-            .findFirst()
-            .orElse(Instant.EPOCH);
-      }
-    });
+    return lines("stat").stream()
+        .filter(line -> line.startsWith("btime "))
+        .map(line -> Instant.ofEpochSecond(Long.parseLong(line.substring(6).strip())))
+        .findFirst()
+        .orElse(Instant.EPOCH);
   }
 
   /** Returns the maximum and the current number of processes and threads. */
@@ -41,22 +37,17 @@ final class HostStats {
   }
 
   static long runningProcesses() {
-    return orFail(() -> Long.parseLong(Files.readString(PROC.resolve("loadavg")).split("[ /]")[4]));
+    return Long.parseLong(lines("loadavg").getFirst().split("[ /]")[4]);
   }
 
   /** A numeric sysctl must be read in one call; Files.readString would get only its first digit. */
   private static long sysctl(String name) {
-    return orFail(
-        () -> Long.parseLong(Files.readAllLines(PROC.resolve("sys").resolve(name)).getFirst()));
+    return Long.parseLong(lines("sys/" + name).getFirst());
   }
 
-  private interface IoSupplier<T> {
-    T read() throws IOException;
-  }
-
-  private static <T> T orFail(IoSupplier<T> supplier) {
+  private static List<String> lines(String file) {
     try {
-      return supplier.read();
+      return Files.readAllLines(PROC.resolve(file));
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }

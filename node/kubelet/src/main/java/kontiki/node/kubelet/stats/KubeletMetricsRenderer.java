@@ -2,12 +2,11 @@ package kontiki.node.kubelet.stats;
 
 import static kontiki.base.metrics.MetricsWriter.concat;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.base.metrics.MetricsWriter.Family;
 import kontiki.node.cri.pb.Container;
@@ -44,10 +43,10 @@ final class KubeletMetricsRenderer {
   }
 
   /** Renders {@code /metrics/resource}, which metrics-server scrapes. */
-  static String resource(NodeStatsSnapshot snapshot, Function<String, Optional<SwapUsage>> swapOf) {
+  static String resource(NodeStatsSnapshot snapshot, CgroupStatsReader cgroups) {
     MetricsWriter out = new MetricsWriter();
     Instant now = snapshot.at();
-    swapOf.apply("/").ifPresent(swap -> swap(out, "node", swap, now));
+    cgroups.swap("/").ifPresent(swap -> swap(out, "node", swap, now));
     snapshot
         .node()
         .ifPresent(usage -> {
@@ -59,12 +58,12 @@ final class KubeletMetricsRenderer {
     for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
       String[] labels = {"namespace", pod.namespace(), "pod", pod.name()};
       pod.usage().ifPresent(usage -> podResources(out, usage, labels));
-      swapOf.apply(pod.cgroup()).ifPresent(swap -> swap(out, "pod", swap, now, labels));
+      cgroups.swap(pod.cgroup()).ifPresent(swap -> swap(out, "pod", swap, now, labels));
       for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
         String[] named = concat(labels, "container", container.name());
         containerResources(out, container, named);
-        swapOf
-            .apply(CgroupLayout.container(pod.cgroup(), container.id()))
+        cgroups
+            .swap(CgroupLayout.container(pod.cgroup(), container.id()))
             .ifPresent(swap -> swap(out, "container", swap, now, named));
       }
     }
@@ -102,11 +101,8 @@ final class KubeletMetricsRenderer {
 
   /** Renders {@code /metrics/cadvisor}: machine, cgroup, disk and network metrics. */
   static String groups(
-      NodeStatsSnapshot snapshot,
-      long machineMemoryBytes,
-      Function<String, Map<CgroupMetric, Double>> limitsOf,
-      Function<String, Map<String, PressureStall>> pressureOf,
-      DiskIoReader disks) {
+      NodeStatsSnapshot snapshot, long machineMemoryBytes, CgroupStatsReader cgroups) {
+    DiskIoReader disks = new DiskIoReader(cgroups, Path.of("/sys"));
     MetricsWriter out = new MetricsWriter();
     out.gauge("machine_cpu_cores", "Number of logical CPU cores.")
         .sample(Runtime.getRuntime().availableProcessors());
@@ -114,24 +110,31 @@ final class KubeletMetricsRenderer {
         .sample(machineMemoryBytes);
     snapshot.node().ifPresent(usage -> cgroupUsage(out, usage, labels("/")));
     diskIo(out, disks.node(), labels("/"));
-    pressure(out, pressureOf.apply("/"), labels("/"));
+    pressure(out, cgroups.pressure("/"), labels("/"));
     Family started = out.gauge("container_start_time_seconds", "Start time since the unix epoch");
     Family written =
         out.gauge("container_fs_usage_bytes", "Bytes used by the container's writable layer");
     for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
       pod.usage().ifPresent(usage -> cgroupUsage(out, usage, labels(pod)));
-      limits(out, limitsOf.apply(pod.cgroup()), labels(pod));
+      limits(out, cgroups.limits(pod.cgroup()), labels(pod));
       diskIo(out, disks.of(pod.cgroup()), labels(pod));
-      pressure(out, pressureOf.apply(pod.cgroup()), labels(pod));
+      pressure(out, cgroups.pressure(pod.cgroup()), labels(pod));
       for (NodeStatsSnapshot.ContainerSnapshot container : pod.containers()) {
-        String[] labels = labels(pod, container);
+        String cgroup = CgroupLayout.container(pod.cgroup(), container.id());
+        String[] labels =
+            labels(
+                cgroup,
+                container.name(),
+                container.image(),
+                container.id(),
+                pod.namespace(),
+                pod.name());
         cgroupUsage(out, container.usage(), labels);
         started.sample(container.startedAt().getEpochSecond(), labels);
         written.sample(container.writableLayer().bytes(), labels);
-        pressure(
-            out, pressureOf.apply(CgroupLayout.container(pod.cgroup(), container.id())), labels);
-        limits(out, limitsOf.apply(CgroupLayout.container(pod.cgroup(), container.id())), labels);
-        diskIo(out, disks.of(CgroupLayout.container(pod.cgroup(), container.id())), labels);
+        pressure(out, cgroups.pressure(cgroup), labels);
+        limits(out, cgroups.limits(cgroup), labels);
+        diskIo(out, disks.of(cgroup), labels);
       }
       for (InterfaceStats each : pod.interfaces()) {
         network(out, each, concat(labels(pod), "interface", each.name()));
@@ -195,17 +198,6 @@ final class KubeletMetricsRenderer {
 
   private static String[] labels(NodeStatsSnapshot.PodStats pod) {
     return labels(pod.cgroup(), "", "", "", pod.namespace(), pod.name());
-  }
-
-  private static String[] labels(
-      NodeStatsSnapshot.PodStats pod, NodeStatsSnapshot.ContainerSnapshot container) {
-    return labels(
-        CgroupLayout.container(pod.cgroup(), container.id()),
-        container.name(),
-        container.image(),
-        container.id(),
-        pod.namespace(),
-        pod.name());
   }
 
   private static String[] labels(

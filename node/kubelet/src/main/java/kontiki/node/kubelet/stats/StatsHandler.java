@@ -50,7 +50,8 @@ public final class StatsHandler {
     this.sources = sources;
     this.clock = clock;
     this.stats = new StatsProvider(sources.runtime, sources.pods, config, clock);
-    this.summary = new StatsSummaryBuilder(config, sources.nodeMemoryBytes, sources.drivers, stats);
+    this.summary =
+        new StatsSummaryBuilder(config, sources.nodeMemoryBytes, sources.drivers, stats.cgroups());
     sources.registry.add(this::writeMetrics);
   }
 
@@ -87,13 +88,9 @@ public final class StatsHandler {
       case "/metrics/cadvisor" ->
           Optional.of(
               KubeletMetricsRenderer.groups(
-                  stats.read(),
-                  sources.nodeMemoryBytes,
-                  stats::limits,
-                  stats::pressure,
-                  stats.diskIo()));
+                  stats.read(), sources.nodeMemoryBytes, stats.cgroups()));
       case "/metrics/resource" ->
-          Optional.of(KubeletMetricsRenderer.resource(stats.readCpuAndMemory(), stats::swap));
+          Optional.of(KubeletMetricsRenderer.resource(stats.readCpuAndMemory(), stats.cgroups()));
       case "/metrics/probes" -> Optional.of(sources.probes.text());
       default -> Optional.empty();
     };
@@ -127,10 +124,9 @@ public final class StatsHandler {
 
   /** Returns the summary as JSON. */
   public byte[] summary(boolean onlyCpuAndMemory) {
-    NodeStatsSnapshot snapshot = onlyCpuAndMemory ? stats.readCpuAndMemory() : stats.read();
     return Json.write(
         onlyCpuAndMemory
-            ? summary.cpuAndMemory(snapshot)
-            : summary.full(snapshot, stats.nodeInterfaces(), sources.runtime));
+            ? summary.cpuAndMemory(stats.readCpuAndMemory())
+            : summary.full(stats.read(), sources.runtime));
   }
 }

@@ -41,26 +41,8 @@ final class StatsProvider {
     this.clock = clock;
   }
 
-  /** Returns the node's network interfaces. */
-  List<InterfaceStats> nodeInterfaces() {
-    return cgroups.interfaces(ProcessHandle.current().pid());
-  }
-
-  /** Returns a cgroup's limits and related metrics, such as throttling and OOM kills. */
-  Map<CgroupMetric, Double> limits(String cgroup) {
-    return cgroups.limits(cgroup);
-  }
-
-  Map<String, PressureStall> pressure(String cgroup) {
-    return cgroups.pressure(cgroup);
-  }
-
-  Optional<SwapUsage> swap(String cgroup) {
-    return cgroups.swap(cgroup);
-  }
-
-  DiskIoReader diskIo() {
-    return new DiskIoReader(cgroups, Path.of("/sys"));
+  CgroupStatsReader cgroups() {
+    return cgroups;
   }
 
   /** Returns the usage of the node, without calling the runtime. */

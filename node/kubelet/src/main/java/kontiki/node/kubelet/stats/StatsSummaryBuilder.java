@@ -25,13 +25,13 @@ final class StatsSummaryBuilder {
   private final CpuRateTracker rates = new CpuRateTracker();
   private final VolumeStatsProvider volumes = new VolumeStatsProvider();
   private final CsiVolumeStatsProvider drivers;
-  private final StatsProvider cgroups;
+  private final CgroupStatsReader cgroups;
 
   StatsSummaryBuilder(
       KubeletConfig config,
       long nodeMemoryBytes,
       CsiVolumeStatsProvider drivers,
-      StatsProvider cgroups) {
+      CgroupStatsReader cgroups) {
     this.cgroups = cgroups;
     this.config = config;
     this.paths = new PodPaths(config.rootDir(), config.logDir());
@@ -51,12 +51,11 @@ final class StatsSummaryBuilder {
   }
 
   /** Builds the full summary. */
-  Map<String, Object> full(
-      NodeStatsSnapshot snapshot, List<InterfaceStats> interfaces, CriRuntime runtime) {
+  Map<String, Object> full(NodeStatsSnapshot snapshot, CriRuntime runtime) {
     Instant now = snapshot.at();
     Map<String, Object> node = node(snapshot);
     addPressure(node, "/", now);
-    node.put("network", network(interfaces, now));
+    node.put("network", network(cgroups.interfaces(ProcessHandle.current().pid()), now));
     FilesystemStats disk = FilesystemStats.of(config.rootDir(), now);
     node.put("fs", disk.totalUsage());
     Map<String, Object> runtimeDisks = new LinkedHashMap<>();
