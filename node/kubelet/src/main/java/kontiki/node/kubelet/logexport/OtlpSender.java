@@ -1,7 +1,6 @@
 package kontiki.node.kubelet.logexport;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.net.ProtoMessage;
 import kontiki.node.kubelet.logexport.Batch.Outcome;
 
 /**
@@ -24,7 +24,6 @@ final class OtlpSender extends Sender {
   private static final String CONTENT_TYPE = "application/x-protobuf";
   private static final int BAD_REQUEST = 400;
   private static final int INTERNAL_ERROR = 500;
-  private static final int ENCODER_BUFFER_BYTES = 128;
 
   // Field numbers, named MESSAGE_FIELD.
   private static final int REQUEST_RESOURCE_LOGS = 1;
@@ -42,10 +41,6 @@ final class OtlpSender extends Sender {
   private static final int VALUE_INT = 3;
   private static final int RESPONSE_PARTIAL_SUCCESS = 1;
   private static final int PARTIAL_SUCCESS_REJECTED = 1;
-
-  private interface Fields {
-    void writeTo(CodedOutputStream out) throws IOException;
-  }
 
   private final ReceiverClient receiver;
   private final String node;
@@ -110,34 +105,26 @@ final class OtlpSender extends Sender {
 
   /** Writes one resource for each run of lines from the same container. */
   private void write(List<ExportLine> lines, OutputStream body) throws IOException {
-    CodedOutputStream request = CodedOutputStream.newInstance(body);
     long now = nanos(clock.instant());
     int start = 0;
     for (int end = 1; end <= lines.size(); end++) {
       if (end == lines.size() || !lines.get(end).origin().equals(lines.get(start).origin())) {
         List<ExportLine> run = lines.subList(start, end);
-        message(request, REQUEST_RESOURCE_LOGS, out -> writeResourceLogs(out, run, now));
+        body.write(new ProtoMessage().add(REQUEST_RESOURCE_LOGS, resourceLogs(run, now)).toBytes());
         start = end;
       }
     }
-    request.flush();
   }
 
-  private void writeResourceLogs(CodedOutputStream out, List<ExportLine> lines, long now)
-      throws IOException {
-    LogOrigin origin = lines.getFirst().origin();
-    message(out, RESOURCE_LOGS_RESOURCE, resource -> writeResource(resource, origin));
-    message(
-        out,
-        RESOURCE_LOGS_SCOPE_LOGS,
-        scope -> {
-          for (ExportLine line : lines) {
-            message(scope, SCOPE_LOGS_RECORDS, record -> writeRecord(record, line, now));
-          }
-        });
+  private ProtoMessage resourceLogs(List<ExportLine> lines, long now) {
+    ProtoMessage scope = new ProtoMessage();
+    lines.forEach(line -> scope.add(SCOPE_LOGS_RECORDS, logRecord(line, now)));
+    return new ProtoMessage()
+        .add(RESOURCE_LOGS_RESOURCE, resource(lines.getFirst().origin()))
+        .add(RESOURCE_LOGS_SCOPE_LOGS, scope);
   }
 
-  private void writeResource(CodedOutputStream out, LogOrigin origin) throws IOException {
+  private ProtoMessage resource(LogOrigin origin) {
     Map<String, String> attributes = new TreeMap<>();
     attributes.put("k8s.namespace.name", origin.namespace());
     attributes.put("k8s.pod.name", origin.pod());
@@ -153,49 +140,32 @@ final class OtlpSender extends Sender {
             .getOrDefault(
                 "app.kubernetes.io/name", kind.isPresent() ? origin.ownerName() : origin.pod()));
     origin.labels().forEach((key, value) -> attributes.put("k8s.pod.label." + key, value));
-    for (Map.Entry<String, String> entry : attributes.entrySet()) {
-      attribute(out, RESOURCE_ATTRIBUTES, entry.getKey(), text(entry.getValue()));
-    }
-    attribute(
-        out,
-        RESOURCE_ATTRIBUTES,
-        "k8s.container.restart_count",
-        value -> value.writeInt64(VALUE_INT, origin.restartCount()));
+    ProtoMessage resource = new ProtoMessage();
+    attributes.forEach(
+        (key, value) -> resource.add(RESOURCE_ATTRIBUTES, attribute(key, text(value))));
+    ProtoMessage restarts = new ProtoMessage().add(VALUE_INT, origin.restartCount());
+    return resource.add(RESOURCE_ATTRIBUTES, attribute("k8s.container.restart_count", restarts));
   }
 
-  private static void writeRecord(CodedOutputStream out, ExportLine line, long now)
-      throws IOException {
-    out.writeFixed64(RECORD_TIME, nanos(line.time()));
-    message(out, RECORD_BODY, text(line.message()));
-    attribute(out, RECORD_ATTRIBUTES, "log.iostream", text(line.stream()));
-    attribute(out, RECORD_ATTRIBUTES, "log.record.uid", text(line.id()));
+  private static ProtoMessage logRecord(ExportLine line, long now) {
+    ProtoMessage record =
+        new ProtoMessage()
+            .addFixed64(RECORD_TIME, nanos(line.time()))
+            .add(RECORD_BODY, text(line.message()))
+            .add(RECORD_ATTRIBUTES, attribute("log.iostream", text(line.stream())))
+            .add(RECORD_ATTRIBUTES, attribute("log.record.uid", text(line.id())));
     if (line.partial()) {
-      attribute(out, RECORD_ATTRIBUTES, "logtag", text("P"));
+      record.add(RECORD_ATTRIBUTES, attribute("logtag", text("P")));
     }
-    out.writeFixed64(RECORD_OBSERVED_TIME, now);
+    return record.addFixed64(RECORD_OBSERVED_TIME, now);
   }
 
-  private static Fields text(String text) {
-    return value -> value.writeString(VALUE_STRING, text);
+  private static ProtoMessage text(String text) {
+    return new ProtoMessage().add(VALUE_STRING, text);
   }
 
-  private static void attribute(CodedOutputStream out, int field, String key, Fields value)
-      throws IOException {
-    message(
-        out,
-        field,
-        attribute -> {
-          attribute.writeString(ATTRIBUTE_KEY, key);
-          message(attribute, ATTRIBUTE_VALUE, value);
-        });
-  }
-
-  private static void message(CodedOutputStream out, int field, Fields fields) throws IOException {
-    ByteString.Output bytes = ByteString.newOutput();
-    CodedOutputStream nested = CodedOutputStream.newInstance(bytes, ENCODER_BUFFER_BYTES);
-    fields.writeTo(nested);
-    nested.flush();
-    out.writeBytes(field, bytes.toByteString());
+  private static ProtoMessage attribute(String key, ProtoMessage value) {
+    return new ProtoMessage().add(ATTRIBUTE_KEY, key).add(ATTRIBUTE_VALUE, value);
   }
 
   private static long nanos(Instant time) {
