@@ -132,17 +132,13 @@ final class CsiPluginWatcher implements AutoCloseable {
     try (PluginRegistrationClient registration =
         PluginRegistrationClient.open(unixSockets, socket)) {
       PluginInfo info = registration.info();
-      if (info.getType().equals("DevicePlugin")) {
-        registration.notifyRegistrationStatus(registerDevicePlugin(info, socket));
-        return List.of();
-      }
-      if (info.getType().equals("DRAPlugin")) {
-        registration.notifyRegistrationStatus(registerDraDriver(info, unixSockets, socket));
-        return List.of();
-      }
       if (!info.getType().equals(PLUGIN_TYPE)) {
         registration.notifyRegistrationStatus(
-            "no handler registered for plugin type: " + info.getType());
+            switch (info.getType()) {
+              case "DevicePlugin" -> registerDevicePlugin(info, socket);
+              case "DRAPlugin" -> registerDraDriver(info, unixSockets, socket);
+              default -> "no handler registered for plugin type: " + info.getType();
+            });
         return List.of();
       }
       Path endpoint = Path.of(info.getEndpoint());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
 
@@ -49,7 +50,6 @@ public record CsiVolumeSpec(
   public static CsiVolumeSpec of(PersistentVolume volume, Volume podVolume, String claim) {
     var spec = volume.getSpec();
     var csi = spec.getCsi();
-    var claimSource = podVolume.getPersistentVolumeClaim();
     Quantity capacity = spec.getCapacity().get("storage");
     return new CsiVolumeSpec(
         csi.getDriver(),
@@ -58,7 +58,7 @@ public record CsiVolumeSpec(
         podVolume.getName(),
         claim,
         "Block".equals(spec.getVolumeMode()),
-        claimSource != null && Boolean.TRUE.equals(claimSource.getReadOnly()),
+        PodSpecDefaults.isReadOnlyPvc(podVolume),
         new MountSettings(
             Objects.requireNonNullElse(csi.getFsType(), ""),
             spec.getMountOptions(),

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import kontiki.node.kubelet.plan.PodCgroupResourceCalculator;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.orchestrator.api.value.Quantity;
@@ -108,14 +109,10 @@ final class EphemeralStorageLimits {
   }
 
   private static Optional<Quantity> sum(Optional<Quantity> one, Optional<Quantity> other) {
-    return one.isPresent() && other.isPresent()
-        ? Optional.of(one.get().plus(other.get()))
-        : one.or(() -> other);
+    return Stream.concat(one.stream(), other.stream()).reduce(Quantity::plus);
   }
 
   private static Optional<Quantity> larger(Optional<Quantity> one, Optional<Quantity> other) {
-    return one.isPresent() && other.isPresent() && one.get().compareTo(other.get()) < 0
-        ? other
-        : one.or(() -> other);
+    return Stream.concat(one.stream(), other.stream()).max(Quantity::compareTo);
   }
 }

@@ -10,8 +10,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.Deflater;
-import java.util.zip.GZIPOutputStream;
+import kontiki.node.kubelet.files.FastGzipOutputStream;
 
 /** Sends batches in one protocol. One thread uses it. */
 abstract sealed class Sender permits BulkSender, OtlpSender {
@@ -105,18 +104,11 @@ abstract sealed class Sender permits BulkSender, OtlpSender {
 
   static byte[] gzip(Body body) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (OutputStream out = new FastGzipOutputStream(bytes)) {
+    try (OutputStream out = new FastGzipOutputStream(bytes, GZIP_BUFFER_BYTES)) {
       body.writeTo(out);
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
     return bytes.toByteArray();
-  }
-
-  private static final class FastGzipOutputStream extends GZIPOutputStream {
-    FastGzipOutputStream(OutputStream out) throws IOException {
-      super(out, GZIP_BUFFER_BYTES);
-      def.setLevel(Deflater.BEST_SPEED);
-    }
   }
 }

@@ -20,9 +20,8 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.Deflater;
-import java.util.zip.GZIPOutputStream;
 import kontiki.base.files.DurableFiles;
+import kontiki.node.kubelet.files.FastGzipOutputStream;
 import kontiki.node.kubelet.files.PathHandle;
 import org.jspecify.annotations.Nullable;
 
@@ -127,7 +126,7 @@ record LogSegment(long number, Path file, long bytes, @Nullable TimeRange times)
     long last = Long.MIN_VALUE;
     byte[] buffer = new byte[BUFFER_BYTES];
     CriLineParser line = new CriLineParser();
-    try (OutputStream out = new FastGzipStream(target)) {
+    try (OutputStream out = new FastGzipOutputStream(target, BUFFER_BYTES)) {
       int kept = 0;
       for (int read; (read = in.readNBytes(buffer, kept, buffer.length - kept)) > 0; ) {
         out.write(buffer, kept, read);
@@ -154,13 +153,5 @@ record LogSegment(long number, Path file, long bytes, @Nullable TimeRange times)
       last = first;
     }
     return new TimeRange(Instant.ofEpochSecond(first), Instant.ofEpochSecond(last + 1));
-  }
-
-  /** Compresses at the lowest level, which takes a third of the CPU time of the default. */
-  private static final class FastGzipStream extends GZIPOutputStream {
-    FastGzipStream(OutputStream out) throws IOException {
-      super(out, BUFFER_BYTES);
-      def.setLevel(Deflater.BEST_SPEED);
-    }
   }
 }

@@ -38,7 +38,7 @@ public final class LinuxMounter implements Mounter {
   public boolean mountTmpfs(Path directory, @Nullable Long maxBytes) throws IOException {
     // Compares devices, because this runs on every sync of every pod's token and the mount table
     // grows with the pods.
-    if (!device(directory).equals(device(Objects.requireNonNull(directory.getParent())))) {
+    if (!isOnParentDevice(directory)) {
       return false;
     }
     String options = maxBytes == null ? "mode=0755" : "mode=0755,size=" + maxBytes;
@@ -56,8 +56,7 @@ public final class LinuxMounter implements Mounter {
 
   @Override
   public boolean mountHugePages(Path directory, String options) throws IOException {
-    boolean missing =
-        device(directory).equals(device(Objects.requireNonNull(directory.getParent())));
+    boolean missing = isOnParentDevice(directory);
     if (missing) {
       mount("hugetlbfs", "nodev", directory, NOSUID_NODEV, options);
     }
@@ -69,8 +68,9 @@ public final class LinuxMounter implements Mounter {
     return Files.exists(swaps) && Files.readAllLines(swaps).size() > 1;
   }
 
-  private static Object device(Path directory) throws IOException {
-    return Files.getAttribute(directory, "unix:dev");
+  private static boolean isOnParentDevice(Path directory) throws IOException {
+    Path parent = Objects.requireNonNull(directory.getParent());
+    return Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(parent, "unix:dev"));
   }
 
   @Override

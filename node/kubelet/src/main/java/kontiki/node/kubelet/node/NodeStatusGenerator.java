@@ -216,13 +216,12 @@ public final class NodeStatusGenerator {
           case DISK -> active ? "KubeletHasDiskPressure" : "KubeletHasNoDiskPressure";
           case PROCESSES -> active ? "KubeletHasInsufficientPID" : "KubeletHasSufficientPID";
         };
+    String amount = active ? "insufficient" : "sufficient";
     String message =
         switch (kind) {
-          case MEMORY ->
-              "kubelet has %s memory available".formatted(active ? "insufficient" : "sufficient");
+          case MEMORY -> "kubelet has " + amount + " memory available";
           case DISK -> active ? "kubelet has disk pressure" : "kubelet has no disk pressure";
-          case PROCESSES ->
-              "kubelet has %s PID available".formatted(active ? "insufficient" : "sufficient");
+          case PROCESSES -> "kubelet has " + amount + " PID available";
         };
     return condition(previous, now, kind.condition(), active, reason, message);
   }

@@ -37,7 +37,10 @@ final class ContainerStatusGenerator {
     ContainerInstance run = inputs.runs().newest(container.getName());
     boolean started = run != null && run.running() && inputs.probeResults().started(run.id());
     boolean ready =
-        run != null && run.running() && inputs.probeResults().ready(run.id()) && !isReset(run);
+        run != null
+            && run.running()
+            && inputs.probeResults().ready(run.id())
+            && !inputs.runs().isReset(run);
     return status(container, run, code -> restarts(container, code), started, ready);
   }
 
@@ -46,7 +49,7 @@ final class ContainerStatusGenerator {
       return ofMain(init);
     }
     ContainerInstance run = inputs.runs().newest(init.getName());
-    boolean ready = run != null && run.succeeded() && !isReset(run);
+    boolean ready = run != null && run.succeeded() && !inputs.runs().isReset(run);
     return status(
         init, run, code -> code != 0 && restarts(init, code), run != null && run.running(), ready);
   }
@@ -58,10 +61,6 @@ final class ContainerStatusGenerator {
 
   private boolean restarts(Container container, int exitCode) {
     return RestartRules.restarts(inputs.pod().getSpec(), container, exitCode);
-  }
-
-  private boolean isReset(ContainerInstance run) {
-    return inputs.runs().reset().contains(run.id());
   }
 
   private ContainerStatus status(
@@ -93,7 +92,8 @@ final class ContainerStatusGenerator {
     if (run != null && run.exited() && isWaiting(run, restarts)) {
       return status
           .withLastState(terminated(run))
-          .withState(waiting(name, isReset(run) ? "RestartingAllContainers" : defaultReason))
+          .withState(
+              waiting(name, inputs.runs().isReset(run) ? "RestartingAllContainers" : defaultReason))
           .build();
     }
     return status.withState(state(name, run, defaultReason)).build();
@@ -124,7 +124,7 @@ final class ContainerStatusGenerator {
         !RestartRules.neverRestarts(inputs.pod().getSpec()) || (sandbox != null && sandbox.ready());
     boolean restarting = canRun && inputs.runs().restarting().contains(run.id());
     return !inputs.stopping()
-        && (restarting || isReset(run) || (held && restarts.test(run.exitCode())));
+        && (restarting || inputs.runs().isReset(run) || (held && restarts.test(run.exitCode())));
   }
 
   private ContainerState state(String name, @Nullable ContainerInstance run, String defaultReason) {

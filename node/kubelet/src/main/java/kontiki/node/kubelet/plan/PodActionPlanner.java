@@ -225,18 +225,14 @@ public final class PodActionPlanner {
   private boolean failsPod(Container init, @Nullable ContainerInstance run) {
     return run != null
         && run.exited()
-        && !isReset(run)
+        && !input.runs.isReset(run)
         && RestartRules.failsPod(input.spec, init, run.exitCode());
-  }
-
-  private boolean isReset(ContainerInstance run) {
-    return input.runs.reset().contains(run.id());
   }
 
   private boolean shouldRun(Container container, @Nullable ContainerInstance newest) {
     if (newest == null
         || !newest.exited()
-        || isReset(newest)
+        || input.runs.isReset(newest)
         || input.runs.restarting().contains(newest.id())) {
       return true;
     }
@@ -249,7 +245,7 @@ public final class PodActionPlanner {
     // A container that crashes its sandbox backs off like any other.
     ContainerInstance previous =
         inSandbox == null && newest != null && !newest.succeeded() ? newest : inSandbox;
-    if (newest != null && isReset(newest)) {
+    if (newest != null && input.runs.isReset(newest)) {
       // Only a container that can have caused the restart of all backs off.
       previous = RestartRules.restartsAll(container, newest.exitCode()) ? newest : null;
     }

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * the node cannot provide is rejected, with the same reasons as in the upstream kubelet.
  */
 public final class PodAdmissionChecks {
-  private static final Quantity ZERO = Quantity.parse("0");
 
   private final PodSpec spec;
   private final Supplier<NodeFeatures> node;
@@ -216,7 +215,7 @@ public final class PodAdmissionChecks {
       if (capacity == null || requested == null || requested.signum() == 0) {
         continue;
       }
-      Quantity inUse = Objects.requireNonNullElse(used.get(name), ZERO);
+      Quantity inUse = Objects.requireNonNullElse(used.get(name), Quantity.ZERO);
       if (requested.plus(inUse).compareTo(capacity) > 0) {
         return Optional.of(
             new StatusReason(

@@ -51,7 +51,7 @@ public record PodRuntimeState(
 
   /** Returns the containers that still have to stop for a restart of all containers. */
   List<ContainerInstance> resetting() {
-    return containers.stream().filter(run -> run.running() && reset.contains(run.id())).toList();
+    return containers.stream().filter(run -> run.running() && isReset(run)).toList();
   }
 
   public @Nullable SandboxInstance newestSandbox() {
@@ -71,7 +71,7 @@ public record PodRuntimeState(
   /** Returns the newest instance of a container in the given sandbox, unless it was reset. */
   public @Nullable ContainerInstance newestIn(String sandboxId, String container) {
     return instancesOf(container).stream()
-        .filter(run -> run.sandboxId().equals(sandboxId) && !reset.contains(run.id()))
+        .filter(run -> run.sandboxId().equals(sandboxId) && !isReset(run))
         .findFirst()
         .orElse(null);
   }
@@ -94,5 +94,9 @@ public record PodRuntimeState(
   /** Returns whether no container is running and no sandbox is ready. */
   public boolean isStopped() {
     return !anyRunning() && sandboxes.stream().noneMatch(SandboxInstance::ready);
+  }
+
+  boolean isReset(ContainerInstance run) {
+    return reset.contains(run.id());
   }
 }

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.PodSecurityContext;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.SecurityContext;
+import io.fabric8.kubernetes.api.model.Volume;
 
 /**
  * Reads the optional parts of a pod spec, with an empty one in place of a missing one. Lists and
@@ -30,5 +31,11 @@ public final class PodSpecDefaults {
 
   public static PodSecurityContext securityContext(PodSpec spec) {
     return requireNonNullElseGet(spec.getSecurityContext(), PodSecurityContext::new);
+  }
+
+  /** Returns whether the volume is a PVC that the pod uses read-only. */
+  public static boolean isReadOnlyPvc(Volume volume) {
+    var claim = volume.getPersistentVolumeClaim();
+    return claim != null && Boolean.TRUE.equals(claim.getReadOnly());
   }
 }

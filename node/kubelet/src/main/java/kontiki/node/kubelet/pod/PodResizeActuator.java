@@ -65,11 +65,8 @@ final class PodResizeActuator {
 
   /** Returns an error if the container uses more memory than its new, lower limit. */
   Optional<String> memoryError(Pod pod, Pod applied, ContainerInstance run) {
-    Container desired = Objects.requireNonNull(PodSpecContainers.named(pod.getSpec(), run.name()));
-    Container current =
-        Objects.requireNonNull(PodSpecContainers.named(applied.getSpec(), run.name()));
-    long limit = resources(pod, desired).getMemoryLimitInBytes();
-    long before = resources(applied, current).getMemoryLimitInBytes();
+    long limit = resources(pod, run).getMemoryLimitInBytes();
+    long before = resources(applied, run).getMemoryLimitInBytes();
     if (limit == 0 || (before != 0 && limit >= before)) {
       return Optional.empty();
     }
@@ -92,11 +89,13 @@ final class PodResizeActuator {
     }
   }
 
-  void update(Pod pod, ContainerInstance run, Container desired) {
-    executor.runtime().updateContainerResources(run.id(), resources(pod, desired));
+  void update(Pod pod, ContainerInstance run) {
+    executor.runtime().updateContainerResources(run.id(), resources(pod, run));
   }
 
-  private LinuxContainerResources resources(Pod pod, Container container) {
+  private LinuxContainerResources resources(Pod pod, ContainerInstance run) {
+    Container container =
+        Objects.requireNonNull(PodSpecContainers.named(pod.getSpec(), run.name()));
     return executor.limits().resources(pod, container);
   }
 

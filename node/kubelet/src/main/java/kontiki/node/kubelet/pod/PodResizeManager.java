@@ -230,17 +230,13 @@ final class PodResizeManager {
     PodResizeActuator.requireNone(errors);
     actuator.limitPod(pod, before);
     for (ContainerInstance run : inPlace) {
-      actuator.update(pod, run, container(pod, run));
+      actuator.update(pod, run);
       applied.put(run.id() + POD, Objects.requireNonNull(allocation).podLevel());
       applied.put(
           run.id(),
           Objects.requireNonNull(PodResizePlanner.resources(pod.getSpec()).get(run.name())));
     }
     actuator.limitPod(pod, withApplied(pod, runs, applied));
-  }
-
-  private static Container container(Pod pod, ContainerInstance run) {
-    return Objects.requireNonNull(PodSpecContainers.named(pod.getSpec(), run.name()));
   }
 
   /** Returns the pod with the resources that its running containers have now. */

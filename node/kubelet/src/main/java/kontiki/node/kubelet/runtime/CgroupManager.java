@@ -161,13 +161,10 @@ public final class CgroupManager {
   private void createUnified(String path, PodLimits limits) throws IOException {
     Path current = mountPoint;
     for (Path part : Path.of(path.substring(1))) {
-      String available = Files.readString(current.resolve("cgroup.controllers"));
-      List<String> wanted = new ArrayList<>();
-      for (String controller : CONTROLLERS) {
-        if ((" " + available.strip() + " ").contains(" " + controller + " ")) {
-          wanted.add("+" + controller);
-        }
-      }
+      List<String> available =
+          List.of(Files.readString(current.resolve("cgroup.controllers")).strip().split(" "));
+      List<String> wanted =
+          CONTROLLERS.stream().filter(available::contains).map("+"::concat).toList();
       Files.writeString(current.resolve("cgroup.subtree_control"), String.join(" ", wanted));
       current = current.resolve(part);
       // Another pod of the same QoS class may be creating it concurrently.

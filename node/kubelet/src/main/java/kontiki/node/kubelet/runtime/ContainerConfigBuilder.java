@@ -73,7 +73,15 @@ public final class ContainerConfigBuilder {
       Image image,
       int attempt,
       @Nullable String target,
-      BooleanSupplier recursiveReadOnly) {}
+      BooleanSupplier recursiveReadOnly) {
+    Path volume(String name) {
+      Path volume = volumes.get(name);
+      if (volume == null) {
+        throw new ContainerConfigException("volume \"" + name + "\" is not in the pod's volumes");
+      }
+      return volume;
+    }
+  }
 
   public ContainerConfigBuilder(
       PodPaths paths, KubeletApiObjectLookup objects, SubPathAccessor volumeAccess, NodeInfo node) {
@@ -241,10 +249,7 @@ public final class ContainerConfigBuilder {
 
   /** Returns the variables in a file of a volume, or none if the file does not exist. */
   private Map<String, String> readEnvFile(RunContext context, String name, String path) {
-    Path volume = context.volumes().get(name);
-    if (volume == null) {
-      throw new ContainerConfigException("volume \"" + name + "\" is not in the pod's volumes");
-    }
+    Path volume = context.volume(name);
     try {
       return volumeAccess.readText(volume, path).map(EnvFileParser::read).orElse(Map.of());
     } catch (IOException failure) {

@@ -22,6 +22,7 @@ import kontiki.node.cri.pb.Mount;
 import kontiki.node.cri.pb.MountPropagation;
 import kontiki.node.kubelet.files.RawFileNameBytes;
 import kontiki.node.kubelet.plan.PodSpecContainers;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.node.kubelet.runtime.ContainerConfigBuilder.RunContext;
 import org.jspecify.annotations.Nullable;
 
@@ -153,19 +154,13 @@ final class ContainerMountBuilder {
 
   List<Device> devices(Container container) {
     return container.getVolumeDevices().stream()
-        .map(requested -> {
-          Path device = context.volumes().get(requested.getName());
-          if (device == null) {
-            throw new ContainerConfigException(
-                "volume \"" + requested.getName() + "\" is not in the pod's volumes");
-          }
-          return Device.newBuilder()
-              .setContainerPath(requested.getDevicePath())
-              .setHostPath(device.toString())
-              .setPermissions(
-                  anyVolume(requested.getName(), ContainerMountBuilder::isReadOnly) ? "r" : "mrw")
-              .build();
-        })
+        .map(requested ->
+            Device.newBuilder()
+                .setContainerPath(requested.getDevicePath())
+                .setHostPath(context.volume(requested.getName()).toString())
+                .setPermissions(
+                    anyVolume(requested.getName(), ContainerMountBuilder::isReadOnly) ? "r" : "mrw")
+                .build())
         .toList();
   }
 
@@ -181,10 +176,9 @@ final class ContainerMountBuilder {
 
   /** Returns whether a volume is read-only regardless of its volumeMounts. */
   private static boolean isReadOnly(Volume volume) {
-    var claim = volume.getPersistentVolumeClaim();
     return isObjectVolume(volume)
         || volume.getImage() != null
-        || (claim != null && Boolean.TRUE.equals(claim.getReadOnly()))
+        || PodSpecDefaults.isReadOnlyPvc(volume)
         || (volume.getCsi() != null && Boolean.TRUE.equals(volume.getCsi().getReadOnly()));
   }
 

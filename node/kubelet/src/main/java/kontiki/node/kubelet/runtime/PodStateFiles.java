@@ -56,13 +56,10 @@ public record PodStateFiles<T>(PodPaths paths, String name, Class<T> type) {
     DurableFiles.sync(paths.pods());
   }
 
-  /** Deletes the file, and returns whether it existed. */
-  public boolean delete(String uid) throws IOException {
-    boolean existed = Files.exists(file(uid)) && Files.deleteIfExists(file(uid));
-    if (existed) {
+  public void delete(String uid) throws IOException {
+    if (Files.exists(file(uid)) && Files.deleteIfExists(file(uid))) {
       DurableFiles.sync(paths.pod(uid));
     }
-    return existed;
   }
 
   private Path file(String uid) {

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import kontiki.node.cri.CriException;
@@ -51,20 +52,10 @@ public final class RuntimeStateReader {
 
   /** Returns all sandboxes and container runs of one pod. */
   public PodRuntimeState read(String uid) {
-    List<SandboxInstance> sandboxes = new ArrayList<>();
-    for (PodSandbox sandbox :
-        runtime.listPodSandboxes(
-            PodSandboxFilter.newBuilder().putLabelSelector(CriLabels.POD_UID, uid).build())) {
-      sandboxes.add(sandbox(sandbox));
-    }
-    List<ContainerInstance> containers = new ArrayList<>();
-    for (Container container : containersOf(uid)) {
-      ContainerInstance run = container(container);
-      if (run != null) {
-        containers.add(run);
-      }
-    }
-    return new PodRuntimeState(sandboxes, containers);
+    var filter = PodSandboxFilter.newBuilder().putLabelSelector(CriLabels.POD_UID, uid).build();
+    return new PodRuntimeState(
+        runtime.listPodSandboxes(filter).stream().map(this::sandbox).toList(),
+        containersOf(uid).stream().map(this::container).filter(Objects::nonNull).toList());
   }
 
   /** Returns every pod that has a sandbox or a container, with the ID and state of each. */

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Stream;
 import kontiki.node.kubelet.files.MountTable;
 import kontiki.node.kubelet.files.RawFileNameBytes;
+import kontiki.node.kubelet.plan.PodSpecDefaults;
 import kontiki.orchestrator.client.volume.Claims;
 
 /**
@@ -41,8 +41,7 @@ public record SeLinuxRelabelPolicy(Path root, KubeletApiObjectLookup objects) {
   private boolean relabels(Pod pod, Volume volume, Path path) {
     Optional<String> claim = Claims.name(pod, volume);
     if (claim.isPresent()) {
-      var source = volume.getPersistentVolumeClaim();
-      return (source == null || !Boolean.TRUE.equals(source.getReadOnly()))
+      return !PodSpecDefaults.isReadOnlyPvc(volume)
           && objects
               .volumeOf(pod.getMetadata().getNamespace(), claim.get())
               .map(PersistentVolume::getSpec)
@@ -52,13 +51,7 @@ public record SeLinuxRelabelPolicy(Path root, KubeletApiObjectLookup objects) {
     if (volume.getCsi() != null) {
       return supportsLabels(path);
     }
-    return Stream.of(
-            volume.getEmptyDir(),
-            volume.getConfigMap(),
-            volume.getSecret(),
-            volume.getDownwardAPI(),
-            volume.getProjected())
-        .anyMatch(source -> source != null);
+    return volume.getEmptyDir() != null || PodPaths.objectVolumePlugin(volume).isPresent();
   }
 
   private boolean relabels(PersistentVolumeSpec spec, Path path) {

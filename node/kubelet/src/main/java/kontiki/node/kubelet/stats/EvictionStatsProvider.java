@@ -126,13 +126,10 @@ public final class EvictionStatsProvider implements EvictionManager.StatsSource 
     }
     NodeStatsSnapshot reading = stats.read(filter);
     FilesystemStats disk = FilesystemStats.of(config.rootDir(), reading.at());
-    List<PodUsage> usages = new ArrayList<>();
-    for (NodeStatsSnapshot.PodStats pod : reading.pods()) {
-      if (!Pods.isFinished(pod.pod())) {
-        usages.add(podUsage(pod, disk, counted));
-      }
-    }
-    return usages;
+    return reading.pods().stream()
+        .filter(pod -> !Pods.isFinished(pod.pod()))
+        .map(pod -> podUsage(pod, disk, counted))
+        .toList();
   }
 
   @Override

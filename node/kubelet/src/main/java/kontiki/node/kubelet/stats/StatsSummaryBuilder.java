@@ -43,9 +43,7 @@ final class StatsSummaryBuilder {
   Map<String, Object> cpuAndMemory(NodeStatsSnapshot snapshot) {
     List<Object> pods = new ArrayList<>();
     for (NodeStatsSnapshot.PodStats pod : snapshot.pods()) {
-      List<Object> containers = new ArrayList<>();
-      pod.containers().forEach(container -> containers.add(container(pod, container)));
-      pods.add(pod(pod, containers));
+      pods.add(pod(pod, pod.containers().stream().map(one -> container(pod, one)).toList()));
     }
     return toSummary(node(snapshot), pods);
   }
@@ -130,7 +128,7 @@ final class StatsSummaryBuilder {
     return node;
   }
 
-  private Map<String, Object> pod(NodeStatsSnapshot.PodStats snapshot, List<Object> containers) {
+  private Map<String, Object> pod(NodeStatsSnapshot.PodStats snapshot, List<?> containers) {
     Pod pod = snapshot.pod();
     String started = pod.getStatus() == null ? null : pod.getStatus().getStartTime();
     Map<String, Object> stats = new LinkedHashMap<>();

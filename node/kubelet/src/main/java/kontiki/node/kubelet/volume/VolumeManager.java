@@ -1,5 +1,7 @@
 package kontiki.node.kubelet.volume;
 
+import static kontiki.node.kubelet.plan.PodSpecDefaults.isReadOnlyPvc;
+
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EmptyDirVolumeSource;
 import io.fabric8.kubernetes.api.model.HostPathVolumeSource;
@@ -268,11 +270,6 @@ public final class VolumeManager {
           "the directory %s of PersistentVolume %s is missing on node %s: restore it, or create it to start without the data"
               .formatted(directory.get(), volumeName, node));
     }
-  }
-
-  private static boolean isReadOnlyPvc(Volume podVolume) {
-    var claim = podVolume.getPersistentVolumeClaim();
-    return claim != null && Boolean.TRUE.equals(claim.getReadOnly());
   }
 
   /** Returns an error that names the volume's type by its source field, such as {@code iscsi}. */
