@@ -35,6 +35,10 @@ final class DependencyDiagnoser {
     blockers.putIfAbsent(blocked, blocker);
   }
 
+  void removeBlocker(ObjectName blocked) {
+    blockers.remove(blocked);
+  }
+
   List<Upstream> upstreams(ObjectView object) {
     List<Upstream> found = new ArrayList<>();
     for (ObjectView address : object.template().list(ObjectTrimmer.ADDRESSES)) {
@@ -65,12 +69,12 @@ final class DependencyDiagnoser {
 
   /** Explains an address that the pod's log reports an error for. */
   Optional<Diagnosis> explainLogged(ObjectView pod, Upstream upstream, boolean resolved) {
-    try {
-      return misconfiguration(pod, upstream)
-          .or(() -> resolved ? wrongBackend(upstream) : podRecord(pod, upstream, true));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty(); // The namespace is over its limit, so the log is only quoted.
-    }
+    // If the namespace is over its budget, the log is only quoted.
+    return index
+        .withinBudget(() ->
+            misconfiguration(pod, upstream)
+                .or(() -> resolved ? wrongBackend(upstream) : podRecord(pod, upstream, true)))
+        .orElse(Optional.empty());
   }
 
   /** Returns whether the pod cannot work, however long it waits. */
@@ -94,7 +98,8 @@ final class DependencyDiagnoser {
     boolean waits = ContainerView.failed(pod).isEmpty();
     return misconfiguration(pod)
         .or(() ->
-            upstreams(pod).stream()
+            index
+                .untilOverBudget(upstreams(pod))
                 .flatMap(one -> podRecord(pod, one, waits).or(() -> loopback(one)).stream())
                 .findFirst())
         .map(one -> one.withEvidence(symptom.summary()))
@@ -102,7 +107,10 @@ final class DependencyDiagnoser {
   }
 
   private Optional<Diagnosis> misconfiguration(ObjectView pod) {
-    return upstreams(pod).stream().flatMap(one -> misconfiguration(pod, one).stream()).findFirst();
+    return index
+        .untilOverBudget(upstreams(pod))
+        .flatMap(one -> misconfiguration(pod, one).stream())
+        .findFirst();
   }
 
   private Optional<Diagnosis> misconfiguration(ObjectView pod, Upstream upstream) {

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.cli.problems.checks;
 
-import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,10 +16,11 @@ final class Findings {
   private final List<Problem> problems = new ArrayList<>();
   private final Map<ObjectName, Set<String>> names = new HashMap<>();
   private final Map<ObjectName, ObjectName> failingDependents = new HashMap<>();
+  private final List<Runnable> undoSteps = new ArrayList<>();
   private final SnapshotIndex index;
-  private final BiConsumer<ObjectName, String> notChecked;
+  private final BiConsumer<ObjectName, IncompleteCheck> notChecked;
 
-  Findings(SnapshotIndex index, BiConsumer<ObjectName, String> notChecked) {
+  Findings(SnapshotIndex index, BiConsumer<ObjectName, IncompleteCheck> notChecked) {
     this.index = index;
     this.notChecked = notChecked;
   }
@@ -30,16 +30,35 @@ final class Findings {
     check(index.ofKind(kind).stream().filter(one -> !one.isTerminating()), check);
   }
 
-  /** An object with a value that cannot be parsed, or that exceeds a limit, fails alone. */
+  /** If the check of an object is incomplete, discards its findings and continues with the next. */
   void check(Stream<ObjectView> objects, Consumer<ObjectView> check) {
     index.resetCharges();
     objects.forEach(object -> {
-      try {
-        check.accept(object);
-      } catch (IllegalArgumentException | ArithmeticException | DateTimeException e) {
-        notChecked.accept(object.reference(), String.valueOf(e.getMessage()));
-      }
+      undoSteps.clear();
+      run(check, object)
+          .ifPresent(incomplete -> {
+            undoSteps.reversed().forEach(Runnable::run);
+            notChecked.accept(object.reference(), incomplete);
+          });
     });
+  }
+
+  private Optional<IncompleteCheck> run(Consumer<ObjectView> check, ObjectView object) {
+    try {
+      Optional<ObjectView> checked =
+          index.withinBudget(() -> {
+            check.accept(object);
+            return object;
+          });
+      return checked.isPresent() ? Optional.empty() : Optional.of(new IncompleteCheck.OverBudget());
+    } catch (RuntimeException e) {
+      return Optional.of(new IncompleteCheck.Bug(e));
+    }
+  }
+
+  /** Registers how to undo a change to shared state, if the current check turns out incomplete. */
+  void onDiscard(Runnable undo) {
+    undoSteps.add(undo);
   }
 
   /** Like {@link #check}, but waits after a change, as related objects are applied one by one. */
@@ -48,11 +67,18 @@ final class Findings {
   }
 
   void add(Problem problem) {
+    ObjectName object = problem.object();
     problems.add(problem);
-    names.computeIfAbsent(problem.object(), _ -> new HashSet<>()).add(problem.name());
-    index
-        .owners(index.find(problem.object()))
-        .forEach(owner -> failingDependents.putIfAbsent(owner, problem.object()));
+    onDiscard(problems::removeLast);
+    Set<String> ofObject = names.computeIfAbsent(object, _ -> new HashSet<>());
+    if (ofObject.add(problem.name())) {
+      onDiscard(() -> ofObject.remove(problem.name()));
+    }
+    for (ObjectName owner : index.owners(index.find(object))) {
+      if (failingDependents.putIfAbsent(owner, object) == null) {
+        onDiscard(() -> failingDependents.remove(owner));
+      }
+    }
   }
 
   /** Adds a warning whose reason distinguishes it from the object's other problems of that name. */
@@ -74,7 +100,7 @@ final class Findings {
   }
 
   boolean has(ObjectName object) {
-    return names.containsKey(object);
+    return !names.getOrDefault(object, Set.of()).isEmpty();
   }
 
   boolean has(ObjectName object, String name) {

@@ -158,10 +158,11 @@ record GenericChecks(SnapshotIndex index, Findings found) {
               type.equals("PodResizePending") || MessageRule.matcher(MUST_BE_FALSE, type).matches();
           default -> false;
         };
-    if (!failing) {
+    if (!failing
+        || index.isOverBudget()
+        || !index.tryCharge(object.namespace(), object.list("status", "conditions").size())) {
       return false;
     }
-    index.charge(object.namespace(), object.list("status", "conditions").size());
     long observed = condition.number("observedGeneration");
     boolean working =
         (observed > 0 && observed < object.number("metadata", "generation"))
@@ -264,11 +265,11 @@ record GenericChecks(SnapshotIndex index, Findings found) {
         ingress.list("spec", "rules").stream()
             .map(rule -> rule.text("host"))
             .collect(Collectors.toSet());
-    index.charge(ingress.namespace(), index.ofKind("Ingress").size());
-    return index.ofKind("Ingress").stream()
-        .filter(other -> !other.reference().equals(ingress.reference()))
-        .flatMap(other -> other.list("spec", "rules").stream())
-        .anyMatch(rule -> hosts.contains(rule.text("host")));
+    return index.tryCharge(ingress.namespace(), index.ofKind("Ingress").size())
+        && index.ofKind("Ingress").stream()
+            .filter(other -> !other.reference().equals(ingress.reference()))
+            .flatMap(other -> other.list("spec", "rules").stream())
+            .anyMatch(rule -> hosts.contains(rule.text("host")));
   }
 
   private Diagnosis diagnosis(ObjectView object, String state, String message) {

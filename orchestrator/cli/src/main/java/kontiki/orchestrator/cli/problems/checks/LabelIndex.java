@@ -48,6 +48,7 @@ final class LabelIndex {
         .min(Comparator.comparingInt(List::size))
         .orElse(inNamespace(namespace))
         .stream()
+        .takeWhile(_ -> !index.isOverBudget())
         .filter(one -> index.matches(namespace, parsed, one.template().labels()));
   }
 
@@ -70,7 +71,9 @@ final class LabelIndex {
 
   /** Describes the labels that are closest to a selector that matches nothing. May be empty. */
   String closest(String namespace, JsonObject wanted) {
-    index.charge(namespace, (long) inNamespace(namespace).size() * wanted.size());
+    if (!index.tryCharge(namespace, (long) inNamespace(namespace).size() * wanted.size())) {
+      return "";
+    }
     return inNamespace(namespace).stream()
         .filter(one -> !one.template().labels().isEmpty())
         .max(Comparator.comparingInt(one -> similarity(wanted, one.template().labels())))

@@ -77,6 +77,7 @@ final class NetworkPolicyChecks {
         && !labels.inNamespace(policy.namespace()).isEmpty()
         && labels.matching(policy.namespace(), selector).findAny().isEmpty()) {
       unusedPolicies.putIfAbsent(policy.namespace(), policy.reference());
+      found.onDiscard(() -> unusedPolicies.remove(policy.namespace(), policy.reference()));
       found.add(
           "KubeSelectorMatchesNothing",
           "",
@@ -91,6 +92,9 @@ final class NetworkPolicyChecks {
   }
 
   private Optional<Destination> destination(ObjectName name, String port) {
+    if (index.isOverBudget()) {
+      return Optional.empty();
+    }
     ObjectView service = index.find(name);
     List<ObjectView> ports =
         port.isEmpty()
@@ -159,6 +163,7 @@ final class NetworkPolicyChecks {
     blocker(direction, isolated, to, peer -> mayMatch(isolated.namespace(), peer, other))
         .ifPresent(policy -> {
           dependencies.addBlocker(client.reference(), policy.reference());
+          found.onDiscard(() -> dependencies.removeBlocker(client.reference()));
           String from =
               index.topOwner(client).typeAndName()
                   + (client.namespace().equals(policy.namespace())
@@ -172,15 +177,17 @@ final class NetworkPolicyChecks {
   private Optional<ObjectView> blocker(
       String direction, ObjectView pod, Destination to, Predicate<ObjectView> matchesPeer) {
     List<ObjectView> isolating =
-        policies.getOrDefault(pod.namespace(), List.of()).stream()
+        index
+            .untilOverBudget(policies.getOrDefault(pod.namespace(), List.of()))
             .filter(one ->
                 matches(pod.namespace(), one.at("spec", "podSelector"), pod.template().labels()))
             .filter(one -> one.at("spec").json().strings("policyTypes").contains(direction))
             .toList();
     boolean allowed =
         pod.isTrue("spec", "hostNetwork")
-            || isolating.stream()
-                .flatMap(one -> rules(one, direction).stream())
+            || index
+                .untilOverBudget(isolating)
+                .flatMap(one -> index.untilOverBudget(rules(one, direction)))
                 .anyMatch(rule ->
                     allowsPort(pod.namespace(), rule, to)
                         && (peers(rule).isEmpty() || peers(rule).stream().anyMatch(matchesPeer)));
@@ -200,9 +207,11 @@ final class NetworkPolicyChecks {
   private boolean allowsPort(String namespace, ObjectView rule, Destination to) {
     List<ObjectView> allowed = rule.list("ports");
     List<ObjectView> declared = to.pod().containerPorts();
-    index.charge(
-        namespace,
-        peers(rule).size() + (allowed.size() + 1L) * to.ports().size() * (declared.size() + 1));
+    long cost =
+        peers(rule).size() + (allowed.size() + 1L) * to.ports().size() * (declared.size() + 1);
+    if (!index.tryCharge(namespace, cost)) {
+      return false;
+    }
     return allowed.isEmpty()
         || to.ports().stream()
             .anyMatch(port ->
@@ -242,7 +251,8 @@ final class NetworkPolicyChecks {
   private boolean mayMatchAnyPod(String namespace, ObjectView peer) {
     if (peer.json().has("namespaceSelector")) {
       return !index.isComplete("Namespace", "")
-          || index.ofKind("Namespace").stream()
+          || index
+              .untilOverBudget(index.ofKind("Namespace"))
               .anyMatch(one -> matches(namespace, peer.at("namespaceSelector"), one.labels()));
     }
     return peer.json().has("ipBlock")
@@ -255,9 +265,11 @@ final class NetworkPolicyChecks {
 
   private void report(ObjectView policy, String direction, String what, Destination to) {
     ObjectName service = to.service().reference();
-    if (!reported.add(List.of(policy.reference(), direction, service))) {
+    Object key = List.of(policy.reference(), direction, service);
+    if (index.isOverBudget() || !reported.add(key)) {
       return;
     }
+    found.onDiscard(() -> reported.remove(key));
     String allowed =
         rules(policy, direction).stream()
             .limit(SnapshotIndex.MAX_LISTED)

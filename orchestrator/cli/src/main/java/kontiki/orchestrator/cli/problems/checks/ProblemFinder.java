@@ -21,10 +21,10 @@ public final class ProblemFinder {
   /**
    * Returns the problems, sorted {@link #BY_OWNER}.
    *
-   * @param notChecked gets each object that a check failed for, with the reason
+   * @param notChecked gets each object whose check is incomplete, and so has no findings
    */
   public static List<Problem> find(
-      ClusterSnapshot snapshot, BiConsumer<ObjectName, String> notChecked) {
+      ClusterSnapshot snapshot, BiConsumer<ObjectName, IncompleteCheck> notChecked) {
     SnapshotIndex index = new SnapshotIndex(snapshot);
     LabelIndex labels = new LabelIndex(index);
     Findings found = new Findings(index, notChecked);

@@ -137,7 +137,10 @@ record RouteChecks(SnapshotIndex index, Findings found) {
   private void checkBackend(ObjectView route, ObjectName name, String port) {
     String effect = "so requests to the " + route.reference().kind() + " fail";
     ObjectView service = index.find(name);
-    index.charge(route.namespace(), service.list("spec", "ports").size());
+    if (index.isOverBudget()
+        || !index.tryCharge(route.namespace(), service.list("spec", "ports").size())) {
+      return;
+    }
     Diagnosis diagnosis;
     if (index.isMissing(name)) {
       diagnosis = index.missing(route, name, effect);
@@ -170,9 +173,11 @@ record RouteChecks(SnapshotIndex index, Findings found) {
       return;
     }
     ObjectView certificate = index.find(secret).at(ObjectTrimmer.CERTIFICATE);
-    if (certificate.exists()) {
+    if (certificate.exists() && !index.isOverBudget()) {
       List<String> names = certificate.json().strings("names");
-      index.charge(route.namespace(), (long) names.size() * (hosts.size() + 1));
+      if (!index.tryCharge(route.namespace(), (long) names.size() * (hosts.size() + 1))) {
+        return;
+      }
       validity(certificate)
           .or(() ->
               hosts.stream()

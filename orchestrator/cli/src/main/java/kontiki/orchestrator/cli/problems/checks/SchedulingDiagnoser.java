@@ -176,11 +176,16 @@ final class SchedulingDiagnoser {
             "nodeAffinity",
             "requiredDuringSchedulingIgnoredDuringExecution",
             "nodeSelectorTerms");
-    return index.ofKind("Node").isEmpty()
-        ? Optional.empty()
-        : placements.computeIfAbsent(
-            List.of(spec.at("nodeSelector"), terms, spec.list("tolerations")),
-            _ -> placement(object.namespace(), spec, terms));
+    if (index.ofKind("Node").isEmpty()) {
+      return Optional.empty();
+    }
+    Object key = List.of(spec.at("nodeSelector"), terms, spec.list("tolerations"));
+    Optional<Diagnosis> placement =
+        placements.computeIfAbsent(key, _ -> placement(object.namespace(), spec, terms));
+    if (index.isOverBudget()) {
+      placements.remove(key); // Other namespaces must not get a partial result.
+    }
+    return placement;
   }
 
   private Optional<Diagnosis> placement(String namespace, ObjectView spec, List<ObjectView> terms) {
@@ -200,7 +205,8 @@ final class SchedulingDiagnoser {
                         term.json().deepCopy().put("matchLabels", spec.at("nodeSelector").json())))
                 .toList();
     List<ObjectView> nodes =
-        index.ofKind("Node").stream()
+        index
+            .untilOverBudget(index.ofKind("Node"))
             .filter(node ->
                 selectors.stream().anyMatch(one -> index.matches(namespace, one, node.labels())))
             .toList();
@@ -226,7 +232,9 @@ final class SchedulingDiagnoser {
                     null,
                     one.text("value")))
             .toList();
-    index.charge(namespace, (long) nodes.size() * tolerations.size());
+    if (!index.tryCharge(namespace, (long) nodes.size() * tolerations.size())) {
+      return Optional.empty();
+    }
     // A node that is only temporarily unusable is closer than one that is reserved for other pods.
     ObjectView closest =
         Collections.min(

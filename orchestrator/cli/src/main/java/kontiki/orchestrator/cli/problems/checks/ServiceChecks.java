@@ -147,7 +147,10 @@ record ServiceChecks(SnapshotIndex index, LabelIndex labels, Findings found) {
     Set<String> known = new HashSet<>();
     boolean allDeclare = true;
     for (ObjectView pod : pods) {
-      index.charge(service.namespace(), pod.containers().size() + pod.containerPorts().size());
+      if (!index.tryCharge(
+          service.namespace(), pod.containers().size() + pod.containerPorts().size())) {
+        return;
+      }
       pod.containerPorts()
           .forEach(one ->
               Stream.of("name", "containerPort")
@@ -184,7 +187,8 @@ record ServiceChecks(SnapshotIndex index, LabelIndex labels, Findings found) {
   private void checkForeignPods(ObjectView service, List<ObjectView> pods) {
     List<ObjectView> ports = service.list("spec", "ports");
     // A pod that lacks a named port is not an endpoint.
-    if (!hasClusterIp(service)
+    if (index.isOverBudget()
+        || !hasClusterIp(service)
         || ports.isEmpty()
         || !ports.getFirst().text("targetPort").isEmpty()) {
       return;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.selector.LabelSelector;
@@ -57,6 +58,7 @@ final class SnapshotIndex {
   private final Map<String, Map<String, List<ObjectView>>> byNamespace = new HashMap<>();
   private final Map<String, Map<String, List<ObjectView>>> byName = new HashMap<>();
   private final ClusterSnapshot snapshot;
+  private boolean overBudget;
 
   private record Event(Problem.Warning warning, String fieldPath) {}
 
@@ -244,14 +246,39 @@ final class SnapshotIndex {
   }
 
   /**
-   * Counts comparisons, and throws IllegalArgumentException once a namespace has caused too many.
+   * Runs work that {@link #tryCharge charges} comparisons. Returns empty if a charge was refused,
+   * because the result is then based on a part of the objects.
    */
-  void charge(String namespace, long count) {
-    if (comparisons.merge(namespace, count, Long::sum)
-        > BASE_COMPARISONS + COMPARISONS_PER_OBJECT * objectCounts.getOrDefault(namespace, 0L)) {
-      throw new IllegalArgumentException(
-          "its namespace has too many selectors, rules and ports to compare");
+  <T> Optional<T> withinBudget(Supplier<T> work) {
+    boolean before = overBudget;
+    try {
+      return Optional.of(work.get()).filter(_ -> !overBudget);
+    } finally {
+      overBudget = before;
     }
+  }
+
+  /**
+   * Counts comparisons, and returns whether the namespace's budget allows them. If not, the caller
+   * skips them and may return any result, which {@link #withinBudget} discards.
+   */
+  boolean tryCharge(String namespace, long count) {
+    overBudget =
+        overBudget
+            || comparisons.merge(namespace, count, Long::sum)
+                > BASE_COMPARISONS
+                    + COMPARISONS_PER_OBJECT * objectCounts.getOrDefault(namespace, 0L);
+    return !overBudget;
+  }
+
+  /** Returns whether a charge of the current work was refused. */
+  boolean isOverBudget() {
+    return overBudget;
+  }
+
+  /** Streams items until a charge is refused. */
+  <T> Stream<T> untilOverBudget(List<T> items) {
+    return items.stream().takeWhile(_ -> !overBudget);
   }
 
   /** Starts counting again, so that one expensive check does not stop the others. */
@@ -259,14 +286,13 @@ final class SnapshotIndex {
     comparisons.clear();
   }
 
-  /** Evaluates a selector, and {@link #charge charges} that to the namespace. */
+  /** Evaluates a selector, and {@link #tryCharge charges} that to the namespace. */
   boolean matches(String namespace, LabelSelector selector, JsonObject labels) {
     long cost = 1;
     for (Requirement requirement : selector.requirements()) {
       cost += Math.max(1, requirement.values().size());
     }
-    charge(namespace, cost);
-    return selector.matches(labels);
+    return tryCharge(namespace, cost) && selector.matches(labels);
   }
 
   ObjectView find(ObjectName reference) {

@@ -205,10 +205,12 @@ record VolumeChecks(SnapshotIndex index, Findings found) {
   }
 
   private Diagnosis noMatch(ObjectView pvc, List<ObjectView> volumes) {
-    index.charge(pvc.namespace(), volumes.size());
+
     String type = pvc.text("spec", "storageClassName");
+    List<ObjectView> compared =
+        index.tryCharge(pvc.namespace(), volumes.size()) ? volumes : List.of();
     String closest =
-        volumes.stream()
+        compared.stream()
             .min(
                 Comparator.comparing((ObjectView one) -> one.at("spec", "claimRef").exists())
                     .thenComparing(one -> one.text("status", "phase").equals("Bound")))

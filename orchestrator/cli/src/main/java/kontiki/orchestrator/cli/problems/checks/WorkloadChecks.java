@@ -195,7 +195,9 @@ record WorkloadChecks(SnapshotIndex index, Findings found, SchedulingDiagnoser s
     }
     Diagnosis missing = index.missing(set, named, "so the StatefulSet's pods have no DNS names");
     List<ObjectView> services = index.inNamespace("Service", set.namespace());
-    index.charge(set.namespace(), services.size());
+    if (!index.tryCharge(set.namespace(), services.size())) {
+      return;
+    }
     found.add(
         "KubeReferenceNotFound",
         named.typeAndName(),

@@ -38,7 +38,8 @@ class RelatedObjectsTest {
     objects.forEach(one -> one.ensureObject("metadata").put("namespace", "s"));
     ClusterSnapshot snapshot =
         new ClusterSnapshot(ProblemFinderTest.NOW, objects, List.of(), Set.of("Deployment"), "");
-    return RootCauseResolver.group(ProblemFinder.find(snapshot, (_, reason) -> fail(reason)))
+    return RootCauseResolver.group(
+            ProblemFinder.find(snapshot, (_, incomplete) -> fail(incomplete.reason())))
         .stream()
         .map(same -> LogDiagnoser.refine(same.getFirst().diagnosis(), List.of(log)).summary())
         .collect(Collectors.joining("\n"));
