@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import kontiki.base.time.Poller;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.HeaderIds;
@@ -277,10 +278,10 @@ public final class EtcdServer implements AutoCloseable {
 
   /** Waits until the cluster has a leader and this member has published its client URLs. */
   public boolean awaitReady(Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    var poller = new Poller(timeout, Duration.ofMillis(10));
     List<String> urls = advertisedClientUrls();
     MemberPublisher introduction = new MemberPublisher(node, identity, urls);
-    while (System.nanoTime() - deadline < 0) {
+    while (!poller.isExpired()) {
       if (node.role().hasLeader() && introduction.tryPublish()) {
         LOG.info(
             "ready to serve client requests name={} member={} cluster={} urls={}",
@@ -290,7 +291,7 @@ public final class EtcdServer implements AutoCloseable {
             urls);
         return true;
       }
-      Thread.sleep(10);
+      poller.pause();
     }
     return false;
   }

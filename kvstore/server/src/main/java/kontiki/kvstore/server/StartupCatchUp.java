@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import kontiki.base.time.Poller;
 import kontiki.kvstore.mvcc.Outcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,7 @@ record StartupCatchUp(BooleanSupplier hasLeader, Supplier<CompletableFuture<Outc
   /** Clients are accepted anyway after this, so that a lagging member can report its status. */
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  private static final long POLL_MILLIS = 10;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   /**
    * Blocks until the member has caught up or a timeout expires.
@@ -36,11 +37,8 @@ record StartupCatchUp(BooleanSupplier hasLeader, Supplier<CompletableFuture<Outc
   void await(Duration leaderTimeout, Duration timeout) {
     long startNanos = System.nanoTime();
     try {
-      while (!hasLeader.getAsBoolean()) {
-        if (System.nanoTime() - startNanos > leaderTimeout.toNanos()) {
-          return;
-        }
-        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      if (!new Poller(leaderTimeout, POLL_INTERVAL).await(hasLeader::getAsBoolean)) {
+        return;
       }
       boolean isBehind = true;
       while (isBehind) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import kontiki.base.text.GoDurationParser;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.options.AdmissionOptions;
 import kontiki.orchestrator.apiserver.options.AggregatorClientCertOptions;
@@ -67,7 +68,7 @@ public final class ApiServerCommand implements Callable<Integer> {
   /** After this timeout the server listens, live but not ready until the datastore connects. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final int CONNECT_RETRY_MILLIS = 50;
+  private static final Duration CONNECT_RETRY_INTERVAL = Duration.ofMillis(50);
 
   /** The concurrency limit when the flags set none. */
   private static final int MAX_CONCURRENCY = 1_000_000;
@@ -144,12 +145,12 @@ public final class ApiServerCommand implements Callable<Integer> {
    */
   private static boolean awaitConnection(ManagedChannel channel, Duration timeout)
       throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    var poller = new Poller(timeout, CONNECT_RETRY_INTERVAL);
     while (channel.getState(true) != ConnectivityState.READY) {
-      if (System.nanoTime() - deadline >= 0) {
+      if (!poller.pause()) {
         return false;
       }
-      Thread.sleep(CONNECT_RETRY_MILLIS);
+
       channel.resetConnectBackoff();
     }
     return true;

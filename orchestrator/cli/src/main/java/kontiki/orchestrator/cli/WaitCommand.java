@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ObjectWaiter;
@@ -123,16 +124,16 @@ final class WaitCommand extends AbstractCtlCommand {
   private List<CtlFetchedObject> awaitCreation(
       CtlApiConnection session, List<ResourceArgument> targets) throws InterruptedException {
     int needed = targets.getFirst().name().isPresent() ? targets.size() : 1;
+    var poller = new Poller(remaining(), CREATE_POLL);
     while (true) {
       List<CtlFetchedObject> found =
           targets.stream().flatMap(target -> findObjects(session, target, true).stream()).toList();
       if (found.size() >= needed) {
         return found;
       }
-      if (!remaining().isPositive()) {
+      if (!poller.pause()) {
         throw new IllegalStateException(TIMED_OUT);
       }
-      Thread.sleep(CREATE_POLL);
     }
   }
 

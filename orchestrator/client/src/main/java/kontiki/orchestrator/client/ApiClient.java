@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.client.internal.transport.FailoverTransport;
 import kontiki.orchestrator.client.internal.transport.HttpTransport;
 import kontiki.orchestrator.client.internal.transport.ProgressTracker;
@@ -123,10 +124,7 @@ public final class ApiClient implements AutoCloseable {
    * callers must still retry, and must serve their liveness endpoint before calling this.
    */
   public void awaitServer() throws InterruptedException {
-    long deadline = System.nanoTime() + SERVER_WAIT_TIMEOUT.toNanos();
-    while (!isReady() && System.nanoTime() < deadline) {
-      Thread.sleep(SERVER_POLL_INTERVAL);
-    }
+    new Poller(SERVER_WAIT_TIMEOUT, SERVER_POLL_INTERVAL).await(this::isReady);
   }
 
   private boolean isReady() {

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.GoDurationConverter;
 import picocli.CommandLine.Option;
@@ -34,9 +35,7 @@ final class RolloutWaiter {
     }
     Map<String, String> printed = new HashMap<>();
     String reason = "the hub has not processed it; check that 'kontiki federation hub' is running";
-    for (long start = System.nanoTime();
-        System.nanoTime() - start < timeout.toNanos();
-        Thread.sleep(POLL_INTERVAL)) {
+    for (var poller = new Poller(timeout, POLL_INTERVAL); !poller.isExpired(); poller.pause()) {
       JsonObject set = sets.get(name(saved));
       if (generation(set) != generation(saved) || !uid(set).equals(uid(saved))) {
         throw new IOException(title + " was replaced by revision " + generation(set));

@@ -38,27 +38,36 @@ public final class Poller {
    */
   public static <E extends Exception> boolean until(Duration timeout, Condition<E> condition)
       throws E {
-    Poller poller = new Poller(timeout, SHORT_INTERVAL);
     try {
-      while (!condition.holds()) {
-        if (!poller.pause()) {
-          return false;
-        }
-      }
-      return true;
+      return new Poller(timeout, SHORT_INTERVAL).await(condition);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       return false;
     }
   }
 
+  /** Polls a condition, at least once. Returns false if it does not hold before the timeout. */
+  public <E extends Exception> boolean await(Condition<E> condition)
+      throws E, InterruptedException {
+    while (!condition.holds()) {
+      if (!pause()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Sleeps until the next attempt. After the timeout, returns false instead. */
   public boolean pause() throws InterruptedException {
-    if (elapsed().compareTo(timeout) >= 0) {
+    if (isExpired()) {
       return false;
     }
     Thread.sleep(interval);
     return true;
+  }
+
+  public boolean isExpired() {
+    return elapsed().compareTo(timeout) >= 0;
   }
 
   public Duration elapsed() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +24,20 @@ class PollerTest {
     assertThat(poller.pause()).isTrue();
     monotonic.set(Instant.EPOCH.plusSeconds(60));
     assertThat(poller.pause()).isFalse();
+  }
+
+  @Test
+  void awaitChecksUntilTheConditionHoldsOrTheTimeoutExpires() throws InterruptedException {
+    var seconds = new AtomicLong();
+    var poller =
+        new Poller(
+            () -> Instant.ofEpochSecond(seconds.get()), Duration.ofSeconds(5), Duration.ZERO);
+
+    assertThat(poller.await(() -> seconds.incrementAndGet() == 3)).isTrue();
+    assertThat(poller.isExpired()).isFalse();
+    assertThat(poller.await(() -> seconds.incrementAndGet() == 9)).isFalse();
+    assertThat(seconds).hasValue(5);
+    assertThat(poller.isExpired()).isTrue();
   }
 
   @Test

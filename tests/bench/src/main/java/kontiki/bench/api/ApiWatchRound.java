@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import kontiki.base.time.Poller;
 import kontiki.bench.ProgressReporter;
 
 /**
@@ -21,7 +22,7 @@ final class ApiWatchRound implements AutoCloseable {
   /** How long to wait for the watches to start, and for the last events. */
   private static final long TIMEOUT_SECONDS = 30;
 
-  private static final long TICK_MILLIS = 20;
+  private static final Duration TICK = Duration.ofMillis(20);
 
   private final BenchmarkedApiServer server;
   private final ApiWatchWorkload workload;
@@ -41,12 +42,10 @@ final class ApiWatchRound implements AutoCloseable {
     ProcessUsage before = server.usage();
     long start = System.nanoTime();
     long[] written = write(limits, start);
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (checks.stream().anyMatch(check -> check.missing(written) > 0)
-        && System.nanoTime() < deadline
-        && !progress.isInterrupted()) {
-      Thread.sleep(TICK_MILLIS);
-    }
+    new Poller(Duration.ofSeconds(TIMEOUT_SECONDS), TICK)
+        .await(() ->
+            progress.isInterrupted()
+                || checks.stream().noneMatch(check -> check.missing(written) > 0));
     double seconds = (System.nanoTime() - start) / 1e9;
     ProcessUsage serverUsage = server.usage().since(before);
     recorder.recordError(
@@ -113,7 +112,7 @@ final class ApiWatchRound implements AutoCloseable {
               .start(() -> written[writer] = write(writer, start, interval, end, maxWrites)));
     }
     for (Thread thread : threads) {
-      while (!thread.join(Duration.ofMillis(TICK_MILLIS))) {
+      while (!thread.join(TICK)) {
         progress.show(recorder.operations(), (System.nanoTime() - start) / 1e9);
       }
     }

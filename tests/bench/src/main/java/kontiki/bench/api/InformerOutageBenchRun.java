@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.time.Poller;
 import kontiki.bench.ProgressReporter;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -29,7 +30,7 @@ final class InformerOutageBenchRun implements AutoCloseable {
   /** A write that takes longer than this counts as a sign that the server is down. */
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final long TICK_MILLIS = 50;
+  private static final Duration TICK = Duration.ofMillis(50);
   private static final int DIGITS = 3;
   private static final String NUMBER = "number";
 
@@ -156,13 +157,8 @@ final class InformerOutageBenchRun implements AutoCloseable {
   /** Waits for the informers to see the last write, and returns how many did not. */
   long awaitLastWrite() throws InterruptedException {
     progress.begin("waiting for the last write");
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    long behind = countStale();
-    while (behind > 0 && System.nanoTime() < end && !progress.isInterrupted()) {
-      Thread.sleep(TICK_MILLIS);
-      behind = countStale();
-    }
-    return behind;
+    new Poller(TIMEOUT, TICK).await(() -> countStale() == 0 || progress.isInterrupted());
+    return countStale();
   }
 
   private long countStale() {

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import kontiki.base.time.Poller;
 import kontiki.bench.ProgressReporter;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PodDensityRun implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
-  private static final long TICK_MILLIS = 50;
+  private static final Duration TICK = Duration.ofMillis(50);
   private static final int DIGITS = 3;
 
   private static final String POD =
@@ -105,6 +106,7 @@ final class PodDensityRun implements AutoCloseable {
   /** Creates pods at a fixed rate. Returns the latencies until all containers report running. */
   Histogram startPods(int pods, int rate) throws InterruptedException {
     progress.begin("starting pods");
+    var poller = new Poller(TIMEOUT, TICK);
     long start = System.nanoTime();
     for (int i = 0; i < pods; i++) {
       String name = "pod-" + i;
@@ -120,13 +122,12 @@ final class PodDensityRun implements AutoCloseable {
       if (progress.isInterrupted()) {
         throw new InterruptedException();
       }
-      if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+      progress.show(latencies.getTotalCount(), (System.nanoTime() - start) / 1e9);
+      if (!poller.pause()) {
         throw new IllegalStateException(
             "%d of %d pods are not running on %s after %d s: check the node's capacity"
                 .formatted(pods - latencies.getTotalCount(), pods, node, TIMEOUT.toSeconds()));
       }
-      progress.show(latencies.getTotalCount(), (System.nanoTime() - start) / 1e9);
-      Thread.sleep(TICK_MILLIS);
     }
     return latencies;
   }
@@ -148,12 +149,8 @@ final class PodDensityRun implements AutoCloseable {
   /** Waits while the pods are idle. */
   void idle(int seconds) throws InterruptedException {
     progress.begin("idling");
-    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    while (System.nanoTime() < end) {
-      if (progress.isInterrupted()) {
-        throw new InterruptedException();
-      }
-      Thread.sleep(TICK_MILLIS);
+    if (new Poller(Duration.ofSeconds(seconds), TICK).await(progress::isInterrupted)) {
+      throw new InterruptedException();
     }
   }
 
@@ -163,10 +160,7 @@ final class PodDensityRun implements AutoCloseable {
     String path = NAMESPACES.path("", namespace);
     client.send(ApiRequest.of("DELETE", path, "application/json", Json.write(new JsonObject())));
     try {
-      long end = System.nanoTime() + TIMEOUT.toNanos();
-      while (!informer.store().list().isEmpty() && System.nanoTime() < end) {
-        Thread.sleep(TICK_MILLIS);
-      }
+      new Poller(TIMEOUT, TICK).await(() -> informer.store().list().isEmpty());
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     } finally {

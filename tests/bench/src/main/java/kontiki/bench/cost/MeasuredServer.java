@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import kontiki.base.files.DurableFiles;
+import kontiki.base.time.Poller;
 import org.jspecify.annotations.Nullable;
 
 /** A single member in a child process, on loopback and in a temporary directory. */
@@ -113,9 +114,9 @@ final class MeasuredServer implements AutoCloseable {
   }
 
   void awaitReady() throws IOException, InterruptedException {
-    long start = System.nanoTime();
+    var poller = new Poller(START_TIMEOUT, POLL_INTERVAL);
     while (!client.isReady()) {
-      if (hasExitedAfter(POLL_INTERVAL) || System.nanoTime() - start > START_TIMEOUT.toNanos()) {
+      if (!poller.pause() || !process().isAlive()) {
         String log = Files.readString(directory.resolve("log"), StandardCharsets.ISO_8859_1);
         throw new IOException(
             "the server did not start; its output ends with: "

@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import kontiki.base.time.Poller;
 import kontiki.bench.ProgressReporter;
 import kontiki.bench.api.ProcessUsage;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -269,14 +270,14 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
       api.trySend(CLEANUP, "DELETE", PODS + "?gracePeriodSeconds=0", new JsonObject());
       api.trySend(CLEANUP, "DELETE", NAMESPACES + "/" + NAMESPACE, new JsonObject());
     }
-    long start = System.nanoTime();
+    var poller = new Poller(CLEANUP_TIMEOUT, TICK);
     while (namespaceExists()) {
-      if (seconds(start) > CLEANUP_TIMEOUT.toSeconds()) {
+      cluster.checkRunning();
+      if (!poller.pause()) {
         throw new IllegalStateException(
             "namespace %s is still terminating after %s minutes: see the controller manager's log"
                 .formatted(NAMESPACE, CLEANUP_TIMEOUT.toMinutes()));
       }
-      tick();
     }
   }
 

@@ -27,7 +27,7 @@ public interface ChaosEtcdCluster extends AutoCloseable {
    *
    * @throws IOException on timeout, naming the members that are not ready
    */
-  void awaitReady(Duration timeout) throws IOException;
+  void awaitReady(Duration timeout) throws IOException, InterruptedException;
 
   /** Starts a stopped member without waiting for it to become ready. */
   void start(String member) throws IOException;

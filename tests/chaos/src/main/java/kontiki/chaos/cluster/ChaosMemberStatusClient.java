@@ -5,10 +5,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import kontiki.base.time.Poller;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
@@ -18,7 +20,7 @@ import kontiki.kvstore.api.pb.StatusRequest;
 record ChaosMemberStatusClient(List<String> members, Function<String, ManagedChannel> channel) {
   private static final int STATUS_MILLIS = 500;
   private static final int READ_MILLIS = 2_000;
-  private static final int POLL_MILLIS = 100;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** Returns the member that reports itself as leader, or empty if none does. */
   Optional<String> leader() {
@@ -43,26 +45,15 @@ record ChaosMemberStatusClient(List<String> members, Function<String, ManagedCha
    * @param hint what to check after a timeout
    * @throws IOException on timeout, naming the members that are not ready
    */
-  void awaitReads(Duration timeout, String hint) throws IOException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    List<String> waiting = members;
-    while (!waiting.isEmpty()) {
-      if (System.nanoTime() > deadline) {
-        throw new IOException(
-            "not ready after " + timeout.toSeconds() + " s: " + waiting + "; see " + hint);
-      }
-      waiting = waiting.stream().filter(member -> !servesReads(member)).toList();
-      if (!waiting.isEmpty()) {
-        pause();
-      }
-    }
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(POLL_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  void awaitReads(Duration timeout, String hint) throws IOException, InterruptedException {
+    var poller = new Poller(timeout, POLL_INTERVAL);
+    List<String> waiting = new ArrayList<>(members);
+    do {
+      waiting.removeIf(this::servesReads);
+    } while (!waiting.isEmpty() && poller.pause());
+    if (!waiting.isEmpty()) {
+      throw new IOException(
+          "not ready after " + timeout.toSeconds() + " s: " + waiting + "; see " + hint);
     }
   }
 

@@ -75,7 +75,7 @@ public final class ExternalEtcdChaosTarget implements ChaosEtcdCluster {
   }
 
   @Override
-  public void awaitReady(Duration timeout) throws IOException {
+  public void awaitReady(Duration timeout) throws IOException, InterruptedException {
     probe.awaitReads(timeout, "whether they are running and trust the certificate in --cert");
   }
 

@@ -3,18 +3,18 @@ package kontiki.chaos.cluster;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.base.process.CommandRunner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +46,11 @@ public final class FaultyDisk implements AutoCloseable {
 
   /** The exit code of e2fsck after it has corrected errors. */
   private static final int FSCK_ERRORS_CORRECTED = 1;
+
+  private static final int ANY_EXIT_CODE = 255;
+
+  /** Generous, because mkfs, fsck and umount wait for a disk that the members keep busy. */
+  private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(10);
 
   /** Matches an image file name, which includes the PID of the process that created it. */
   private static final Pattern IMAGE = Pattern.compile(".*\\.(\\d+)\\.forgetful-disk");
@@ -279,7 +284,7 @@ public final class FaultyDisk implements AutoCloseable {
     for (String mount : Files.readAllLines(Path.of("/proc/self/mounts"))) {
       String[] fields = mount.split(" ");
       if (fields[0].equals(device)) {
-        new ProcessBuilder("fsfreeze", "--unfreeze", fields[1]).start().onExit().join();
+        run(ANY_EXIT_CODE, "fsfreeze", "--unfreeze", fields[1]);
         run("umount", "--lazy", device);
       }
     }
@@ -291,16 +296,11 @@ public final class FaultyDisk implements AutoCloseable {
 
   /** Runs a command and throws an IOException if its exit code exceeds the maximum. */
   private static String run(int maxExitCode, String... command) throws IOException {
-    Process process = new ProcessBuilder(List.of(command)).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    try {
-      if (process.waitFor() > maxExitCode) {
-        throw new IOException(command[0] + ": " + output.strip());
-      }
-      return output.strip();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException(command[0] + " was interrupted", e);
+    var builder = new ProcessBuilder(command).redirectErrorStream(true);
+    CommandRunner.Result result = CommandRunner.tryRun(builder, "", COMMAND_TIMEOUT);
+    if (result.exitCode() > maxExitCode) {
+      throw new IOException(command[0] + ": " + result.output().strip());
     }
+    return result.output().strip();
   }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import kontiki.base.process.CommandRunner;
 import org.jspecify.annotations.Nullable;
 
 /** A member that runs as a local process. Signals go only to it and its descendants. */
@@ -101,12 +102,7 @@ final class MemberProcess implements ChaosEtcdMember {
 
   private void signal(String name) throws IOException {
     for (var handle : handles().toList()) {
-      var kill = new ProcessBuilder("kill", "-" + name, Long.toString(handle.pid())).start();
-      try {
-        kill.waitFor();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      CommandRunner.tryRun("", List.of("kill", "-" + name, Long.toString(handle.pid())));
     }
   }
 }

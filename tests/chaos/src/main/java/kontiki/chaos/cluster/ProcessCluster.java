@@ -215,7 +215,7 @@ public final class ProcessCluster implements ChaosEtcdCluster {
   }
 
   @Override
-  public void awaitReady(Duration timeout) throws IOException {
+  public void awaitReady(Duration timeout) throws IOException, InterruptedException {
     probe.awaitReads(timeout, "the logs in " + directory);
   }
 

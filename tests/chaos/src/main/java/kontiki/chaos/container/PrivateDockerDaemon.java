@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import kontiki.base.time.Poller;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrivateDockerDaemon {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-  private static final int POLL_MILLIS = 50;
 
   private static final List<String> PROGRAMS =
       List.of("dockerd", "containerd", "runc", "docker-init", "unshare", "setsid", "ip", "tar");
@@ -114,29 +113,16 @@ final class PrivateDockerDaemon {
             .redirectErrorStream(true);
     builder.environment().put("PATH", searchPath());
     var daemon = new PrivateDockerDaemon(builder.start(), directory.resolve("socket"));
-    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-    while (!Files.exists(daemon.socket)) {
-      if (System.nanoTime() > deadline) {
-        daemon.supervisor.getOutputStream().close();
-      }
-      if (daemon.awaitExit()) {
-        throw new IOException(
-            "the Docker daemon failed to start: "
-                + new String(
-                    daemon.supervisor.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
-      }
+    Poller.until(START_TIMEOUT, () -> Files.exists(daemon.socket) || !daemon.supervisor.isAlive());
+    if (!Files.exists(daemon.socket)) {
+      // Closing its input stops the supervisor.
+      daemon.supervisor.getOutputStream().close();
+      throw new IOException(
+          "the Docker daemon failed to start: "
+              + new String(
+                  daemon.supervisor.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
     }
     return daemon;
-  }
-
-  /** Waits briefly and returns whether the daemon has exited. */
-  private boolean awaitExit() throws IOException {
-    try {
-      return supervisor.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted", e);
-    }
   }
 
   /** Returns the PID of a process in the daemon's network namespace. */

@@ -4,8 +4,8 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import kontiki.base.time.Poller;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
@@ -14,16 +14,10 @@ import kontiki.kvstore.api.pb.AlarmMember;
 import kontiki.kvstore.api.pb.AlarmRequest;
 
 /** Lists a cluster's alarms and disarms them, as an operator would after freeing disk space. */
-final class ChaosEtcdAlarmClient {
+record ChaosEtcdAlarmClient(ChaosEtcdCluster cluster) {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration DISARM_TIMEOUT = Duration.ofMinutes(2);
-  private static final int RETRY_MILLIS = 200;
-
-  private final ChaosEtcdCluster cluster;
-
-  ChaosEtcdAlarmClient(ChaosEtcdCluster cluster) {
-    this.cluster = cluster;
-  }
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
   /** Describes the active alarms, as reported by the first member that responds. */
   String describeActive() {
@@ -50,7 +44,7 @@ final class ChaosEtcdAlarmClient {
    * @throws IOException if a member still rejects writes, with the reason
    */
   void disarm() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + DISARM_TIMEOUT.toNanos();
+    var poller = new Poller(DISARM_TIMEOUT, RETRY_INTERVAL);
     for (String member : cluster.members()) {
       try (var client = client(member)) {
         while (true) {
@@ -62,7 +56,7 @@ final class ChaosEtcdAlarmClient {
             client.put(key, key);
             break;
           } catch (StatusRuntimeException e) {
-            if (System.nanoTime() > deadline) {
+            if (poller.isExpired()) {
               throw new IOException(
                   member + " still rejects writes after the alarm was disarmed: " + e.getMessage(),
                   e);
@@ -70,7 +64,7 @@ final class ChaosEtcdAlarmClient {
             if (!cluster.isRunning(member)) {
               cluster.start(member);
             }
-            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            poller.pause();
           }
         }
       }

@@ -6,12 +6,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import kontiki.base.time.Poller;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.RetryPolicy;
 
 /** Slows, stalls or fills the disk of one member, and heals it again. Not thread-safe. */
-final class DiskFaults {
+record DiskFaults(ChaosEtcdCluster cluster, Consumer<String> recorder) {
   /** Added to a step's duration, so that the fault outlasts several elections. */
   private static final Duration LONG_FAULT = Duration.ofSeconds(8);
 
@@ -19,18 +20,10 @@ final class DiskFaults {
   private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
-  private static final int RETRY_MILLIS = 200;
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
   /** Less than the space that a member reserves for its log. */
   private static final long LOW_SPACE_BYTES = 16 << 20;
-
-  private final ChaosEtcdCluster cluster;
-  private final Consumer<String> recorder;
-
-  DiskFaults(ChaosEtcdCluster cluster, Consumer<String> recorder) {
-    this.cluster = cluster;
-    this.recorder = recorder;
-  }
 
   void slow(String member, FaultSchedule.Step step) throws IOException, InterruptedException {
     recorder.accept("slow-disk " + member);
@@ -62,7 +55,7 @@ final class DiskFaults {
 
   private void awaitWrite(String healthy, String stalled)
       throws InvariantViolationException, InterruptedException {
-    long deadline = System.nanoTime() + FAILOVER_TIMEOUT.toNanos();
+    var poller = new Poller(FAILOVER_TIMEOUT, RETRY_INTERVAL);
     ByteString key = ByteString.copyFromUtf8("stalled-disk");
     try (var client = new KvClient(cluster.connect(healthy), CALL_TIMEOUT, RetryPolicy.NONE)) {
       while (true) {
@@ -70,13 +63,12 @@ final class DiskFaults {
           client.put(key, key);
           return;
         } catch (StatusRuntimeException e) {
-          if (System.nanoTime() > deadline) {
+          if (!poller.pause()) {
             throw new InvariantViolationException(
                 "%s accepted no write for %d s while the disk of %s was stalled: %s"
                     .formatted(
                         healthy, FAILOVER_TIMEOUT.toSeconds(), stalled, e.getStatus().getCode()));
           }
-          TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }
       }
     }

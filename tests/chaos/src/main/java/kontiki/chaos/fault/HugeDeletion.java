@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import kontiki.base.time.Poller;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
@@ -55,7 +56,7 @@ final class HugeDeletion implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
-  private static final int POLL_MILLIS = 200;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   /** Turns a step's duration into a delay of at most a second, to kill during the deletion. */
   private static final int KILL_DELAY_DIVISOR = 6;
@@ -208,7 +209,7 @@ final class HugeDeletion implements AutoCloseable {
           while (true) {
             RangeResponse local = count(member, true);
             seen.counted(member, local.getHeader().getRevision(), local.getCount());
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            Thread.sleep(POLL_INTERVAL);
           }
         });
   }
@@ -235,9 +236,9 @@ final class HugeDeletion implements AutoCloseable {
 
   private void awaitWatch(String member, DeletionObservations seen)
       throws InvariantViolationException, InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    var poller = new Poller(TIMEOUT, POLL_INTERVAL);
     while (!seen.isWatchFinished(member)) {
-      retryUntil(deadline, "the watch on " + member + " did not receive a huge deletion");
+      pauseOrFail(poller, "the watch on " + member + " did not receive a huge deletion");
     }
     requireRunning();
   }
@@ -268,21 +269,21 @@ final class HugeDeletion implements AutoCloseable {
   /** Repeats a request until it succeeds. */
   private <T> T call(String member, Function<KvClient, T> request)
       throws InvariantViolationException, InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    var poller = new Poller(TIMEOUT, POLL_INTERVAL);
     while (true) {
       try {
         return request.apply(client(member));
       } catch (StatusRuntimeException e) {
-        retryUntil(deadline, member + " fails requests of a huge deletion: " + e.getMessage());
+        pauseOrFail(poller, member + " fails requests of a huge deletion: " + e.getMessage());
       }
     }
   }
 
-  private void retryUntil(long deadline, String failure)
+  private void pauseOrFail(Poller poller, String failure)
       throws InvariantViolationException, InterruptedException {
-    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    boolean inTime = poller.pause();
     requireRunning();
-    if (System.nanoTime() > deadline) {
+    if (!inTime) {
       throw new InvariantViolationException(failure);
     }
   }

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import kontiki.base.time.Poller;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
@@ -24,7 +25,7 @@ import kontiki.kvstore.api.pb.MemberRemoveRequest;
 final class MemberReplacement implements AutoCloseable {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
-  private static final int RETRY_MILLIS = 200;
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
   private final String member;
   private final List<KvClient> others;
@@ -32,10 +33,6 @@ final class MemberReplacement implements AutoCloseable {
 
   private interface MembershipChange {
     void send(KvClient client);
-  }
-
-  private interface Condition {
-    boolean holds(List<Member> members);
   }
 
   /**
@@ -103,12 +100,12 @@ final class MemberReplacement implements AutoCloseable {
         .orElseThrow(() -> new IOException("member " + member + " not found in " + members));
   }
 
-  private void retryUntil(String step, Condition done, MembershipChange change)
+  private void retryUntil(String step, Predicate<List<Member>> done, MembershipChange change)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
+    var poller = new Poller(STEP_TIMEOUT, RETRY_INTERVAL);
     String lastError = "";
-    for (int i = 0; !done.holds(members()); i++) {
-      if (System.nanoTime() > deadline) {
+    for (int i = 0; !done.test(members()); i++) {
+      if (poller.isExpired()) {
         throw new IOException(
             member
                 + " was not "
@@ -122,14 +119,14 @@ final class MemberReplacement implements AutoCloseable {
         change.send(others.get(i % others.size()));
       } catch (StatusRuntimeException e) {
         lastError = String.valueOf(e.getMessage());
-        TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        poller.pause();
       }
     }
   }
 
   /** Returns the member list, including every previously acknowledged change. */
   private List<Member> members() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + STEP_TIMEOUT.toNanos();
+    var poller = new Poller(STEP_TIMEOUT, RETRY_INTERVAL);
     while (true) {
       for (var client : others) {
         try {
@@ -139,10 +136,9 @@ final class MemberReplacement implements AutoCloseable {
           var request = MemberListRequest.getDefaultInstance();
           return client.cluster().memberList(request).getMembersList();
         } catch (StatusRuntimeException e) {
-          if (System.nanoTime() > deadline) {
+          if (!poller.pause()) {
             throw new IOException("cannot list the members: " + e.getMessage(), e);
           }
-          TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }
       }
     }

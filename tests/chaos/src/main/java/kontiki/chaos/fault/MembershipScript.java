@@ -4,9 +4,9 @@ import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import kontiki.base.time.Poller;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
@@ -24,7 +24,7 @@ import kontiki.kvstore.api.pb.MemberRemoveRequest;
 record MembershipScript(ChaosEtcdCluster cluster) {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
-  private static final int POLL_MILLIS = 100;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** Returns a member as the cluster lists it. */
   Member find(String name, String via) throws IOException {
@@ -97,13 +97,9 @@ record MembershipScript(ChaosEtcdCluster cluster) {
 
   private static void await(String failure, BooleanSupplier condition)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + WAIT_TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new InvariantViolationException(
-            failure + " within " + WAIT_TIMEOUT.toSeconds() + " s; see its log");
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    if (!new Poller(WAIT_TIMEOUT, POLL_INTERVAL).await(condition::getAsBoolean)) {
+      throw new InvariantViolationException(
+          failure + " within " + WAIT_TIMEOUT.toSeconds() + " s; see its log");
     }
   }
 

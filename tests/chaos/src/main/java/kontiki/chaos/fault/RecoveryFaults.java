@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import kontiki.base.time.Poller;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.RetryPolicy;
@@ -30,12 +31,12 @@ final class RecoveryFaults {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-  private static final int RETRY_MILLIS = 200;
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
 
   /** About twenty of these values fill a log segment. */
   private static final ByteString LARGE_VALUE = ByteString.copyFrom(new byte[900_000]);
 
-  private static final int LOAD_MILLIS = 50;
+  private static final Duration LOAD_INTERVAL = Duration.ofMillis(50);
   private static final int DEFRAGMENTATIONS = 10;
 
   /**
@@ -151,13 +152,12 @@ final class RecoveryFaults {
 
   private void await(String failureMessage, Condition condition)
       throws IOException, InterruptedException {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
+    var poller = new Poller(TIMEOUT, LOAD_INTERVAL);
     while (!condition.holds()) {
-      if (System.nanoTime() > end) {
+      if (!poller.pause()) {
         throw new InvariantViolationException(
             failureMessage + " (waited " + TIMEOUT.toSeconds() + " s)");
       }
-      TimeUnit.MILLISECONDS.sleep(LOAD_MILLIS);
     }
   }
 
@@ -217,7 +217,7 @@ final class RecoveryFaults {
 
   private <T> T callWithRetry(String member, Request<T> request)
       throws IOException, InterruptedException {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
+    var poller = new Poller(TIMEOUT, RETRY_INTERVAL);
     try (var client = new KvClient(cluster.connect(member), CALL_TIMEOUT, RetryPolicy.NONE)) {
       while (true) {
         try {
@@ -226,10 +226,9 @@ final class RecoveryFaults {
           if (!cluster.isRunning(member)) {
             throw new InvariantViolationException(member + " exited unexpectedly");
           }
-          if (System.nanoTime() > end) {
+          if (!poller.pause()) {
             throw new InvariantViolationException(member + " is not responding: " + e.getMessage());
           }
-          TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }
       }
     }

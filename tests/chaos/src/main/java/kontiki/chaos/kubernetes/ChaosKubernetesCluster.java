@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import kontiki.base.process.CommandRunner;
+import kontiki.base.time.Poller;
 import kontiki.chaos.cluster.FaultyDisk;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.client.ApiClient;
@@ -35,7 +35,7 @@ final class ChaosKubernetesCluster implements AutoCloseable {
   private static final int DISK_MEBIBYTES = 4096;
 
   private static final int FIRST_STORE_PORT = 2379;
-  private static final int POLL_MILLIS = 200;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final String RUNNING = "running";
 
   /** A supervised process. The PID is 0 while it is not running. */
@@ -164,7 +164,7 @@ final class ChaosKubernetesCluster implements AutoCloseable {
   }
 
   /** Kills a node's components, their children and its pods' containers, all at once. */
-  void killAllOn(String node) throws IOException, InterruptedException {
+  void killAllOn(String node) throws IOException {
     var command = new ArrayList<>(List.of("kill", "-KILL"));
     for (var component : components()) {
       if (component.name.startsWith(node + "/") && component.pid > 0) {
@@ -184,7 +184,7 @@ final class ChaosKubernetesCluster implements AutoCloseable {
       }
     }
     // Ignore the exit code: kill fails if some of the processes have already exited.
-    new ProcessBuilder(command).redirectErrorStream(true).start().waitFor();
+    CommandRunner.tryRun("", command);
   }
 
   private static boolean fileContains(Path file, String words) {
@@ -197,18 +197,11 @@ final class ChaosKubernetesCluster implements AutoCloseable {
 
   /** Returns whether the component is healthy in a new process within the timeout. */
   boolean awaitRestart(Component old, Duration timeout) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (true) {
-      Optional<Component> now =
-          components().stream().filter(each -> each.name.equals(old.name)).findFirst();
-      if (now.isPresent() && now.get().pid != old.pid && now.get().isRunning()) {
-        return true;
-      }
-      if (System.nanoTime() >= deadline) {
-        return false;
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    }
+    return new Poller(timeout, POLL_INTERVAL)
+        .await(() ->
+            components().stream()
+                .anyMatch(
+                    now -> now.name.equals(old.name) && now.pid != old.pid && now.isRunning()));
   }
 
   /**
@@ -217,20 +210,19 @@ final class ChaosKubernetesCluster implements AutoCloseable {
    * @throws IOException on timeout, naming the unhealthy components
    */
   void awaitHealthy(Duration timeout) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    var poller = new Poller(timeout, POLL_INTERVAL);
     while (true) {
       var unhealthy = components().stream().filter(each -> !each.isRunning()).toList();
       if (unhealthy.isEmpty()) {
         return;
       }
-      if (System.nanoTime() >= deadline) {
+      if (!poller.pause()) {
         throw new IOException(
             "components still unhealthy "
                 + timeout.toSeconds()
                 + " s after the faults: "
                 + unhealthy);
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 

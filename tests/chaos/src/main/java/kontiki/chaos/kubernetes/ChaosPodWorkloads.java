@@ -3,8 +3,8 @@ package kontiki.chaos.kubernetes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import kontiki.base.time.Poller;
 import kontiki.chaos.history.ApiStep;
 import kontiki.chaos.history.OperationOutcome;
 import kontiki.orchestrator.api.tree.Json;
@@ -31,7 +31,7 @@ final class ChaosPodWorkloads {
   private static final int FINAL_CHANGING_PODS = 2;
 
   static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(4);
-  private static final int POLL_MILLIS = 300;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
   private static final int RECREATE_INTERVAL_MILLIS = 200;
   private static final int MIN_DELAY_MILLIS = 500;
   private static final int MAX_DELAY_MILLIS = 4_000;
@@ -169,13 +169,12 @@ final class ChaosPodWorkloads {
 
   /** Waits until every workload has its desired pods, and records the result. */
   void settle() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + CONVERGENCE_TIMEOUT.toNanos();
+    var poller = new Poller(CONVERGENCE_TIMEOUT, POLL_INTERVAL);
     while (!attempt(scale(FINAL_CHANGING_PODS))) {
-      if (System.nanoTime() > deadline) {
+      if (!poller.pause()) {
         throw new IOException(
             "the API server has not accepted an update for " + CONVERGENCE_TIMEOUT);
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
     settle("deployments/" + STEADY, STEADY_PODS);
     settle("deployments/" + CHANGING, FINAL_CHANGING_PODS);
@@ -187,9 +186,9 @@ final class ChaosPodWorkloads {
     session.record(
         new ApiStep.Settle(key, wanted),
         () -> {
-          long deadline = System.nanoTime() + CONVERGENCE_TIMEOUT.toNanos();
+          var poller = new Poller(CONVERGENCE_TIMEOUT, POLL_INTERVAL);
           String pods = "";
-          while (System.nanoTime() < deadline) {
+          do {
             try {
               var list = Json.parseObject(client.get(core("pods?labelSelector=app%3D" + name)));
               var items = list.objects("items");
@@ -203,8 +202,7 @@ final class ChaosPodWorkloads {
             } catch (ApiException e) {
               pods = "not known: " + e.getMessage();
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-          }
+          } while (poller.pause());
           return new OperationOutcome.Failed(
               "after " + CONVERGENCE_TIMEOUT.toSeconds() + " s its pods are " + pods);
         });
@@ -238,12 +236,11 @@ final class ChaosPodWorkloads {
   }
 
   private void awaitReady(String pod) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + CONVERGENCE_TIMEOUT.toNanos();
+    var poller = new Poller(CONVERGENCE_TIMEOUT, POLL_INTERVAL);
     while (!isReady(send("GET", core("pods/" + pod), null))) {
-      if (System.nanoTime() > deadline) {
+      if (!poller.pause()) {
         throw new IOException("pod " + pod + " is not ready after " + CONVERGENCE_TIMEOUT);
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 
@@ -255,7 +252,7 @@ final class ChaosPodWorkloads {
       throws IOException, InterruptedException {
     var request =
         body == null ? ApiRequest.get(path) : ApiRequest.of(method, path, JSON, Json.write(body));
-    long deadline = System.nanoTime() + CONVERGENCE_TIMEOUT.toNanos();
+    var poller = new Poller(CONVERGENCE_TIMEOUT, POLL_INTERVAL);
     while (true) {
       try {
         return Json.parseObject(client.send(request));
@@ -263,11 +260,10 @@ final class ChaosPodWorkloads {
         if (e.code() == 409) {
           return new JsonObject();
         }
-        if (System.nanoTime() > deadline) {
+        if (!poller.pause()) {
           throw new IOException(method + " " + path + ": " + e.getMessage(), e);
         }
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.base.process.CommandRunner;
 import kontiki.chaos.fault.FaultKind;
 import kontiki.chaos.fault.FaultSchedule;
 import kontiki.chaos.kubernetes.ChaosKubernetesCluster.Component;
@@ -164,9 +165,9 @@ final class ComponentFaultDriver {
   }
 
   /** Sends a signal, unless the component is being restarted and has no process. */
-  static void signal(String name, Component component) throws IOException, InterruptedException {
+  static void signal(String name, Component component) throws IOException {
     if (component.pid() > 0 && ProcessHandle.of(component.pid()).isPresent()) {
-      new ProcessBuilder("kill", "-" + name, Long.toString(component.pid())).start().waitFor();
+      CommandRunner.tryRun("", List.of("kill", "-" + name, Long.toString(component.pid())));
     }
   }
 }

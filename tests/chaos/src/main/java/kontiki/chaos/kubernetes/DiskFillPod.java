@@ -2,8 +2,8 @@ package kontiki.chaos.kubernetes;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import kontiki.base.time.Poller;
 import kontiki.chaos.fault.InvariantViolationException;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -18,7 +18,7 @@ import kontiki.orchestrator.client.ApiException;
 final class DiskFillPod {
   private static final Duration EVICTION_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
-  private static final int POLL_MILLIS = 300;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
   private static final String FILL_SCRIPT =
       """
@@ -84,9 +84,9 @@ final class DiskFillPod {
   private void await(
       String path, Duration timeout, String failureMessage, Predicate<JsonObject> condition)
       throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    var poller = new Poller(timeout, POLL_INTERVAL);
     String last = "";
-    while (System.nanoTime() < deadline) {
+    do {
       try {
         var object = Json.parseObject(session.client().get(path));
         if (condition.test(object)) {
@@ -96,8 +96,7 @@ final class DiskFillPod {
       } catch (ApiException unavailable) {
         last = String.valueOf(unavailable.getMessage());
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    }
+    } while (poller.pause());
     throw new InvariantViolationException(
         failureMessage + " (waited " + timeout.toSeconds() + " s): " + last);
   }

@@ -1,10 +1,10 @@
 package kontiki.chaos.kubernetes;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import kontiki.base.process.CommandRunner;
 
 /** Runs the host's busybox in a pod's network namespace, without entering its other namespaces. */
 final class PodNetnsBusyboxRunner {
@@ -33,15 +33,13 @@ final class PodNetnsBusyboxRunner {
                 "busybox"));
     command.addAll(List.of(program));
     try {
-      var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      String output =
-          new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-      if (!process.waitFor(1, TimeUnit.SECONDS)) {
-        process.destroyForcibly();
-        return new Result(TIMEOUT_EXIT_CODE, output);
-      }
-      return new Result(process.exitValue(), output);
+      var builder = new ProcessBuilder(command).redirectErrorStream(true);
+      var result = CommandRunner.tryRun(builder, "", CommandRunner.TIMEOUT.plusSeconds(seconds));
+      return new Result(result.exitCode(), result.output().strip());
+    } catch (CommandRunner.TimedOutException e) {
+      return new Result(TIMEOUT_EXIT_CODE, "");
+    } catch (InterruptedIOException e) {
+      throw new InterruptedException(e.getMessage());
     } catch (IOException e) {
       throw new IllegalStateException("cannot start " + command.getFirst(), e);
     }

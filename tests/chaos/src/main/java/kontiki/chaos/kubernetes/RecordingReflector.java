@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import kontiki.base.time.Poller;
 import kontiki.chaos.history.ApiStep;
 import kontiki.chaos.history.Change;
 import kontiki.chaos.history.HistoryEvent;
@@ -135,10 +135,7 @@ final class RecordingReflector {
    * events as lost.
    */
   void awaitRevision(long revision, Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (reached < revision && System.nanoTime() < deadline) {
-      TimeUnit.MILLISECONDS.sleep(50);
-    }
+    new Poller(timeout, Duration.ofMillis(50)).await(() -> reached >= revision);
     if (reached < revision && watch > 0) {
       history.append(new HistoryEvent.WatchProgressed(history.nanos(), watch, revision));
     }

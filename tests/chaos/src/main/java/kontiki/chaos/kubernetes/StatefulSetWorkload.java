@@ -2,10 +2,11 @@ package kontiki.chaos.kubernetes;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import kontiki.base.time.Poller;
 import kontiki.chaos.history.ApiStep;
 import kontiki.chaos.history.OperationOutcome;
 import kontiki.orchestrator.api.tree.Json;
@@ -123,10 +124,10 @@ final class StatefulSetWorkload {
   }
 
   private OperationOutcome awaitProgress(int pod, int wanted) throws InterruptedException {
-    long deadline = System.nanoTime() + ChaosPodWorkloads.CONVERGENCE_TIMEOUT.toNanos();
+    var poller = new Poller(ChaosPodWorkloads.CONVERGENCE_TIMEOUT, Duration.ofMillis(READ_MILLIS));
     VolumeLogVerifier verifier = verifiers.get(pod);
     String last = "";
-    while (System.nanoTime() < deadline) {
+    do {
       try {
         verifier.verify(fetchLog(pod));
         if (verifier.violation().isPresent()) {
@@ -139,8 +140,7 @@ final class StatefulSetWorkload {
       } catch (IOException e) {
         last = String.valueOf(e.getMessage());
       }
-      TimeUnit.MILLISECONDS.sleep(READ_MILLIS);
-    }
+    } while (poller.pause());
     return new OperationOutcome.Failed("its file has " + last);
   }
 

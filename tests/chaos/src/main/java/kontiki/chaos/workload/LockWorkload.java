@@ -2,6 +2,7 @@ package kontiki.chaos.workload;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;
+import kontiki.base.time.Poller;
 import kontiki.chaos.checker.LockChecker;
 import kontiki.chaos.cluster.ChaosEtcdCluster;
 import kontiki.chaos.history.ClientOperation;
@@ -28,7 +29,7 @@ public final class LockWorkload extends AbstractWorkload {
   private static final Duration RELEASE_TIMEOUT =
       LockChecker.MAX_ABANDONED_LEASE_AGE.plusSeconds(10);
 
-  private static final int POLL_MILLIS = 200;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final String prefix;
 
@@ -114,12 +115,10 @@ public final class LockWorkload extends AbstractWorkload {
     try (var store =
         new ChaosOperationExecutor(
             cluster.connect(cluster.members().getFirst()), WorkloadClients.CALL_TIMEOUT)) {
-      long deadline = System.nanoTime() + RELEASE_TIMEOUT.toNanos();
+      var poller = new Poller(RELEASE_TIMEOUT, POLL_INTERVAL);
       for (int i = 0; i < LOCKS; i++) {
         var readOwner = new ClientOperation.Lock(new LockStep.Look(prefix + i));
-        while (!isFree(clients.call(store, readOwner, history)) && System.nanoTime() < deadline) {
-          Thread.sleep(POLL_MILLIS);
-        }
+        poller.await(() -> isFree(clients.call(store, readOwner, history)));
       }
     }
   }

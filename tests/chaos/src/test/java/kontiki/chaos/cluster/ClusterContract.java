@@ -42,7 +42,7 @@ public abstract class ClusterContract {
   /** Starts an etcd cluster in the directory. */
   protected abstract ChaosEtcdCluster start(int members) throws IOException;
 
-  private ChaosEtcdCluster ready(int members) throws IOException {
+  private ChaosEtcdCluster ready(int members) throws Exception {
     assumeTrue(Files.isExecutable(Path.of(ETCD.getFirst())), "etcd is not installed");
     ChaosEtcdCluster cluster = start(members);
     try {
@@ -63,7 +63,7 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void membersServeSameDataAndCloseLeavesNoProcesses() throws IOException {
+  void membersServeSameDataAndCloseLeavesNoProcesses() throws Exception {
     try (ChaosEtcdCluster cluster = ready(3)) {
       assertThat(cluster.members()).hasSize(3).allMatch(cluster::isRunning);
       put(cluster, "m1", "first");
@@ -78,7 +78,7 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void restartedMemberKeepsItsData() throws IOException {
+  void restartedMemberKeepsItsData() throws Exception {
     try (ChaosEtcdCluster cluster = ready(1)) {
       put(cluster, "m1", "kept");
       cluster.kill("m1");
@@ -97,7 +97,7 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void pausedMemberStopsRespondingUntilResumed() throws IOException {
+  void pausedMemberStopsRespondingUntilResumed() throws Exception {
     try (ChaosEtcdCluster cluster = ready(1)) {
       put(cluster, "m1", "kept");
       cluster.pause("m1");
@@ -115,7 +115,7 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void minorityIsIsolatedUntilHealed() throws IOException {
+  void minorityIsIsolatedUntilHealed() throws Exception {
     try (ChaosEtcdCluster cluster = ready(3)) {
       String leader = cluster.leader().orElseThrow();
       String other =
@@ -133,7 +133,7 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void storeKeepsServingUnderPacketLossAndDuplication() throws IOException {
+  void storeKeepsServingUnderPacketLossAndDuplication() throws Exception {
     assumeTrue(
         PacketLossInjector.unsupportedReason().isEmpty(),
         () -> PacketLossInjector.unsupportedReason().orElseThrow());
@@ -156,7 +156,7 @@ public abstract class ClusterContract {
   }
 
   @Test
-  void memberRejectsClientWithoutCertificate() throws IOException {
+  void memberRejectsClientWithoutCertificate() throws Exception {
     try (ChaosEtcdCluster cluster = ready(1)) {
       ManagedChannel channel = cluster.connect("m1");
       URI url = URI.create("https://" + channel.authority());

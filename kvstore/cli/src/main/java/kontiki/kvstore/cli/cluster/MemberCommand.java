@@ -3,10 +3,11 @@ package kontiki.kvstore.cli.cluster;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import kontiki.base.cli.GroupCommand;
+import kontiki.base.time.Poller;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.ClusterGrpc;
 import kontiki.kvstore.api.pb.MemberAddRequest;
@@ -39,8 +40,8 @@ import picocli.CommandLine.Parameters;
       MemberCommand.Promote.class
     })
 public final class MemberCommand extends GroupCommand {
-  private static final int UNHEALTHY_RETRY_SECONDS = 7;
-  private static final int RETRY_MILLIS = 250;
+  private static final Duration UNHEALTHY_TIMEOUT = Duration.ofSeconds(7);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
   static MemberListResponse list(UnaryKvClient store) {
     return store.call(
@@ -77,18 +78,17 @@ public final class MemberCommand extends GroupCommand {
    */
   private static <Q, A> A callWithRetry(
       UnaryKvClient store, MethodDescriptor<Q, A> method, Q request) throws InterruptedException {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(UNHEALTHY_RETRY_SECONDS);
+    var poller = new Poller(UNHEALTHY_TIMEOUT, RETRY_INTERVAL);
     while (true) {
       try {
         return store.call(method, request);
       } catch (StatusRuntimeException error) {
         boolean unhealthy =
             EtcdError.UNHEALTHY.message().equals(error.getStatus().getDescription());
-        if (!unhealthy || System.nanoTime() > deadline) {
+        if (!unhealthy || !poller.pause()) {
           throw error;
         }
       }
-      TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
     }
   }
 

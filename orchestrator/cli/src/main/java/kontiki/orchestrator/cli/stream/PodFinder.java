@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
@@ -40,8 +41,8 @@ public final class PodFinder {
             .thenComparing(pod -> phase(pod).equals("Running"))
             .thenComparing(pod -> "True".equals(pod.condition("Ready").string("status")))
             .thenComparing(pod -> pod.string("metadata", "creationTimestamp"));
-    long deadline = System.nanoTime() + POD_TIMEOUT.toNanos();
-    while (System.nanoTime() - deadline < 0) {
+    var poller = new Poller(POD_TIMEOUT, POLL_INTERVAL);
+    do {
       Optional<CtlFetchedObject> best =
           CtlFetchedObject.list(
                   session, ResourceDiscovery.PODS, object.namespace(), object.selector())
@@ -50,8 +51,7 @@ public final class PodFinder {
       if (best.isPresent()) {
         return best.get();
       }
-      Thread.sleep(POLL_INTERVAL);
-    }
+    } while (poller.pause());
     throw new IllegalStateException(ObjectPrinter.name(object.json()) + " has no pods");
   }
 

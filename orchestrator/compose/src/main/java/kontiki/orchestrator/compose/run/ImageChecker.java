@@ -2,7 +2,6 @@ package kontiki.orchestrator.compose.run;
 
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +14,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlFetchedObject;
 import kontiki.orchestrator.client.ApiException;
@@ -130,12 +130,9 @@ public record ImageChecker(
     client.ensureNamespace();
     try {
       Map<String, Check> pending = createPods(checks);
-      Instant deadline =
-          clock
-              .instant()
-              .plus(checks.stream().anyMatch(Check::pull) ? timeout : TIMEOUT_WITHOUT_PULL);
-      while (!pending.isEmpty() && clock.instant().isBefore(deadline)) {
-        Thread.sleep(POLL_INTERVAL);
+      Duration limit = checks.stream().anyMatch(Check::pull) ? timeout : TIMEOUT_WITHOUT_PULL;
+      var poller = new Poller(clock, limit, POLL_INTERVAL);
+      while (!pending.isEmpty() && poller.pause()) {
         for (ProjectObject pod : listPods(client)) {
           Check check = pending.get(pod.name());
           if (check != null && readResult(check, pod, ids)) {

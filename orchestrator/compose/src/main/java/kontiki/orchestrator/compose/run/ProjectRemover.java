@@ -2,7 +2,6 @@ package kontiki.orchestrator.compose.run;
 
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -11,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.translate.ObjectKind;
@@ -79,7 +79,7 @@ public record ProjectRemover(
 
   private void awaitDeletion(ObjectKind kind, Predicate<ProjectObject> selected)
       throws InterruptedException {
-    Instant deadline = clock.instant().plus(timeout);
+    var poller = new Poller(clock, timeout, ProjectClient.POLL_INTERVAL);
     for (boolean first = true; ; first = false) {
       String left =
           client.list(kind).stream()
@@ -89,7 +89,7 @@ public record ProjectRemover(
       if (left.isEmpty()) {
         return;
       }
-      if (clock.instant().isAfter(deadline)) {
+      if (poller.isExpired()) {
         throw new ComposeException(
             "still terminating after --wait-timeout: "
                 + left
@@ -98,7 +98,7 @@ public record ProjectRemover(
       if (first) {
         out.println("Waiting for the deletion of " + left);
       }
-      Thread.sleep(ProjectClient.POLL_INTERVAL);
+      poller.pause();
     }
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.translate.ObjectKind;
 import kontiki.orchestrator.compose.translate.ProjectObject;
@@ -46,9 +47,9 @@ public final class ProjectRollout {
 
   /** Returns the reason for each service that failed or was not ready in time. */
   public Map<String, String> run(Duration timeout) throws InterruptedException {
-    Instant deadline = clock.instant().plus(timeout);
-    while (!step(clock.instant().isAfter(deadline))) {
-      Thread.sleep(ProjectClient.POLL_INTERVAL);
+    var poller = new Poller(clock, timeout, ProjectClient.POLL_INTERVAL);
+    while (!step(poller.isExpired())) {
+      poller.pause();
     }
     return failures;
   }

@@ -8,6 +8,7 @@ import static kontiki.orchestrator.federation.api.ObjectFields.putLabel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Sha256;
@@ -35,7 +36,7 @@ public final class AgentCertificateRequester {
         .put("request", base64(key.pem()))
         .put("usages", JsonArray.of("digital signature", "client auth"));
     csr = hub.save(ApiKind.CSR, csr);
-    long start = System.nanoTime();
+    var poller = new Poller(TIMEOUT, POLL_INTERVAL);
     while (csr.stringOrEmpty("status", "certificate").isEmpty()) {
       List<JsonObject> conditions = csr.objectOrEmpty("status").objects("conditions");
       for (JsonObject condition : conditions) {
@@ -46,7 +47,7 @@ public final class AgentCertificateRequester {
                   + "; join with a new token");
         }
       }
-      if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+      if (!poller.pause()) {
         throw new IOException(
             conditions.isEmpty()
                 ? "the hub did not approve CSR "
@@ -57,7 +58,7 @@ public final class AgentCertificateRequester {
                     + " but did not sign it; enable the signer "
                     + FederationNames.CLIENT_SIGNER);
       }
-      Thread.sleep(POLL_INTERVAL);
+
       csr = hub.connection().get(ApiKind.CSR.path("", name));
     }
     return config.withCertificate(decoded(csr, "status", "certificate"), key.key());

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import kontiki.base.time.Poller;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -16,7 +17,7 @@ import kontiki.orchestrator.cli.client.ResourceDiscovery;
 /** Creates the namespace and CRDs of a hub or member. Existing standard CRDs are not changed. */
 public final class FederationInstaller {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-  private static final int MAX_POLLS = 300;
+  private static final Duration CRD_TIMEOUT = Duration.ofSeconds(30);
 
   private FederationInstaller() {}
 
@@ -50,15 +51,12 @@ public final class FederationInstaller {
           || client.find(ApiKind.CRD, "", name(crd)).isEmpty()) {
         client.apply(ApiKind.CRD, crd);
       }
-      for (int polls = 0;
-          client.connection().find(kind.resource().path("") + "?limit=1").isEmpty();
-          polls++) {
-        if (polls == MAX_POLLS) {
-          throw new IOException(
-              "the cluster does not serve version %s of the CRD %s; check its versions and conditions"
-                  .formatted(kind.resource().version(), name(crd)));
-        }
-        Thread.sleep(POLL_INTERVAL);
+      String list = kind.resource().path("") + "?limit=1";
+      if (!new Poller(CRD_TIMEOUT, POLL_INTERVAL)
+          .await(() -> client.connection().find(list).isPresent())) {
+        throw new IOException(
+            "the cluster does not serve version %s of the CRD %s; check its versions and conditions"
+                .formatted(kind.resource().version(), name(crd)));
       }
     }
   }
