@@ -110,15 +110,7 @@ final class FieldsPrinter extends ResponsePrinter {
   public void txn(TxnResponse response) {
     header(response.getHeader());
     field("Succeeded", response.getSucceeded());
-    for (var operation : response.getResponsesList()) {
-      switch (operation.getResponseCase()) {
-        case RESPONSE_RANGE -> get(operation.getResponseRange());
-        case RESPONSE_PUT -> put(operation.getResponsePut());
-        case RESPONSE_DELETE_RANGE -> delete(operation.getResponseDeleteRange());
-        case RESPONSE_TXN -> txn(operation.getResponseTxn());
-        case RESPONSE_NOT_SET -> {}
-      }
-    }
+    response.getResponsesList().forEach(this::operation);
   }
 
   @Override

@@ -14,6 +14,7 @@ import kontiki.kvstore.api.pb.LeaseTimeToLiveResponse;
 import kontiki.kvstore.api.pb.MemberListResponse;
 import kontiki.kvstore.api.pb.PutResponse;
 import kontiki.kvstore.api.pb.RangeResponse;
+import kontiki.kvstore.api.pb.ResponseOp;
 import kontiki.kvstore.api.pb.StatusResponse;
 import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchResponse;
@@ -127,5 +128,16 @@ public abstract class ResponsePrinter {
    */
   public void auth(Message response, String text) {
     message(response);
+  }
+
+  /** Prints the response to one operation of a transaction. */
+  final void operation(ResponseOp operation) {
+    switch (operation.getResponseCase()) {
+      case RESPONSE_RANGE -> get(operation.getResponseRange());
+      case RESPONSE_PUT -> put(operation.getResponsePut());
+      case RESPONSE_DELETE_RANGE -> delete(operation.getResponseDeleteRange());
+      case RESPONSE_TXN -> txn(operation.getResponseTxn());
+      case RESPONSE_NOT_SET -> {}
+    }
   }
 }

@@ -71,13 +71,7 @@ public final class SimplePrinter extends ResponsePrinter {
     out.line(response.getSucceeded() ? "SUCCESS" : "FAILURE");
     for (ResponseOp operation : response.getResponsesList()) {
       out.line("");
-      switch (operation.getResponseCase()) {
-        case RESPONSE_RANGE -> get(operation.getResponseRange());
-        case RESPONSE_PUT -> put(operation.getResponsePut());
-        case RESPONSE_DELETE_RANGE -> delete(operation.getResponseDeleteRange());
-        case RESPONSE_TXN -> txn(operation.getResponseTxn());
-        case RESPONSE_NOT_SET -> {}
-      }
+      operation(operation);
     }
   }
 

@@ -61,9 +61,7 @@ final class ExtensionDefaults {
   }
 
   private static void servicePort(@Nullable JsonObject service) {
-    if (service != null) {
-      FieldDefaulter.setIfNull(service, "port", HTTPS_PORT);
-    }
+    FieldDefaulter.setIfNull(service, "port", HTTPS_PORT);
   }
 
   static void crd(JsonObject crd) {

@@ -5,7 +5,6 @@ import java.util.Base64;
 import java.util.List;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sets the defaults of Secrets, Namespaces, Nodes, ResourceQuotas, LimitRanges, role bindings, API
@@ -73,9 +72,9 @@ final class MiscApiKindDefaults {
   static void limitRange(JsonObject range) {
     for (JsonObject item : range.ensureObject("spec").objects("limits")) {
       if (item.string("type", "").equals("Container")) {
-        inherit(item.ensureObject("default"), item.object("max"));
-        inherit(item.ensureObject("defaultRequest"), item.object("default"));
-        inherit(item.ensureObject("defaultRequest"), item.object("min"));
+        FieldDefaulter.inherit(item.ensureObject("default"), item.object("max"));
+        FieldDefaulter.inherit(item.ensureObject("defaultRequest"), item.object("default"));
+        FieldDefaulter.inherit(item.ensureObject("defaultRequest"), item.object("min"));
       }
       for (String amounts : LIMITS) {
         PodDefaults.roundUp(item.object(amounts));
@@ -83,21 +82,8 @@ final class MiscApiKindDefaults {
     }
   }
 
-  private static void inherit(JsonObject amounts, @Nullable JsonObject from) {
-    if (from != null) {
-      from.forEach((name, amount) -> {
-        if (amount != null) {
-          FieldDefaulter.setIfNull(amounts, name, amount);
-        }
-      });
-    }
-  }
-
   static void roleBinding(JsonObject binding) {
-    JsonObject roleRef = binding.object("roleRef");
-    if (roleRef != null) {
-      FieldDefaulter.setIfEmpty(roleRef, "apiGroup", RBAC);
-    }
+    FieldDefaulter.setIfEmpty(binding.object("roleRef"), "apiGroup", RBAC);
     for (JsonObject subject : binding.objects("subjects")) {
       String kind = subject.string("kind", "");
       if (kind.equals("User") || kind.equals("Group")) {
@@ -113,21 +99,15 @@ final class MiscApiKindDefaults {
   static void priorityLevel(JsonObject level) {
     JsonObject spec = level.ensureObject("spec");
     JsonObject exempt = spec.object("exempt");
-    if (exempt != null) {
-      FieldDefaulter.setIfNull(exempt, "nominalConcurrencyShares", 0);
-      FieldDefaulter.setIfNull(exempt, "lendablePercent", 0);
-    }
+    FieldDefaulter.setIfNull(exempt, "nominalConcurrencyShares", 0);
+    FieldDefaulter.setIfNull(exempt, "lendablePercent", 0);
     JsonObject limited = spec.object("limited");
-    if (limited != null) {
-      FieldDefaulter.setIfNull(limited, "nominalConcurrencyShares", 30);
-      FieldDefaulter.setIfNull(limited, "lendablePercent", 0);
-      JsonObject queuing = limited.objectAt("limitResponse", "queuing");
-      if (queuing != null) {
-        FieldDefaulter.setIfZero(queuing, "handSize", 8);
-        FieldDefaulter.setIfZero(queuing, "queues", 64);
-        FieldDefaulter.setIfZero(queuing, "queueLengthLimit", 50);
-      }
-    }
+    FieldDefaulter.setIfNull(limited, "nominalConcurrencyShares", 30);
+    FieldDefaulter.setIfNull(limited, "lendablePercent", 0);
+    JsonObject queuing = spec.objectAt("limited", "limitResponse", "queuing");
+    FieldDefaulter.setIfZero(queuing, "handSize", 8);
+    FieldDefaulter.setIfZero(queuing, "queues", 64);
+    FieldDefaulter.setIfZero(queuing, "queueLengthLimit", 50);
   }
 
   static void tokenRequest(JsonObject request) {

@@ -148,20 +148,16 @@ final class PodDefaults {
       FieldDefaulter.setIfEmpty(port, "protocol", "TCP");
     }
     for (JsonObject variable : container.objects("env")) {
-      JsonObject source = variable.object("valueFrom");
-      fieldRef(source);
-      JsonObject file = source == null ? null : source.object("fileKeyRef");
-      if (file != null) {
-        FieldDefaulter.setIfNull(file, "optional", false);
-      }
+      fieldRef(variable.object("valueFrom"));
+      FieldDefaulter.setIfNull(variable.objectAt("valueFrom", "fileKeyRef"), "optional", false);
     }
     roundUp(container.objectAt("resources", "limits"));
     roundUp(container.objectAt("resources", "requests"));
     for (String probe : new String[] {"livenessProbe", "readinessProbe", "startupProbe"}) {
       probe(container.object(probe));
     }
-    httpGet(container.objectAt("lifecycle", "postStart"));
-    httpGet(container.objectAt("lifecycle", "preStop"));
+    httpGet(container.objectAt("lifecycle", "postStart", "httpGet"));
+    httpGet(container.objectAt("lifecycle", "preStop", "httpGet"));
   }
 
   /** Returns Always for a valid reference with the tag latest, or with neither tag nor digest. */
@@ -179,40 +175,26 @@ final class PodDefaults {
     FieldDefaulter.setIfZero(probe, "periodSeconds", 10);
     FieldDefaulter.setIfZero(probe, "successThreshold", 1);
     FieldDefaulter.setIfZero(probe, "failureThreshold", 3);
-    httpGet(probe);
-    JsonObject grpc = probe.object("grpc");
-    if (grpc != null) {
-      FieldDefaulter.setIfNull(grpc, "service", "");
-    }
+    httpGet(probe.object("httpGet"));
+    FieldDefaulter.setIfNull(probe.object("grpc"), "service", "");
   }
 
-  private static void httpGet(@Nullable JsonObject handler) {
-    JsonObject httpGet = handler == null ? null : handler.object("httpGet");
-    if (httpGet != null) {
-      FieldDefaulter.setIfEmpty(httpGet, "path", "/");
-      FieldDefaulter.setIfEmpty(httpGet, "scheme", "HTTP");
-    }
+  private static void httpGet(@Nullable JsonObject action) {
+    FieldDefaulter.setIfEmpty(action, "path", "/");
+    FieldDefaulter.setIfEmpty(action, "scheme", "HTTP");
   }
 
   static void fieldRef(@Nullable JsonObject source) {
-    JsonObject fieldRef = source == null ? null : source.object("fieldRef");
-    if (fieldRef != null) {
-      FieldDefaulter.setIfEmpty(fieldRef, "apiVersion", "v1");
+    if (source != null) {
+      FieldDefaulter.setIfEmpty(source.object("fieldRef"), "apiVersion", "v1");
     }
   }
 
   private static void requestsFromLimits(JsonObject container) {
-    JsonObject resources = container.object("resources");
-    JsonObject limits = resources == null ? null : resources.object("limits");
-    if (resources == null || limits == null) {
-      return;
+    JsonObject limits = container.objectAt("resources", "limits");
+    if (limits != null) {
+      FieldDefaulter.inherit(container.ensureObject("resources").ensureObject("requests"), limits);
     }
-    JsonObject requests = resources.ensureObject("requests");
-    limits.forEach((name, limit) -> {
-      if (limit != null) {
-        FieldDefaulter.setIfNull(requests, name, limit);
-      }
-    });
   }
 
   private static void hostPorts(JsonObject container) {

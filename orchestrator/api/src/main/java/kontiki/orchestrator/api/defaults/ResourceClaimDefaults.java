@@ -1,29 +1,25 @@
 package kontiki.orchestrator.api.defaults;
 
-import java.util.List;
-import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
-import org.jspecify.annotations.Nullable;
 
 /** Sets the defaults of ResourceClaims and ResourceClaimTemplates. */
 final class ResourceClaimDefaults {
   private ResourceClaimDefaults() {}
 
   static void claim(JsonObject claim) {
-    spec(claim.object("spec"));
-    JsonArray results = claim.listAt("status", "allocation", "devices", "results");
-    if (results != null) {
-      results.objects().forEach(ResourceClaimDefaults::tolerations);
-    }
+    devices(claim.objectOrEmpty("spec", "devices"));
+    claim
+        .objectOrEmpty("status", "allocation", "devices")
+        .objects("results")
+        .forEach(ResourceClaimDefaults::tolerations);
   }
 
   static void template(JsonObject template) {
-    spec(template.objectAt("spec", "spec"));
+    devices(template.objectOrEmpty("spec", "spec", "devices"));
   }
 
-  private static void spec(@Nullable JsonObject spec) {
-    JsonArray requests = spec == null ? null : spec.listAt("devices", "requests");
-    for (JsonObject request : requests == null ? List.<JsonObject>of() : requests.objects()) {
+  private static void devices(JsonObject devices) {
+    for (JsonObject request : devices.objects("requests")) {
       JsonObject exactly = request.object("exactly");
       if (exactly != null) {
         request(exactly);

@@ -92,9 +92,6 @@ final class ServiceDefaults {
   }
 
   static void ingressClass(JsonObject ingressClass) {
-    JsonObject parameters = ingressClass.objectAt("spec", "parameters");
-    if (parameters != null) {
-      FieldDefaulter.setIfNull(parameters, "scope", "Cluster");
-    }
+    FieldDefaulter.setIfNull(ingressClass.objectAt("spec", "parameters"), "scope", "Cluster");
   }
 }

@@ -24,10 +24,7 @@ final class VolumeDefaults {
       return;
     }
     for (String source : SOURCES_WITH_MODE) {
-      JsonObject files = volume.object(source);
-      if (files != null) {
-        FieldDefaulter.setIfNull(files, "defaultMode", FILE_MODE);
-      }
+      FieldDefaulter.setIfNull(volume.object(source), "defaultMode", FILE_MODE);
     }
     downwardItems(volume.object("downwardAPI"));
     projected(volume.object("projected"));
@@ -55,40 +52,25 @@ final class VolumeDefaults {
     }
     for (JsonObject source : projected.objects("sources")) {
       downwardItems(source.object("downwardAPI"));
-      JsonObject token = source.object("serviceAccountToken");
-      if (token != null) {
-        FieldDefaulter.setIfNull(token, "expirationSeconds", 3600);
-      }
+      FieldDefaulter.setIfNull(source.object("serviceAccountToken"), "expirationSeconds", 3600);
     }
   }
 
   /** Sets the defaults of the volume sources that pod volumes and PVs share. */
   static void sharedSources(JsonObject source) {
-    JsonObject hostPath = source.object("hostPath");
-    if (hostPath != null) {
-      FieldDefaulter.setIfNull(hostPath, "type", "");
-    }
-    JsonObject iscsi = source.object("iscsi");
-    if (iscsi != null) {
-      FieldDefaulter.setIfEmpty(iscsi, "iscsiInterface", "default");
-    }
+    FieldDefaulter.setIfNull(source.object("hostPath"), "type", "");
+    FieldDefaulter.setIfEmpty(source.object("iscsi"), "iscsiInterface", "default");
     JsonObject rbd = source.object("rbd");
-    if (rbd != null) {
-      FieldDefaulter.setIfEmpty(rbd, "pool", "rbd");
-      FieldDefaulter.setIfEmpty(rbd, "user", "admin");
-      FieldDefaulter.setIfEmpty(rbd, "keyring", "/etc/ceph/keyring");
-    }
+    FieldDefaulter.setIfEmpty(rbd, "pool", "rbd");
+    FieldDefaulter.setIfEmpty(rbd, "user", "admin");
+    FieldDefaulter.setIfEmpty(rbd, "keyring", "/etc/ceph/keyring");
     JsonObject azure = source.object("azureDisk");
-    if (azure != null) {
-      FieldDefaulter.setIfNull(azure, "cachingMode", "ReadWrite");
-      FieldDefaulter.setIfNull(azure, "kind", "Shared");
-      FieldDefaulter.setIfNull(azure, "fsType", "ext4");
-      FieldDefaulter.setIfNull(azure, "readOnly", false);
-    }
+    FieldDefaulter.setIfNull(azure, "cachingMode", "ReadWrite");
+    FieldDefaulter.setIfNull(azure, "kind", "Shared");
+    FieldDefaulter.setIfNull(azure, "fsType", "ext4");
+    FieldDefaulter.setIfNull(azure, "readOnly", false);
     JsonObject scaleIo = source.object("scaleIO");
-    if (scaleIo != null) {
-      FieldDefaulter.setIfEmpty(scaleIo, "storageMode", "ThinProvisioned");
-      FieldDefaulter.setIfEmpty(scaleIo, "fsType", "xfs");
-    }
+    FieldDefaulter.setIfEmpty(scaleIo, "storageMode", "ThinProvisioned");
+    FieldDefaulter.setIfEmpty(scaleIo, "fsType", "xfs");
   }
 }

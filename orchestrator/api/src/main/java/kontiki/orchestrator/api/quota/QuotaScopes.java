@@ -26,10 +26,7 @@ public final class QuotaScopes {
     for (String scope : quotaSpec.strings("scopes")) {
       selectors.add(JsonObject.of("scopeName", scope, "operator", "Exists"));
     }
-    JsonObject selector = quotaSpec.object("scopeSelector");
-    if (selector != null) {
-      selectors.addAll(selector.objects("matchExpressions"));
-    }
+    selectors.addAll(quotaSpec.objectOrEmpty("scopeSelector").objects("matchExpressions"));
     if (selectors.isEmpty()) {
       return true;
     }
@@ -105,10 +102,7 @@ public final class QuotaScopes {
 
   private static boolean usesCrossNamespaceAffinity(JsonObject podSpec) {
     for (String kind : List.of("podAffinity", "podAntiAffinity")) {
-      JsonObject affinity = podSpec.objectAt("affinity", kind);
-      if (affinity == null) {
-        continue;
-      }
+      JsonObject affinity = podSpec.objectOrEmpty("affinity", kind);
       List<JsonObject> terms =
           new ArrayList<>(affinity.objects("requiredDuringSchedulingIgnoredDuringExecution"));
       affinity

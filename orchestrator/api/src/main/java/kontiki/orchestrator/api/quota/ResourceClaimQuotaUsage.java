@@ -1,6 +1,5 @@
 package kontiki.orchestrator.api.quota;
 
-import java.util.List;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 
@@ -18,10 +17,9 @@ final class ResourceClaimQuotaUsage {
   private ResourceClaimQuotaUsage() {}
 
   static Amounts of(JsonObject claim) {
-    JsonObject devices = claim.objectAt("spec", "devices");
+
     Amounts usage = Amounts.NONE;
-    for (JsonObject request :
-        devices == null ? List.<JsonObject>of() : devices.objects("requests")) {
+    for (JsonObject request : claim.objectOrEmpty("spec", "devices").objects("requests")) {
       JsonObject exactly = request.object("exactly");
       Amounts requestUsage = exactly == null ? Amounts.NONE : requested(exactly);
       // Only one alternative is allocated, but it is not yet known which, so charge the maximum.

@@ -124,36 +124,25 @@ final class CoreTables {
 
   private static String roles(JsonObject node) {
     TreeSet<String> roles = new TreeSet<>();
-    JsonObject labels = node.objectAt("metadata", "labels");
-    if (labels != null) {
-      labels.forEach((key, value) -> {
-        if (key.startsWith(ROLE_LABEL) && key.length() > ROLE_LABEL.length()) {
-          roles.add(key.substring(ROLE_LABEL.length()));
-        } else if (key.equals(LEGACY_ROLE_LABEL) && value instanceof String role) {
-          roles.add(role);
-        }
-      });
-    }
+    JsonObject labels = node.objectOrEmpty("metadata", "labels");
+    labels.forEach((key, value) -> {
+      if (key.startsWith(ROLE_LABEL) && key.length() > ROLE_LABEL.length()) {
+        roles.add(key.substring(ROLE_LABEL.length()));
+      } else if (key.equals(LEGACY_ROLE_LABEL) && value instanceof String role) {
+        roles.add(role);
+      }
+    });
     return String.join(",", roles);
   }
 
   private static String address(JsonObject node, String type) {
-    JsonObject status = node.object("status");
-    if (status != null) {
-      for (JsonObject one : status.objects("addresses")) {
-        if (type.equals(one.string("type"))) {
-          return one.string("address", "");
-        }
-      }
-    }
-    return "";
+    return TableCells.statusEntry(node, "addresses", type).string("address", "");
   }
 
   private static void event(JsonObject event, TableLayout.Row row) {
     JsonObject involvedObject =
-        event.object("involvedObject") == null
-            ? event.object("regarding")
-            : event.object("involvedObject");
+        event.objectOrEmpty(
+            event.object("involvedObject") == null ? "regarding" : "involvedObject");
     String first = firstTime(event, "firstTimestamp", "deprecatedFirstTimestamp", "eventTime");
     String series = TableCells.text(event, "series", "lastObservedTime");
     String last =
@@ -165,8 +154,8 @@ final class CoreTables {
     row.since(last.isEmpty() ? first : last)
         .add(event.string("type", ""))
         .add(event.string("reason", ""))
-        .add(involvedObject == null ? "" : objectName(involvedObject))
-        .add(involvedObject == null ? "" : involvedObject.string("fieldPath", ""))
+        .add(objectName(involvedObject))
+        .add(involvedObject.string("fieldPath", ""))
         .add(source(event))
         .add(message.strip())
         .since(first)
@@ -212,15 +201,11 @@ final class CoreTables {
   private static void quota(JsonObject object, TableLayout.Row row) {
     List<String> requests = new ArrayList<>();
     List<String> limits = new ArrayList<>();
-    JsonObject hard = object.objectAt("status", "hard");
-    if (hard != null) {
-      List<String> names = new ArrayList<>(hard.keys());
-      names.sort(null);
-      for (String name : names) {
-        String used = TableCells.text(object, "status", "used", name);
-        String pair = name + ": " + used + "/" + hard.string(name, "");
-        (name.startsWith("limits.") ? limits : requests).add(pair);
-      }
+    JsonObject hard = object.objectOrEmpty("status", "hard");
+    for (String name : new TreeSet<>(hard.keys())) {
+      String used = TableCells.text(object, "status", "used", name);
+      String pair = name + ": " + used + "/" + hard.string(name, "");
+      (name.startsWith("limits.") ? limits : requests).add(pair);
     }
     row.name(object).add(String.join(", ", requests)).add(String.join(", ", limits)).age(object);
   }

@@ -53,10 +53,7 @@ final class PodTables {
   }
 
   private static @Nullable String podIp(JsonObject pod) {
-    JsonObject status = pod.object("status");
-    if (status == null) {
-      return null;
-    }
+    JsonObject status = pod.objectOrEmpty("status");
     List<JsonObject> ips = status.objects("podIPs");
     return ips.isEmpty() ? status.string("podIP") : ips.getFirst().string("ip");
   }

@@ -41,8 +41,8 @@ final class PolicyPrinterColumns {
         TableLayout.of(
             (object, row) ->
                 row.name(object)
-                    .add(replicas(object, "spec"))
-                    .add(replicas(object, "status"))
+                    .add(TableCells.integer(object, 0, "spec", "replicas"))
+                    .add(TableCells.integer(object, 0, "status", "replicas"))
                     .age(object),
             "Name",
             "#Desired",
@@ -66,11 +66,6 @@ final class PolicyPrinterColumns {
             "Age"));
     addAdmission(all);
     addFlowControl(all);
-  }
-
-  private static long replicas(JsonObject scale, String part) {
-    Long replicas = scale.integerAt(part, "replicas");
-    return replicas == null ? 0 : replicas;
   }
 
   private static void addAdmission(Map<String, TableLayout> all) {

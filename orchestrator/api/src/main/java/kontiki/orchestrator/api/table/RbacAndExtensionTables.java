@@ -104,17 +104,11 @@ final class RbacAndExtensionTables {
   }
 
   private static String availability(JsonObject object) {
-    JsonObject status = object.object("status");
-    for (JsonObject condition :
-        status == null ? List.<JsonObject>of() : status.objects("conditions")) {
-      if (condition.string("type", "").equals("Available")) {
-        String available = condition.string("status", "");
-        String reason = condition.string("reason", "");
-        return available.equals("True") || reason.isEmpty()
-            ? available
-            : available + " (" + reason + ")";
-      }
-    }
-    return "Unknown";
+    JsonObject condition = TableCells.statusEntry(object, "conditions", "Available");
+    String available = condition.isEmpty() ? "Unknown" : condition.string("status", "");
+    String reason = condition.string("reason", "");
+    return available.equals("True") || reason.isEmpty()
+        ? available
+        : available + " (" + reason + ")";
   }
 }

@@ -91,10 +91,7 @@ final class ServicePrinterColumns {
     if (type.equals("LoadBalancer")) {
       addresses.addAll(loadBalancer(object));
     }
-    JsonObject spec = object.object("spec");
-    if (spec != null) {
-      addresses.addAll(spec.strings("externalIPs"));
-    }
+    addresses.addAll(object.objectOrEmpty("spec").strings("externalIPs"));
     if (!addresses.isEmpty()) {
       return String.join(",", addresses);
     }
@@ -102,9 +99,9 @@ final class ServicePrinterColumns {
   }
 
   private static List<String> loadBalancer(JsonObject object) {
-    JsonObject status = object.objectAt("status", "loadBalancer");
+
     TreeSet<String> addresses = new TreeSet<>();
-    for (JsonObject entry : status == null ? List.<JsonObject>of() : status.objects("ingress")) {
+    for (JsonObject entry : object.objectOrEmpty("status", "loadBalancer").objects("ingress")) {
       String ip = entry.string("ip", "");
       addresses.add(ip.isEmpty() ? entry.string("hostname", "") : ip);
     }
@@ -175,17 +172,16 @@ final class ServicePrinterColumns {
   }
 
   private static void ingress(JsonObject object, TableLayout.Row row) {
-    JsonObject spec = object.object("spec");
-    List<String> hosts = new ArrayList<>();
-    for (JsonObject rule : spec == null ? List.<JsonObject>of() : spec.objects("rules")) {
-      if (!rule.string("host", "").isEmpty()) {
-        hosts.add(rule.string("host", ""));
-      }
-    }
-    boolean tls = spec != null && !spec.objects("tls").isEmpty();
+    JsonObject spec = object.objectOrEmpty("spec");
+    List<String> hosts =
+        spec.objects("rules").stream()
+            .map(rule -> rule.string("host", ""))
+            .filter(host -> !host.isEmpty())
+            .toList();
+    boolean tls = !spec.objects("tls").isEmpty();
     row.name(object)
         .orNone(object.stringAt("spec", "ingressClassName"))
-        .add(hosts.isEmpty() ? "*" : formatTruncated(hosts, "*"))
+        .add(formatTruncated(hosts, "*"))
         .add(String.join(",", loadBalancer(object)))
         .add(tls ? "80, 443" : "80")
         .age(object);

@@ -155,9 +155,8 @@ final class StorageTables {
   }
 
   private static void storageClass(JsonObject object, TableLayout.Row row) {
-    JsonObject annotations = object.objectAt("metadata", "annotations");
     boolean isDefault =
-        annotations != null && annotations.string(DEFAULT_CLASS_ANNOTATION, "").equals("true");
+        "true".equals(object.at("metadata", "annotations", DEFAULT_CLASS_ANNOTATION));
     String name = String.valueOf(object.stringAt("metadata", "name"));
     row.add(isDefault ? name + " (default)" : name)
         .add(object.string("provisioner", ""))

@@ -76,16 +76,18 @@ final class TableCells {
     return value == null ? "" : String.valueOf(value);
   }
 
-  /** Returns a condition's status (True, False or Unknown), or an empty string if it is absent. */
-  static String condition(JsonObject object, String type) {
-    JsonObject status = object.object("status");
-    if (status != null) {
-      for (JsonObject one : status.objects("conditions")) {
-        if (type.equals(one.string("type"))) {
-          return one.string("status", "");
-        }
+  /** Returns the first entry of a list in the status that has the type, or an empty object. */
+  static JsonObject statusEntry(JsonObject object, String list, String type) {
+    for (JsonObject entry : object.objectOrEmpty("status").objects(list)) {
+      if (type.equals(entry.string("type"))) {
+        return entry;
       }
     }
-    return "";
+    return new JsonObject();
+  }
+
+  /** Returns a condition's status (True, False or Unknown), or an empty string if it is absent. */
+  static String condition(JsonObject object, String type) {
+    return statusEntry(object, "conditions", type).string("status", "");
   }
 }

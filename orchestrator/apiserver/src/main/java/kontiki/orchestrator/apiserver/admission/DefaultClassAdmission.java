@@ -75,10 +75,9 @@ public final class DefaultClassAdmission implements AdmissionPlugin {
   }
 
   private boolean isDefault(CachedObject each) {
-    JsonObject annotations = each.tree().objectAt("metadata", "annotations");
-    return annotations != null
-        && keys.defaultAnnotations().stream()
-            .anyMatch(annotation -> "true".equals(annotations.get(annotation)));
+    JsonObject annotations = each.tree().objectOrEmpty("metadata", "annotations");
+    return keys.defaultAnnotations().stream()
+        .anyMatch(annotation -> "true".equals(annotations.get(annotation)));
   }
 
   /** UTC timestamps sort chronologically as strings. */

@@ -17,7 +17,6 @@ public final class DenyServiceExternalIps implements AdmissionPlugin {
   }
 
   private static List<String> externalIps(@Nullable JsonObject service) {
-    JsonObject spec = service == null ? null : service.object("spec");
-    return spec == null ? List.of() : spec.strings("externalIPs");
+    return service == null ? List.of() : service.objectOrEmpty("spec").strings("externalIPs");
   }
 }

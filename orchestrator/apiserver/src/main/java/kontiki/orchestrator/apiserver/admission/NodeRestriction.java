@@ -263,8 +263,7 @@ public final class NodeRestriction implements AdmissionPlugin {
   }
 
   private static JsonObject labels(@Nullable JsonObject object) {
-    JsonObject labels = object == null ? null : object.objectAt("metadata", "labels");
-    return labels == null ? new JsonObject() : labels;
+    return object == null ? new JsonObject() : object.objectOrEmpty("metadata", "labels");
   }
 
   private void validatePod(AdmissionRequest request, String node) {

@@ -94,7 +94,6 @@ public final class OwnerReferencesPermissionEnforcement implements AdmissionPlug
   }
 
   private static List<JsonObject> owners(@Nullable JsonObject object) {
-    JsonObject metadata = object == null ? null : object.object("metadata");
-    return metadata == null ? List.of() : metadata.objects("ownerReferences");
+    return object == null ? List.of() : object.objectOrEmpty("metadata").objects("ownerReferences");
   }
 }

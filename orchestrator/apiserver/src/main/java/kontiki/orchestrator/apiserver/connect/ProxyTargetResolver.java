@@ -112,8 +112,7 @@ record ProxyTargetResolver(
   private List<String> readyPods(JsonObject slice, ResourceCall call) {
     List<String> found = new ArrayList<>();
     for (JsonObject endpoint : slice.objects("endpoints")) {
-      JsonObject conditions = endpoint.object("conditions");
-      boolean ready = conditions == null || !Boolean.FALSE.equals(conditions.get("ready"));
+      boolean ready = !Boolean.FALSE.equals(endpoint.at("conditions", "ready"));
       JsonObject target = endpoint.object("targetRef");
       List<String> addresses = endpoint.strings("addresses");
       if (!ready

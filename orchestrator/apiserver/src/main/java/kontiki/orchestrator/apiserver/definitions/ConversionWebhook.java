@@ -8,7 +8,6 @@ import java.util.UUID;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.custom.VersionConverter;
 import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
 import kontiki.orchestrator.apiserver.outbound.WebhookEndpoint;
@@ -89,8 +88,7 @@ record ConversionWebhook(WebhookEndpoint target, String reviewVersion, WebhookCl
               ? "response.result.status was '" + status + "', not 'Success'"
               : message);
     }
-    JsonArray converted = response.list("convertedObjects");
-    return converted == null ? List.of() : converted.objects();
+    return response.objects("convertedObjects");
   }
 
   private static JsonObject validateConverted(

@@ -7,7 +7,6 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
@@ -198,7 +197,7 @@ public final class EventArchiver implements AutoCloseable {
   }
 
   private static String uid(CachedObject object) {
-    return Objects.requireNonNullElse(object.tree().stringAt("metadata", "uid"), "");
+    return object.tree().stringOrEmpty("metadata", "uid");
   }
 
   private void awaitCaches(long revision) throws InterruptedException {

@@ -8,11 +8,9 @@ final class PodConditions {
   private PodConditions() {}
 
   static boolean isTrue(JsonObject pod, String type) {
-    JsonObject status = pod.object("status");
-    return status != null
-        && status.objects("conditions").stream()
-            .filter(condition -> condition.string("type", "").equals(type))
-            .anyMatch(condition -> condition.string("status", "").equals("True"));
+    return pod.objectOrEmpty("status").objects("conditions").stream()
+        .filter(condition -> condition.string("type", "").equals(type))
+        .anyMatch(condition -> condition.string("status", "").equals("True"));
   }
 
   static void set(

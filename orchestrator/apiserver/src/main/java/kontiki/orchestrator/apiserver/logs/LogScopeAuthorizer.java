@@ -3,7 +3,6 @@ package kontiki.orchestrator.apiserver.logs;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.apiserver.audit.AuditContext;
@@ -89,7 +88,7 @@ record LogScopeAuthorizer(ResourceRegistry registry, Authorizer authorizer) {
   }
 
   private static String uid(CachedObject namespace) {
-    return Objects.requireNonNullElse(namespace.tree().stringAt("metadata", "uid"), "");
+    return namespace.tree().stringOrEmpty("metadata", "uid");
   }
 
   private boolean allows(ApiRequest request, String namespace) {

@@ -191,8 +191,7 @@ public final class BuiltinStrategies {
 
     @Override
     public boolean blocksDeletion(JsonObject object) {
-      JsonObject spec = object.object("spec");
-      return spec != null && !spec.strings("finalizers").isEmpty();
+      return !object.objectOrEmpty("spec").strings("finalizers").isEmpty();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package kontiki.orchestrator.apiserver.registry;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -53,12 +52,9 @@ final class HpaConversion {
   }
 
   private static @Nullable Long cpuUtilization(JsonObject metric, String field) {
-    JsonObject resource = metric.object("resource");
     boolean cpu =
-        resource != null
-            && metric.string("type", "").equals("Resource")
-            && resource.string("name", "").equals("cpu");
-    return cpu ? Objects.requireNonNull(resource).integerAt(field, "averageUtilization") : null;
+        "Resource".equals(metric.get("type")) && "cpu".equals(metric.at("resource", "name"));
+    return cpu ? metric.integerAt("resource", field, "averageUtilization") : null;
   }
 
   private static void annotate(JsonObject object, String key, @Nullable Object value) {

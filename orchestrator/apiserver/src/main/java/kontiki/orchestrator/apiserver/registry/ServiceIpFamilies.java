@@ -23,8 +23,7 @@ final class ServiceIpFamilies {
   private ServiceIpFamilies() {}
 
   private static boolean isHeadlessSelectorless(JsonObject spec) {
-    JsonObject selector = spec.object("selector");
-    return spec.string("clusterIP", "").equals("None") && (selector == null || selector.isEmpty());
+    return spec.string("clusterIP", "").equals("None") && spec.objectOrEmpty("selector").isEmpty();
   }
 
   /**

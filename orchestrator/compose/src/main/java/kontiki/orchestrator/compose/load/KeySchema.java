@@ -1,17 +1,12 @@
 package kontiki.orchestrator.compose.load;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import kontiki.base.files.ClassPathText;
 
 /** The type of a Compose key and whether it is supported, as listed in {@code keys.txt}. */
 public record KeySchema(
@@ -30,17 +25,9 @@ public record KeySchema(
   }
 
   private static KeySchema read() {
-    try (InputStream in = Objects.requireNonNull(KeySchema.class.getResourceAsStream("keys.txt"))) {
-      Deque<String> lines =
-          new ArrayDeque<>(
-              new String(in.readAllBytes(), UTF_8)
-                  .lines()
-                  .filter(line -> !line.startsWith("#"))
-                  .toList());
-      return new KeySchema("map", Support.TRANSLATE, "", readLevel(lines, ""));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Deque<String> lines = new ArrayDeque<>(ClassPathText.lines(KeySchema.class, "keys.txt"));
+    lines.removeIf(line -> line.startsWith("#"));
+    return new KeySchema("map", Support.TRANSLATE, "", readLevel(lines, ""));
   }
 
   private static Map<String, KeySchema> readLevel(Deque<String> lines, String indent) {

@@ -1,13 +1,11 @@
 package kontiki.orchestrator.dashboard.change;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.value.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /** The part of an object that users write, as opposed to what changes by itself. Pure. */
@@ -80,12 +78,7 @@ public final class ObjectContent {
    * Returns a hash of the object's UID and content. The object must have its apiVersion and kind.
    */
   public static String fingerprint(JsonObject object) {
-    try {
-      byte[] content = Json.write(sorted(of(object)));
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return Sha256.hex(Json.write(sorted(of(object))));
   }
 
   private static @Nullable Object sorted(@Nullable Object value) {

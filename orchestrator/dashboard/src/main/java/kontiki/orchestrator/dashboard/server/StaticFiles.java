@@ -3,12 +3,11 @@ package kontiki.orchestrator.dashboard.server;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.orchestrator.api.value.Sha256;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
@@ -74,12 +73,6 @@ final class StaticFiles {
   }
 
   private static String sha256(String text) {
-    try {
-      return Base64.getEncoder()
-          .encodeToString(
-              MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
-    }
+    return Base64.getEncoder().encodeToString(Sha256.of(text));
   }
 }
