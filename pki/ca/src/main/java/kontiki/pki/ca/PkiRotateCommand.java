@@ -5,10 +5,15 @@ import java.io.PrintWriter;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import kontiki.base.cli.DryRunFlag;
+import kontiki.base.cli.Step;
 import kontiki.pki.ca.internal.cli.PkiCliFormats;
 import kontiki.pki.ca.internal.cli.PkiDirOption;
 import kontiki.pki.ca.internal.files.CaRotation;
@@ -65,6 +70,8 @@ final class PkiRotateCommand implements Callable<Integer> {
       description = "Like --step, but fail unless this is the next phase.")
   private @Nullable Integer expectedPhase;
 
+  @Mixin private DryRunFlag dryRun = new DryRunFlag();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     PkiDirectory directory = PkiDirectory.open(dirOption.path());
@@ -82,23 +89,36 @@ final class PkiRotateCommand implements Callable<Integer> {
               + " was imported, and the new CA is self-signed. Clients that trust only the old CA's"
               + " issuer will need the new ca.crt.");
     }
-    if (!step && phase != Phase.TRUST) {
-      // After an interruption, it is unknown which hosts have picked up the last phase.
+    List<Step> steps = new ArrayList<>();
+    // After an interruption, it is unknown which hosts have picked up the last phase. One that is
+    // half done may have left a certificate without its key, so it is completed first.
+    boolean waits = phase == Phase.DROP || (phase == Phase.ISSUE && !rotation.isNewKeyActive());
+    for (Phase next : EnumSet.range(phase, step ? phase : Phase.DROP)) {
+      if (!step && (waits || next != phase)) {
+        String effect = "Wait until the components and the other hosts have loaded the change.";
+        steps.add(new Step("wait", effect, () -> awaitFollowers(directory)));
+      }
+      String name = next.name().toLowerCase(Locale.ROOT);
+      steps.add(new Step(name, next.effect(), () -> run(directory, rotation, next)));
+    }
+    dryRun.runOrPrint(steps, out);
+    return 0;
+  }
+
+  private void run(PkiDirectory directory, CaRotation rotation, Phase phase)
+      throws IOException, InterruptedException {
+    // A renewal at the same time may have used the old CA.
+    while (phase == Phase.DROP && rotation.phase() == Phase.ISSUE) {
+      rotation.run(Phase.ISSUE);
       awaitFollowers(directory);
     }
-    while (true) {
-      if (phase == Phase.DROP && !step) {
-        requireNoOldCertificates(directory);
-      }
-      rotation.run(phase);
-      out.println(set.directory() + ": " + phase.completionMessage());
-      out.flush();
-      if (step || phase == Phase.DROP) {
-        return 0;
-      }
-      awaitFollowers(directory);
-      phase = rotation.phase();
+    if (phase == Phase.DROP && !step) {
+      requireNoOldCertificates(directory);
     }
+    rotation.run(phase);
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(set.directory() + ": " + phase.completionMessage());
+    out.flush();
   }
 
   private void requireNext(Phase next, int expected) {

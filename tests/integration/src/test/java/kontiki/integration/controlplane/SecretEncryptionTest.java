@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.cli.Step;
 import kontiki.kvstore.api.KvClient;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
 import kontiki.node.setup.maintenance.secrets.EncryptionKeyRotation;
@@ -49,7 +50,7 @@ class SecretEncryptionTest {
           new EncryptionKeyRotation(
               cluster.pki(), admin, List.of(api.server()), stored, what -> {});
       for (String key : List.of("key1", "key2", "key3")) {
-        assertThat(rotation.run()).isEqualTo(key);
+        Step.runAll(rotation.steps(api));
         assertThat(stored.countByKey()).containsOnlyKeys(key);
         assertThat(secrets.get("hidden").getData()).isEqualTo(DATA);
       }

@@ -297,8 +297,14 @@ class MigrateCommandTest {
   @Test
   void restartsAnInterruptedMigrationButNeverReplacesACluster() throws Exception {
     migrate(0);
-    Files.createFile(
-        Files.createDirectory(target.root().resolve("migration")).resolve("kontiki.lock"));
+    Path staging = target.root().resolve("migration");
+    Files.createFile(Files.createDirectory(staging).resolve("kontiki.lock"));
+    assertThat(migrate(0)).contains("Now stop etcd").doesNotContain("migrated ");
+    assertThat(staging).doesNotExist();
+    assertThat(migrate(1)).contains("already a cluster");
+
+    Files.createFile(Files.createDirectory(staging).resolve("kontiki.lock"));
+    Files.createDirectory(target.logs());
     assertThat(migrate(1)).contains("already a cluster");
     Files.delete(target.spec());
     migrate(0);

@@ -2,9 +2,13 @@ package kontiki.node.setup.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.start.ClusterReconfigurer;
 import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
+import kontiki.node.setup.bootstrap.start.ClusterUpSequence.NotReadyHandler;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.host.containerd.ContainerdSetup;
 import kontiki.node.setup.host.containerd.RuntimeRestartWaiter;
@@ -16,13 +20,16 @@ import kontiki.node.setup.host.systemd.SystemdServiceControl;
 import kontiki.node.setup.host.systemd.SystemdUnit;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.HostClusters;
+import kontiki.node.setup.spec.KubeletConfigDirectory;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.supervisor.ClusterLocator;
-import kontiki.node.setup.supervisor.JvmRole;
 import kontiki.node.setup.supervisor.SupervisorProcess;
 
-/** Starts a cluster from its spec. Shared by all commands that start components. */
+/** The steps that all commands which start components have in common. */
 public final class ClusterStarter {
+  private static final String ENABLE_EFFECT =
+      "With systemd and the package, enable kontiki.service and write its drop-in.";
+
   private final HostCommand command;
   private final StepPrinter printer;
   private final boolean yes;
@@ -57,26 +64,35 @@ public final class ClusterStarter {
     this.runsPreflight = runsPreflight;
   }
 
-  /** Starts the cluster, under the systemd unit if {@code init} or {@code join} set it up. */
-  public void run(ClusterSpec cluster) throws IOException, InterruptedException {
+  /**
+   * Returns the steps that start the cluster once its spec is written, under the systemd unit if
+   * {@code init} or {@code join} set it up.
+   */
+  public List<Step> start(ClusterSpec cluster) {
+    List<Step> steps = new ArrayList<>();
     if (enablesService && cluster.network().isHostNode()) {
-      enableService(cluster);
+      steps.add(new Step("enable-service", ENABLE_EFFECT, () -> enableService(cluster)));
     }
-    new ClusterUpSequence(cluster, printer).run();
+    steps.addAll(new ClusterUpSequence(cluster, printer).steps(NotReadyHandler.FAIL));
+    return steps;
   }
 
   /**
-   * If the cluster is already running, applies the settings of {@code wanted} or renews expired
-   * certificates, and returns true.
+   * Returns the step that gives a started cluster the settings of {@code wanted}, or else renews
+   * its expired certificates.
    *
-   * @param hasNewRegistries whether registry settings were just saved, which containerd must pick
-   *     up
+   * @param hasNewRegistries whether an earlier step has changed the registry settings, which
+   *     containerd must pick up
    */
-  public boolean updateIfRunning(ClusterSpec wanted, boolean hasNewRegistries)
+  public Step update(ClusterSpec wanted, BooleanSupplier hasNewRegistries) {
+    return new Step(
+        "apply-settings",
+        "Restart the components whose settings change, or else renew expired certificates.",
+        () -> update(wanted, hasNewRegistries.getAsBoolean()));
+  }
+
+  private void update(ClusterSpec wanted, boolean hasNewRegistries)
       throws IOException, InterruptedException {
-    if (ClusterLocator.supervisor(wanted).isEmpty()) {
-      return false;
-    }
     PrintWriter out = command.out();
     ClusterSpec existing = ClusterLocator.find(wanted.dataDirectory()).orElse(wanted);
     ClusterSpec changed =
@@ -87,14 +103,11 @@ public final class ClusterStarter {
     if (hasNewRegistries && ClusterReconfigurer.isSupported(existing)
         || !changed.equals(existing)) {
       new ClusterReconfigurer(printer).run(existing, changed);
-      if (!JvmRole.SUPERVISOR.options(changed).equals(JvmRole.SUPERVISOR.options(existing))) {
-        SupervisorProcess.replace(changed);
-      }
       ContainerdSetup.refresh(changed);
       RuntimeRestartWaiter.await(changed);
       out.println(
           "The cluster in " + existing.dataDirectory() + " is running with the new settings.");
-      return true;
+      return;
     }
     boolean isRenewed = new ClusterUpSequence(existing, printer).renewCertificates();
     out.println(
@@ -103,7 +116,17 @@ public final class ClusterStarter {
             + " is already running; "
             + (isRenewed ? "expired certificates were renewed." : "nothing was changed."));
     out.println("'" + existing.slot().command("status") + "' shows its components.");
-    return true;
+  }
+
+  /** Returns the step that saves a KubeletConfiguration for this host; none if it is empty. */
+  public static List<Step> saveKubeletConfig(ClusterSpec cluster, String document) {
+    var directory = new KubeletConfigDirectory(cluster, cluster.network().node());
+    String effect =
+        "Save the KubeletConfiguration in %s.".formatted(cluster.layout().nodeSettings());
+    return document.isEmpty()
+        ? List.of()
+        : List.of(
+            new Step("save-kubelet-config", effect, () -> directory.saveKubeadmConfig(document)));
   }
 
   public static boolean isRunning(ClusterSpec existing) {
@@ -131,20 +154,31 @@ public final class ClusterStarter {
   }
 
   /**
-   * Installs missing packages and runs the preflight checks. Prints the problems and returns false
-   * if they fail.
+   * Returns the step that installs missing packages and checks the host.
    *
    * @param exists whether the cluster already exists, so that resources on the host may be its own
    */
-  public boolean runPreflight(ClusterSpec cluster, boolean exists)
-      throws IOException, InterruptedException {
-    HostClusters.LOCAL.checkCanStart(cluster);
+  public Step preflight(ClusterSpec cluster, boolean exists) {
     if (!runsPreflight) {
-      return true;
+      return new Step(
+          "check-other-clusters",
+          "Check that no other cluster on this host is in the way.",
+          () -> HostClusters.LOCAL.checkCanStart(cluster));
     }
-    if (!installPackages(exists) || command.reportProblems(problems(cluster, exists))) {
-      return false;
-    }
+    List<String> missing = exists ? SystemPackages.missingToRun() : SystemPackages.missing();
+    return new Step(
+        "preflight",
+        (missing.isEmpty() ? "" : "Install " + String.join(", ", missing) + ". ")
+            + "Load kernel modules, and check the host.",
+        () -> {
+          HostClusters.LOCAL.checkCanStart(cluster);
+          installPackages(missing);
+          command.failIfAny(problems(cluster, exists));
+          printWarnings(cluster, exists);
+        });
+  }
+
+  private void printWarnings(ClusterSpec cluster, boolean exists) throws IOException {
     PreflightChecks.warnings().forEach(command::warn);
     if (exists) {
       // A full disk must not prevent a restart: the kubelet frees space, and the pods may be
@@ -153,17 +187,21 @@ public final class ClusterStarter {
     }
     FirewallAdvice.internal(cluster).forEach(advice -> command.warn(advice.text()));
     FirewallAdvice.external(cluster).forEach(advice -> command.warn(advice.text()));
-    return true;
   }
 
-  /** Sets up the systemd unit, and moves a supervisor that runs outside it into it. */
-  public void startAtBoot(ClusterSpec cluster) throws IOException {
-    enableService(cluster);
-    if (ClusterLocator.supervisor(cluster).isPresent()
-        && SystemdServiceControl.isManagedByUnit(cluster.layout())
-        && !SystemdServiceControl.isRunning()) {
-      SupervisorProcess.replace(cluster);
-    }
+  /** Returns the step that enables the systemd unit, and moves a running supervisor into it. */
+  public Step startAtBoot(ClusterSpec cluster) {
+    return new Step(
+        "enable-service",
+        ENABLE_EFFECT,
+        () -> {
+          enableService(cluster);
+          if (ClusterLocator.supervisor(cluster).isPresent()
+              && SystemdServiceControl.isManagedByUnit(cluster.layout())
+              && !SystemdServiceControl.isRunning()) {
+            SupervisorProcess.replace(cluster);
+          }
+        });
   }
 
   private void enableService(ClusterSpec cluster) {
@@ -193,28 +231,21 @@ public final class ClusterStarter {
     return problems;
   }
 
-  /** Installs missing packages, and returns whether all required packages are now present. */
-  private boolean installPackages(boolean exists) throws IOException, InterruptedException {
+  private void installPackages(List<String> missing) throws IOException, InterruptedException {
     SystemPackages.cleanUp();
-    List<String> missing = exists ? SystemPackages.missingToRun() : SystemPackages.missing();
     if (missing.isEmpty()) {
-      return true;
+      return;
     }
     String names = String.join(" ", missing);
     if (!SystemPackages.canInstall()) {
-      command.reportProblems(
-          List.of("packages are missing: " + SystemPackages.installHint(missing)));
-      return false;
+      throw new IOException("packages are missing: " + SystemPackages.installHint(missing));
     }
     command.out().println("The cluster requires these distribution packages: " + names);
     if (!yes && !ConfirmationPrompt.confirm("Install them with apt-get?")) {
-      command.reportProblems(
-          List.of(
-              "packages are missing: run again with --yes, or 'apt-get install " + names + "'"));
-      return false;
+      throw new IOException(
+          "packages are missing: run again with --yes, or 'apt-get install " + names + "'");
     }
     SystemPackages.install(missing, command::warn);
     printer.step("installed packages: " + names);
-    return true;
   }
 }

@@ -1,5 +1,6 @@
 package kontiki.node.setup.cli;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,6 +32,14 @@ public abstract class HostCommand implements Callable<Integer> {
   public final boolean reportProblems(List<String> problems) {
     problems.forEach(problem -> err().println("error: " + problem));
     return !problems.isEmpty();
+  }
+
+  /** Fails the command if there are problems, each of which is then printed on its own line. */
+  public final void failIfAny(List<String> problems) throws IOException {
+    if (!problems.isEmpty()) {
+      var _ = reportProblems(problems.subList(0, problems.size() - 1));
+      throw new IOException(problems.getLast());
+    }
   }
 
   /** Runs another command of this program, and returns its exit code. */

@@ -1,6 +1,8 @@
 package kontiki.node.setup.spec;
 
 import java.nio.file.Path;
+import java.util.List;
+import kontiki.base.files.DurableFiles;
 
 /** The paths of a cluster's files within its data directory. */
 public record ClusterDataDirLayout(Path root) {
@@ -23,6 +25,19 @@ public record ClusterDataDirLayout(Path root) {
   /** The name of the spec while the directory is being deleted. */
   public Path removedSpec() {
     return root.resolve("cluster.json.removed");
+  }
+
+  /** Returns the files that a command can leave if it is interrupted before it writes the spec. */
+  public List<Path> filesBeforeSpec() {
+    return List.of(
+        ProgressMarker.SETUP.file(this),
+        ProgressMarker.JOIN.file(this),
+        DurableFiles.temporary(spec()));
+  }
+
+  /** Returns the list of the directories that the cluster has added to the host. */
+  public Path createdDirectories() {
+    return root.resolve("created-directories");
   }
 
   public Path pki() {

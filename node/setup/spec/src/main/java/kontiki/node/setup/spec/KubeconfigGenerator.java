@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.CertificateKeyPair;
 import kontiki.pki.ca.CertificateSet;
@@ -108,6 +109,13 @@ public final class KubeconfigGenerator {
   /** Refers to the certificate files, so that a long-lived client picks up renewals. */
   public KubeConfig reloadingAdmin() {
     return KubeConfig.parse(client("admin"), Path.of("/"));
+  }
+
+  /** Connects to a control plane's own API server. */
+  public static ApiClient connectAsAdmin(ClusterSpec spec) {
+    PkiDirectory pki = PkiDirectory.open(spec.layout().pki());
+    return ApiClient.connect(
+        new KubeconfigGenerator(pki, spec.network()).reloadingAdmin(), "kontiki");
   }
 
   /** Returns a kubeconfig for a local client, given the name of its certificate. */

@@ -1,11 +1,13 @@
 package kontiki.node.setup.spec;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
 import kontiki.node.kubelet.settings.ShutdownSettings;
@@ -58,16 +60,11 @@ public final class KubeletConfigDirectory {
         "# Rewritten at each start. Put your settings in kubelet.conf.d.\n" + document(fields));
   }
 
-  /**
-   * Saves the configuration given to {@code init} or {@code join} as the first drop-in.
-   *
-   * @param document a KubeletConfiguration; empty for none
-   */
+  /** Saves the KubeletConfiguration of {@code init} or {@code join} as the first drop-in. */
   public void saveKubeadmConfig(String document) throws IOException {
-    if (!document.isEmpty()) {
-      Files.createDirectories(dropIns());
-      ClusterSpec.writeAtomically(dropIns().resolve("00-kubeadm.conf"), document);
-    }
+    Files.createDirectories(dropIns());
+    DurableFiles.write(
+        dropIns().resolve("00-kubeadm.conf"), document.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns the YAML of a KubeletConfiguration with these fields. */

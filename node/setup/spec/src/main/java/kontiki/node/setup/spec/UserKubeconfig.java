@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.base.process.CommandRunner;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -162,25 +163,54 @@ public final class UserKubeconfig {
     check(added.currentContext());
     KubeConfig before = KubeConfig.empty();
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
-    Owner owner = Owner.of(directory);
-    boolean isNew = !Files.exists(directory);
+    Owner owner = Owner.of(Files.exists(file) ? file : directory);
     if (Files.exists(file)) {
       before = load(file);
-      owner = Owner.of(file);
       if (!before.contexts().contains(added.currentContext())
           && Collections.disjoint(before.contexts(), otherContexts)) {
+        Path copy = DurableFiles.temporary(backup());
         Files.copy(
-            file,
-            backup(),
-            StandardCopyOption.REPLACE_EXISTING,
-            StandardCopyOption.COPY_ATTRIBUTES);
-        owner.applyTo(backup());
+            file, copy, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.COPY_ATTRIBUTES);
+        install(copy, backup(), owner);
       }
+    } else if (!Files.exists(directory)) {
+      install(Files.createDirectories(DurableFiles.temporary(directory)), directory, owner);
     }
-    before.merge(added).withCurrentContext(added.currentContext()).write(file);
-    owner.applyTo(file);
-    if (isNew) {
-      owner.applyTo(directory);
+    write(before.merge(added).withCurrentContext(added.currentContext()), owner);
+  }
+
+  private void write(KubeConfig config, Owner owner) throws IOException {
+    write(config.yaml().getBytes(StandardCharsets.UTF_8), owner);
+  }
+
+  private void write(byte[] content, Owner owner) throws IOException {
+    Path temporary = DurableFiles.temporary(target());
+    DurableFiles.write(temporary, content, DurableFiles.OWNER_ONLY);
+    install(temporary, target(), owner);
+  }
+
+  /** The owner is set first, or a crash would leave a file that only root can read. */
+  private static void install(Path temporary, Path target, Owner owner) throws IOException {
+    owner.applyTo(temporary);
+    DurableFiles.sync(temporary);
+    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.sync(target.resolveSibling(""));
+  }
+
+  private Path target() throws IOException {
+    return Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+  }
+
+  /** Deletes what an interrupted {@link #merge} has left, which may have a key. */
+  private void deleteTemporaryFiles() throws IOException {
+    Path config = DurableFiles.temporary(target());
+    Path directory = DurableFiles.temporary(file.toAbsolutePath().resolveSibling(""));
+    for (Path left :
+        List.of(
+            config, DurableFiles.temporary(config), DurableFiles.temporary(backup()), directory)) {
+      if (Files.exists(left)) {
+        Files.delete(left);
+      }
     }
   }
 
@@ -205,11 +235,16 @@ public final class UserKubeconfig {
    *     context
    */
   public void remove(String context, List<String> otherContexts) throws IOException {
+    deleteTemporaryFiles();
     if (!Files.exists(file)) {
       return;
     }
     KubeConfig current = load(file);
     if (!current.contexts().contains(context) || isOtherCluster(current, context)) {
+      // An interruption can leave a backup that is only a copy.
+      if (Files.exists(backup()) && Files.mismatch(file, backup()) < 0) {
+        Files.delete(backup());
+      }
       return;
     }
     Owner owner = Owner.of(file);
@@ -221,7 +256,7 @@ public final class UserKubeconfig {
     }
     boolean isUnchanged = Files.exists(backup()) && sameEntries(remaining);
     if (isUnchanged && Files.isSymbolicLink(file)) {
-      Files.write(file, Files.readAllBytes(backup()));
+      write(Files.readAllBytes(backup()), owner);
       Files.delete(backup());
     } else if (isUnchanged) {
       Files.move(
@@ -229,8 +264,7 @@ public final class UserKubeconfig {
     } else if (isEmpty(remaining) && !Files.exists(backup())) {
       Files.delete(file);
     } else {
-      remaining.write(file);
-      owner.applyTo(file);
+      write(remaining, owner);
     }
   }
 

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
-import kontiki.base.files.DurableFiles;
 import kontiki.node.setup.host.network.NodeBridgeNetwork;
 import kontiki.node.setup.host.processes.ClusterProcessFinder;
 import kontiki.node.setup.host.processes.ProcessIdentity;
@@ -14,6 +13,7 @@ import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.HostClusters;
 import kontiki.node.setup.spec.ProgramName;
+import kontiki.node.setup.spec.ProgressMarker;
 import kontiki.pki.ca.CertificateSet;
 import org.jspecify.annotations.Nullable;
 
@@ -183,10 +183,9 @@ public final class ClusterLocator {
       boolean isUserProvided =
           (isOurs && each.equals(pki))
               || each.equals(new ClusterDataDirLayout(directory).nodeSettings());
-      // A crash while the first spec was being written leaves its temporary file.
-      boolean isSpec =
-          each.equals(DurableFiles.temporary(new ClusterDataDirLayout(directory).spec()));
-      if (!isUserProvided && !isSpec && DirectoryTrees.containsFile(each)) {
+      if (!isUserProvided
+          && !new ClusterDataDirLayout(directory).filesBeforeSpec().contains(each)
+          && DirectoryTrees.containsFile(each)) {
         return true;
       }
     }
@@ -195,11 +194,17 @@ public final class ClusterLocator {
 
   /** Returns whether a joining host has received all its certificates from the cluster. */
   public static boolean hasJoined(ClusterSpec spec) {
-    return Files.exists(
-        spec.layout()
-            .pki()
-            .resolve(CertificateSet.API_SERVER_NODE.directory())
-            .resolve(spec.network().node() + ".crt"));
+    return !ProgressMarker.JOIN.isSet(spec.layout())
+        && Files.exists(
+            spec.layout()
+                .pki()
+                .resolve(CertificateSet.API_SERVER_NODE.directory())
+                .resolve(spec.network().node() + ".crt"));
+  }
+
+  /** Returns whether the cluster has a supervisor, and no start or change was interrupted. */
+  public static boolean isStarted(ClusterSpec spec) {
+    return !ProgressMarker.START.isSet(spec.layout()) && supervisor(spec).isPresent();
   }
 
   public static Optional<ProcessIdentity> supervisor(ClusterSpec spec) {

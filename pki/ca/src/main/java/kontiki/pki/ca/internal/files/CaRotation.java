@@ -29,14 +29,23 @@ import kontiki.pki.ca.internal.x509.CertificateAuthority;
 public final class CaRotation {
   /** A phase of the rotation. All users of the CA must reload the files before the next phase. */
   public enum Phase {
-    TRUST("both the old and the new CA are trusted"),
-    ISSUE("all certificates were reissued by the new CA"),
-    DROP("the old CA is no longer trusted");
+    TRUST("Create a CA, and add it to ca.crt.", "both the old and the new CA are trusted"),
+    ISSUE(
+        "Replace ca.key, and the set's certificates and keys.",
+        "all certificates were reissued by the new CA"),
+    DROP("Delete the old CA and its CRL.", "the old CA is no longer trusted");
 
+    private final String effect;
     private final String completionMessage;
 
-    Phase(String completionMessage) {
+    Phase(String effect, String completionMessage) {
+      this.effect = effect;
       this.completionMessage = completionMessage;
+    }
+
+    /** Returns what the phase changes. */
+    public String effect() {
+      return effect;
     }
 
     /** Returns the message to print when the phase is complete. */
@@ -76,7 +85,7 @@ public final class CaRotation {
   }
 
   /** Returns whether the set's signing key is the new CA's. */
-  private boolean isNewKeyActive() throws IOException {
+  public boolean isNewKeyActive() throws IOException {
     return Pem.matches(newCa(), Pem.privateKey(directory.caKey(set)));
   }
 

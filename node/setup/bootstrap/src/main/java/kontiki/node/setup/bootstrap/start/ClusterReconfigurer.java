@@ -19,10 +19,12 @@ import kontiki.node.setup.spec.CertificatePlanner;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.HostClusters;
+import kontiki.node.setup.spec.ProgressMarker;
 import kontiki.node.setup.spec.Release;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.node.setup.supervisor.ComponentPhase;
 import kontiki.node.setup.supervisor.ComponentReport;
+import kontiki.node.setup.supervisor.JvmRole;
 import kontiki.node.setup.supervisor.ProcessSpec;
 import kontiki.node.setup.supervisor.ProcessTopology;
 import kontiki.node.setup.supervisor.SupervisorProcess;
@@ -104,6 +106,7 @@ public final class ClusterReconfigurer {
   private void apply(ClusterSpec from, ClusterSpec to) throws IOException, InterruptedException {
     ClusterDataDirLayout layout = to.layout();
     List<ComponentReport> before = SupervisorStateFile.read(layout.state());
+    ProgressMarker.START.set(layout);
     boolean changesOutbound = from.outbound() != to.outbound();
     // A supervisor's set of components is fixed. Stopping it first lets 'up' resume from any point.
     boolean changesComponents = from.ingress().gateway() != to.ingress().gateway();
@@ -143,6 +146,11 @@ public final class ClusterReconfigurer {
         printer.step(plan.name() + " is healthy");
       }
     }
+    if (!changesComponents
+        && !JvmRole.SUPERVISOR.options(to).equals(JvmRole.SUPERVISOR.options(from))) {
+      SupervisorProcess.replace(to);
+    }
+    ProgressMarker.START.clear(layout);
   }
 
   private static int restarts(List<ComponentReport> reports, ProcessSpec plan) {

@@ -6,16 +6,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import kontiki.base.cli.Step;
 import kontiki.base.process.CommandRunner;
 import kontiki.node.setup.bootstrap.teardown.ClusterTeardown;
 import kontiki.node.setup.host.containerd.ContainerdSetup;
@@ -26,7 +24,10 @@ import kontiki.node.setup.host.network.NodeBridgeNetwork;
 import kontiki.node.setup.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.setup.host.outbound.NodeResolvConf;
 import kontiki.node.setup.host.processes.ClusterCgroups;
+import kontiki.node.setup.host.processes.ClusterProcessFinder;
+import kontiki.node.setup.host.system.CreatedDirectories;
 import kontiki.node.setup.host.system.DirectoryTrees;
+import kontiki.node.setup.host.systemd.SystemdServiceControl;
 import kontiki.node.setup.spec.CertificatePlanner;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterNetworkDefaults;
@@ -37,22 +38,26 @@ import kontiki.node.setup.spec.KubeletConfigDirectory;
 import kontiki.node.setup.spec.LocalNode;
 import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.ProgramName;
+import kontiki.node.setup.spec.ProgressMarker;
 import kontiki.node.setup.spec.SecretEncryptionKeys;
 import kontiki.node.setup.spec.UserKubeconfig;
 import kontiki.node.setup.supervisor.CertificateValidityCheck;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.node.setup.supervisor.SupervisorProcess;
 import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a cluster or restarts a stopped one. Prepares certificates, network and images in
- * parallel, starts the supervisor, and waits until every node is Ready.
+ * The steps that create a cluster, restart a stopped one, or finish an interrupted start. They
+ * prepare certificates, network and images in parallel, start the supervisor, and wait until every
+ * node is Ready. Used once.
  */
 public final class ClusterUpSequence {
-
   private final ClusterSpec spec;
   private final ClusterDataDirLayout layout;
   private final StepPrinter printer;
+  private @Nullable SupervisorProcess supervisor;
+  private Instant readySince = Instant.EPOCH;
 
   public ClusterUpSequence(ClusterSpec spec, StepPrinter printer) {
     this.spec = spec;
@@ -60,52 +65,131 @@ public final class ClusterUpSequence {
     this.printer = printer;
   }
 
-  /** Starts the cluster and returns when every node is Ready. */
-  public void run() throws IOException, InterruptedException {
-    run(failure -> {
-      throw failure;
-    });
+  /** Returns the step that precedes all others, so that a partly created cluster is recognized. */
+  public static Step writeSpec(ClusterSpec spec) {
+    return new Step(
+        "write-spec",
+        "Write %s.".formatted(spec.layout().spec()),
+        () -> {
+          Files.createDirectories(spec.dataDirectory());
+          spec.write(spec.layout().spec());
+        });
   }
 
   /** Handles the case where the supervisor is running but the cluster does not become ready. */
   public interface NotReadyHandler {
+    /** Fails the command. */
+    NotReadyHandler FAIL =
+        failure -> {
+          throw failure;
+        };
+
     void handle(IOException failure) throws IOException;
   }
 
-  /** Starts the cluster, but tolerates it not becoming ready; the supervisor keeps retrying. */
-  public void run(NotReadyHandler notReady) throws IOException, InterruptedException {
+  /** Returns the steps that follow {@link #writeSpec}. */
+  public List<Step> steps(NotReadyHandler notReady) {
+    boolean isRestart = Files.exists(layout.spec());
+    Path activeSpec = HostClusters.LOCAL.activeSpec(spec.slot());
+    List<Step> steps = new ArrayList<>();
+    steps.add(
+        new Step(
+            "activate",
+            "Write %s, and stop an earlier supervisor.".formatted(activeSpec),
+            () -> activate(activeSpec, isRestart)));
+    if (isRestart) {
+      String effect =
+          "If the network is incomplete, remove the processes and mounts that are left.";
+      steps.add(new Step("clean-up", effect, this::cleanUpLeftovers));
+    }
+    steps.add(
+        new Step(
+            "start-supervisor",
+            "Start the supervisor, which waits for the next steps.",
+            () -> supervisor = SupervisorProcess.start(spec)));
+    steps.add(
+        new Step(
+            "create-credentials",
+            "Create the missing certificates in %s, and the kubeconfigs.".formatted(layout.pki()),
+            this::createCertificates));
+    if (spec.runsNodes()) {
+      steps.addAll(nodeSteps());
+    }
+    steps.add(
+        new Step(
+            "start-components",
+            "Start the components, and wait until the nodes are Ready.",
+            () -> startComponents(notReady)));
+    if (!spec.network().isHostNode()) {
+      String effect = "Add the context %s to your kubeconfig.".formatted(spec.slot().context());
+      steps.add(new Step("add-context", effect, this::mergeKubeconfig));
+    }
+    steps.add(steps.removeLast().andThen(() -> ProgressMarker.START.clear(layout)));
+    return steps;
+  }
+
+  private List<Step> nodeSteps() {
+    boolean isHostNode = spec.network().isHostNode();
+    String network =
+        isHostNode
+            ? "Set the sysctls for forwarding, and add a route to " + spec.network().serviceCidr()
+            : "Create the nodes' network namespaces, and the interface "
+                + spec.slot().hostLink()
+                + (spec.outbound() ? " with NAT and IP forwarding" : "");
+    String links = isHostNode ? ", and add files to /var/lib/kubelet, /run and /opt/cni" : "";
+    return List.of(
+        new Step(
+                "create-network",
+                network + ". Add iptables rules if the host drops by default.",
+                this::createNetwork)
+            .inParallel(),
+        new Step(
+                "build-images",
+                "Write the built-in images to %s.".formatted(layout.images()),
+                () -> ContainerdSetup.buildImages(layout))
+            .inParallel(),
+        new Step(
+            "configure-nodes",
+            "Configure containerd, create the cgroup %s%s.".formatted(spec.slot().cgroup(), links),
+            this::configureNodes));
+  }
+
+  private void activate(Path activeSpec, boolean isRestart) throws IOException {
+    if (isRestart
+        && !SystemdServiceControl.isInsideUnit()
+        && ClusterLocator.supervisor(spec).isPresent()) {
+      // A new supervisor would restart all processes of another release at once.
+      ClusterReconfigurer.requireSupported(spec);
+    }
+    ProgressMarker.START.set(layout);
     Files.createDirectories(layout.temporary());
     Files.createDirectories(layout.logs());
-    Files.createDirectories(Objects.requireNonNull(ClusterDataDirLayout.ACTIVE_SPEC.getParent()));
-    boolean isNew = !Files.exists(layout.spec());
-    spec.write(layout.spec());
-    spec.write(HostClusters.LOCAL.activeSpec(spec.slot()));
-    Instant readySince = Instant.EPOCH;
-    if (!isNew && !NodeBridgeNetwork.isComplete(withoutNewNodes())) {
-      cleanUpLeftovers();
-      // The Nodes still have the status from before the restart.
-      readySince = Instant.now();
+    Files.createDirectories(activeSpec.resolveSibling(""));
+    spec.write(activeSpec);
+    if (isRestart) {
+      SupervisorProcess.stop(spec);
     }
-    try (SupervisorProcess supervisor = SupervisorProcess.start(spec);
-        ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-      Future<List<Path>> images = executor.submit(() -> ContainerdSetup.buildImages(layout));
-      Future<PkiDirectory> pki = executor.submit(this::createCertificates);
-      Future<Void> network = executor.submit(this::createNetwork);
-      PkiDirectory certificates = result(pki);
-      result(network);
-      for (LocalNode localNode : spec.localNodes()) {
-        ContainerdSetup.configure(layout, localNode.name());
-      }
-      new StandardPaths(spec).create().forEach(problem -> printer.step("warning: " + problem));
-      ClusterCgroups.setCpuWeight(spec.slot());
-      supervisor.begin();
+  }
+
+  private void configureNodes() throws IOException {
+    for (LocalNode localNode : spec.localNodes()) {
+      ContainerdSetup.configure(layout, localNode.name());
+    }
+    new StandardPaths(spec).create().forEach(problem -> printer.step("warning: " + problem));
+    ClusterCgroups.setCpuWeight(spec.slot());
+  }
+
+  private void startComponents(NotReadyHandler notReady) throws IOException, InterruptedException {
+    try (SupervisorProcess started = Objects.requireNonNull(supervisor)) {
+      started.begin();
       try {
-        new ReadinessWaiter(spec, certificates, printer, readySince).await(images);
+        new ReadinessWaiter(spec, PkiDirectory.open(layout.pki()), printer, readySince).await();
+      } catch (ControlPlaneWaitException waiting) {
+        // This host has done its part.
+        ProgressMarker.START.clear(layout);
+        notReady.handle(waiting);
       } catch (IOException failure) {
         notReady.handle(failure);
-      }
-      if (!spec.network().isHostNode()) {
-        mergeKubeconfig(certificates);
       }
     }
   }
@@ -124,7 +208,15 @@ public final class ClusterUpSequence {
    * can be kept. Images are kept, and containerd finds its containers stopped.
    */
   private void cleanUpLeftovers() throws IOException, InterruptedException {
-    // A new host gets here too, because 'join' and 'restore' write the spec first.
+    boolean isComplete = NodeBridgeNetwork.isComplete(withoutNewNodes());
+    if (!isComplete || new ClusterProcessFinder(spec.id()).all().isEmpty()) {
+      // The Nodes still have the status from before the restart.
+      readySince = Instant.now();
+    }
+    if (isComplete) {
+      return;
+    }
+    // A new host gets here too, if an earlier command has written the spec.
     boolean ranBefore =
         spec.localNodes().stream()
             .anyMatch(node -> ContainerdSetup.isConfigured(layout, node.name()));
@@ -159,7 +251,7 @@ public final class ClusterUpSequence {
     }
     printer.step("reissued certificates in " + layout.pki());
     if (!spec.network().isHostNode()) {
-      mergeKubeconfig(pki);
+      mergeKubeconfig();
     }
     return true;
   }
@@ -179,7 +271,9 @@ public final class ClusterUpSequence {
    * keeps the certificates it received when it joined.
    */
   public PkiDirectory prepareCredentials() throws IOException {
-    if (!spec.hasControlPlane() && !ClusterLocator.hasJoined(spec)) {
+    if (spec.hasControlPlane()
+        ? spec.joined().isPresent() && ProgressMarker.JOIN.isSet(layout)
+        : !ClusterLocator.hasJoined(spec)) {
       throw new IOException(
           "this host has not joined its cluster yet: run '"
               + ProgramName.NAME
@@ -206,7 +300,7 @@ public final class ClusterUpSequence {
     return pki;
   }
 
-  private PkiDirectory createCertificates() throws IOException {
+  private void createCertificates() throws IOException {
     Optional<String> problem = CertificateValidityCheck.problem(spec, Instant.now());
     if (problem.isPresent()) {
       printer.step("warning: " + problem.get());
@@ -215,18 +309,14 @@ public final class ClusterUpSequence {
         ContainerdSetup.deletePostdatedStreamingCertificate(layout, localNode.name());
       }
     }
-    PkiDirectory pki = prepareCredentials();
+    var _ = prepareCredentials();
     printer.step("certificates and kubeconfigs are in " + layout.pki());
     if (spec.hasControlPlane() && SecretEncryptionKeys.isEncryptionOff(layout.pki())) {
       printer.step(SecretEncryptionKeys.UNENCRYPTED_HINT);
     }
-    return pki;
   }
 
-  private Void createNetwork() throws IOException {
-    if (!spec.runsNodes()) {
-      return null;
-    }
+  private void createNetwork() throws IOException {
     NetworkSpec networkSpec = spec.network();
     ClusterSpec earlier = withoutNewNodes();
     if (networkSpec.isHostNode() || !NodeBridgeNetwork.isComplete(earlier)) {
@@ -254,7 +344,6 @@ public final class ClusterUpSequence {
                 + ", nodes "
                 + String.join(", ", spec.localNodes().stream().map(LocalNode::name).toList())
                 + (spec.outbound() ? ", with outbound access" : ", isolated"));
-    return null;
   }
 
   /** Fails early if a firewall blocks the nodes from the API server's port. */
@@ -279,8 +368,11 @@ public final class ClusterUpSequence {
     }
   }
 
-  private void mergeKubeconfig(PkiDirectory pki) throws IOException {
+  private void mergeKubeconfig() throws IOException {
+    PkiDirectory pki = PkiDirectory.open(layout.pki());
     Path file = UserKubeconfig.locate();
+    new CreatedDirectories(layout.createdDirectories())
+        .recordMissing(List.of(file.resolveSibling("")));
     ClusterSpec withFile = spec.withKubeconfig(file);
     withFile.write(layout.spec());
     withFile.write(HostClusters.LOCAL.activeSpec(spec.slot()));
@@ -289,18 +381,5 @@ public final class ClusterUpSequence {
             new KubeconfigGenerator(pki, spec.network()).admin(),
             HostClusters.LOCAL.contextsExcept(spec.slot()));
     printer.step("context " + spec.slot().context() + " is in " + file);
-  }
-
-  /** Returns a task's result, or rethrows its original exception. */
-  static <T> T result(Future<T> task) throws IOException, InterruptedException {
-    try {
-      return task.get();
-    } catch (ExecutionException failed) {
-      switch (failed.getCause()) {
-        case IOException cause -> throw cause;
-        case RuntimeException cause -> throw cause;
-        case null, default -> throw new IOException("a step failed", failed);
-      }
-    }
   }
 }

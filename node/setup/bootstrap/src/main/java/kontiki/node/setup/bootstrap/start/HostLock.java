@@ -35,11 +35,6 @@ public final class HostLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Acquires the lock, or throws if another process holds it. */
-  public static HostLock acquire() throws IOException, InterruptedException {
-    return acquire(ClusterDataDirLayout.HOST_LOCK, Duration.ZERO, _ -> {});
-  }
-
   /**
    * Waits for the lock, and tells {@code progress} if it has to. A command that systemd runs does
    * not wait, because the holder may be waiting for systemd.

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import kontiki.base.time.Poller;
@@ -84,7 +83,7 @@ final class ReadinessWaiter {
   }
 
   /** Returns when every component is healthy and every node is ready. */
-  void await(Future<?> images) throws IOException, InterruptedException {
+  void await() throws IOException, InterruptedException {
     Poller poller = new Poller(TOTAL_TIMEOUT, INTERVAL);
     CompletableFuture<Void> imports = new CompletableFuture<>();
     boolean importing = false;
@@ -97,7 +96,7 @@ final class ReadinessWaiter {
         // Polling for the images any earlier would take CPU time from the control plane's startup.
         if (spec.runsNodes() && !importing && isApiServerUp && areRuntimesHealthy()) {
           importing = true;
-          awaitImport(images, imports);
+          awaitImport(imports);
         }
         if (isApiServerUp) {
           reportReadyNodes(api);
@@ -232,18 +231,17 @@ final class ReadinessWaiter {
   }
 
   /** Waits in the background for the supervisor to import the built-in images. */
-  private void awaitImport(Future<?> images, CompletableFuture<Void> imports) {
+  private void awaitImport(CompletableFuture<Void> imports) {
     Thread.ofVirtual()
         .start(() -> {
           try {
-            var _ = ClusterUpSequence.result(images);
             if (!Poller.until(TIMEOUT, () -> BuiltInImageImporter.arePresent(spec))) {
               throw new IOException("see " + layout.log(ProcessTopology.SUPERVISOR));
             }
             printer.step("images are imported: kontiki/pause, kontiki/kubia");
             ContainerdSetup.warnings(spec).forEach(warning -> printer.step("warning: " + warning));
             imports.complete(null);
-          } catch (IOException | InterruptedException | RuntimeException failed) {
+          } catch (IOException | RuntimeException failed) {
             imports.completeExceptionally(failed);
           }
         });

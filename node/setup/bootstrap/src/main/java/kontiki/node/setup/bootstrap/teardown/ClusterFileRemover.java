@@ -4,17 +4,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.base.cli.Step;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.kubelet.logs.ContainerLogStore;
 import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.setup.host.containerd.StandardPaths;
+import kontiki.node.setup.host.system.CreatedDirectories;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.host.system.HostMounts;
 import kontiki.node.setup.host.system.LocalHost;
-import kontiki.node.setup.host.system.Step;
 import kontiki.node.setup.host.systemd.SystemdServiceControl;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
+import kontiki.node.setup.spec.ClusterSlot;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.HostClusters;
 import kontiki.node.setup.spec.LocalNode;
@@ -34,8 +41,56 @@ public record ClusterFileRemover(ClusterSpec spec, Consumer<String> progress) {
         });
   }
 
-  public List<Step> allFiles() {
-    return spec.network().isHostNode() ? List.of(nodePaths(), data()) : List.of(data());
+  public List<Step> allFiles() throws IOException {
+    List<Step> steps = new ArrayList<>();
+    if (spec.network().isHostNode()) {
+      steps.add(nodePaths());
+    }
+    var created = new CreatedDirectories(spec.layout().createdDirectories());
+    if (!created.list().isEmpty()) {
+      String effect = "Delete these, if they are empty: " + String.join(", ", created.list()) + ".";
+      steps.add(new Step("delete-directories", effect, created::deleteEmpty));
+    }
+    steps.add(data());
+    return steps;
+  }
+
+  /**
+   * Returns the step for what is left of a cluster without a spec, after an interruption at the
+   * very start of its setup or the very end of its removal.
+   */
+  public static Optional<Step> leftovers(Path directory, Consumer<String> progress)
+      throws IOException {
+    List<Path> files = new ArrayList<>(new ClusterDataDirLayout(directory).filesBeforeSpec());
+    for (ClusterSpec active : HostClusters.LOCAL.active()) {
+      if (active.dataDirectory().equals(directory)) {
+        files.addAll(runtimeFiles(active.slot()));
+      }
+    }
+    files.removeIf(file -> !Files.exists(file));
+    boolean isStandard =
+        directory.equals(ClusterDataDirLayout.DEFAULT_ROOT)
+            || HostClusters.LOCAL.namedRoot().equals(directory.getParent());
+    if ((isStandard || !files.isEmpty())
+        && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+        && files.containsAll(DirectoryTrees.list(directory))
+        && !HostMounts.isMountPoint(directory)) {
+      files.add(directory);
+    }
+    if (files.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Step(
+            "delete-leftovers",
+            files.stream().map(Path::toString).collect(Collectors.joining(", ", "Delete ", ".")),
+            () -> {
+              for (Path file : files) {
+                Files.deleteIfExists(file);
+              }
+              deleteNamedRoot(directory);
+              progress.accept("removed the files that an interrupted command has left");
+            }));
   }
 
   /** The nodes of {@code up} have these in the data directory. */
@@ -79,12 +134,12 @@ public record ClusterFileRemover(ClusterSpec spec, Consumer<String> progress) {
     if (!HostMounts.isMountPoint(root)) {
       DirectoryTrees.delete(root);
     }
-    Path parent = HostClusters.LOCAL.namedRoot();
-    if (parent.equals(root.getParent())
-        && Files.isDirectory(parent, LinkOption.NOFOLLOW_LINKS)
-        && DirectoryTrees.isEmpty(parent)
-        && !HostMounts.isMountPoint(parent)) {
-      Files.delete(parent);
+    deleteNamedRoot(root);
+  }
+
+  private static void deleteNamedRoot(Path dataDirectory) throws IOException {
+    if (HostClusters.LOCAL.namedRoot().equals(dataDirectory.getParent())) {
+      DirectoryTrees.deleteIfEmpty(HostClusters.LOCAL.namedRoot());
     }
   }
 
@@ -93,10 +148,19 @@ public record ClusterFileRemover(ClusterSpec spec, Consumer<String> progress) {
     if (HostClusters.LOCAL.active().stream()
         .noneMatch(other ->
             other.slot().name().equals(spec.slot().name()) && !other.id().equals(spec.id()))) {
-      if (!spec.slot().isNamed()) {
-        Files.deleteIfExists(SystemdServiceControl.PID_FILE);
+      for (Path file : runtimeFiles(spec.slot())) {
+        Files.deleteIfExists(file);
       }
-      Files.deleteIfExists(HostClusters.LOCAL.activeSpec(spec.slot()));
     }
+  }
+
+  /** Returns a cluster's files in /run. The active spec, which leads to the others, is last. */
+  private static List<Path> runtimeFiles(ClusterSlot slot) {
+    Path active = HostClusters.LOCAL.activeSpec(slot);
+    List<Path> files =
+        slot.isNamed()
+            ? List.of(active)
+            : List.of(SystemdServiceControl.PID_FILE, SystemdServiceControl.HANDOVER, active);
+    return files.stream().flatMap(file -> Stream.of(DurableFiles.temporary(file), file)).toList();
   }
 }

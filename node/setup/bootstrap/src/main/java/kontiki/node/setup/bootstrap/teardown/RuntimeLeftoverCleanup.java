@@ -59,9 +59,7 @@ final class RuntimeLeftoverCleanup {
     }
     for (Path directory :
         List.of(SHIM_SOCKETS, SHIM_SOCKETS.getParent(), CNI_RESULTS, CNI_RESULTS.getParent())) {
-      if (Files.isDirectory(directory) && DirectoryTrees.isEmpty(directory)) {
-        Files.delete(directory);
-      }
+      DirectoryTrees.deleteIfEmpty(directory);
     }
   }
 

@@ -18,6 +18,7 @@ import kontiki.node.setup.maintenance.backup.Destination;
 import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.Restic;
 import kontiki.node.setup.maintenance.backup.restore.BackupSource;
+import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.pki.ca.TextFiles;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,7 @@ final class BackupAccessFlags {
     if (isAnyGiven()) {
       throw new IOException("name the destination that the passphrase or credentials are for");
     }
-    try (ApiClient api = BackupCommand.connect(cluster.controlPlane())) {
+    try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster.controlPlane())) {
       BackupSettings settings = BackupSettings.read(new HttpClusterApi(api));
       var access =
           new Restic.Access(new LocalHost(), settings.requireDestination(), cache, progress);

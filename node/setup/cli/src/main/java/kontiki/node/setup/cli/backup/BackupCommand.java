@@ -32,7 +32,6 @@ import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -68,12 +67,6 @@ import picocli.CommandLine.Parameters;
 public final class BackupCommand extends GroupCommand {
   static final String ID_HELP = "The backup to use, as 'backup ls' shows it (default: the newest).";
 
-  public static ApiClient connect(ClusterSpec cluster) {
-    PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
-    return ApiClient.connect(
-        new KubeconfigGenerator(pki, cluster.network()).reloadingAdmin(), "kontiki");
-  }
-
   /** A write to the status of backups. */
   interface StatusUpdate {
     void apply(BackupStatus status) throws IOException;
@@ -81,7 +74,7 @@ public final class BackupCommand extends GroupCommand {
 
   /** A backup or restore is valid without this, so an error is only a warning. */
   static void record(HostCommand command, ClusterSpec cluster, StatusUpdate update) {
-    try (ApiClient api = connect(cluster)) {
+    try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
       update.apply(new BackupStatus(new HttpClusterApi(api)));
     } catch (IOException | ApiException | PkiException | IllegalArgumentException failed) {
       command.warn("the result is not recorded for the backup alerts: " + failed.getMessage());

@@ -20,6 +20,7 @@ import kontiki.node.setup.maintenance.backup.Restic;
 import kontiki.node.setup.maintenance.backup.VolumeReport;
 import kontiki.node.setup.maintenance.backup.WorkDirectory;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.value.Quantity;
@@ -148,7 +149,7 @@ final class BackupConfigureCommand extends HostCommand {
               : "--remove-destination takes no DESTINATION");
     }
     ClusterSpec cluster = dataDir.controlPlane();
-    try (ApiClient api = BackupCommand.connect(cluster)) {
+    try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
       BackupContext context = BackupCommand.context(cluster, api, err()::println);
       BackupSuspension.publish(context.host(), context.layout(), context.api());
       BackupSettings old = BackupSettings.read(context.api());

@@ -23,6 +23,7 @@ import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.LocalSnapshots;
 import kontiki.node.setup.maintenance.backup.Manifest;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -93,7 +94,7 @@ final class BackupCreateCommand extends HostCommand {
       recording(cluster, BackupStatus::recordFileResult, () -> writeFile(cluster, target));
       return 0;
     }
-    try (ApiClient api = BackupCommand.connect(cluster)) {
+    try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
       BackupContext context = BackupCommand.context(cluster, api, new StepPrinter(out())::step);
       recording(cluster, BackupStatus::recordResult, () -> takeWholeBackup(cluster, context));
       return 0;
@@ -126,7 +127,7 @@ final class BackupCreateCommand extends HostCommand {
   }
 
   private static BackupSettings settings(ClusterSpec cluster) throws IOException {
-    try (ApiClient api = BackupCommand.connect(cluster)) {
+    try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
       return BackupSettings.read(new HttpClusterApi(api));
     }
   }

@@ -25,6 +25,7 @@ import kontiki.node.setup.maintenance.backup.WorkDirectory;
 import kontiki.node.setup.maintenance.backup.restore.BackupSource;
 import kontiki.node.setup.maintenance.backup.restore.StoredObjects;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.client.ApiClient;
@@ -63,7 +64,7 @@ final class BackupListCommand extends HostCommand {
         out().println("The cluster is stopped: name the destination to list its backups.");
         return 0;
       }
-      try (ApiClient client = BackupCommand.connect(cluster)) {
+      try (ApiClient client = KubeconfigGenerator.connectAsAdmin(cluster)) {
         ClusterApi api = new HttpClusterApi(client);
         if (BackupSettings.read(api).destination() == null) {
           out().printf("No whole backups: see '%s backup configure --help'.%n", ProgramName.NAME);

@@ -10,6 +10,7 @@ import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupRepository;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.orchestrator.client.ApiClient;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,7 @@ final class BackupRemoveCommand extends HostCommand {
       throw usageError("name the backups to delete, or give --deleted");
     }
     ClusterSpec cluster = dataDir.controlPlane();
-    try (ApiClient api = BackupCommand.connect(cluster)) {
+    try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
       BackupContext context = BackupCommand.context(cluster, api, new StepPrinter(out())::step);
       BackupSettings settings = BackupSettings.read(context.api());
       List<String> errors =

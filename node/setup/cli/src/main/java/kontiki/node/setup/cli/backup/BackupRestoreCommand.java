@@ -29,6 +29,7 @@ import kontiki.node.setup.maintenance.backup.restore.NamespaceRestorer;
 import kontiki.node.setup.maintenance.backup.restore.RestoreMarker;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.orchestrator.client.ApiClient;
@@ -174,11 +175,7 @@ final class BackupRestoreCommand extends HostCommand {
     if (node != null) {
       restorer.restoreNode(node, flags);
     } else {
-      Optional<ClusterSpec> cluster = restorer.restoreControlPlane(flags);
-      if (cluster.isEmpty()) {
-        return FAILED;
-      }
-      reportSuspension(cluster.get(), backup);
+      reportSuspension(restorer.restoreControlPlane(flags), backup);
     }
     if (reportProblems(restorer.failures())) {
       throw new IOException(
@@ -263,9 +260,7 @@ final class BackupRestoreCommand extends HostCommand {
       restored = DatastoreRollback.run(commands, cluster, snapshot, work.path());
     }
     printer.step("restored the datastore");
-    if (!commands.check(restored, true)) {
-      return FAILED;
-    }
+    commands.check(restored, true);
     commands.start(restored);
     reportSuspension(restored, snapshot);
     return 0;
@@ -279,7 +274,7 @@ final class BackupRestoreCommand extends HostCommand {
       nodes.put(move.substring(0, Math.max(0, equals)), move.substring(equals + 1));
     }
     try (WorkDirectory work = lock(cluster.layout());
-        ApiClient api = BackupCommand.connect(cluster)) {
+        ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
       BackupContext context = BackupCommand.context(cluster, api, printer::step);
       BackupSource backup = open(id, work, printer);
       NamespaceContent content =

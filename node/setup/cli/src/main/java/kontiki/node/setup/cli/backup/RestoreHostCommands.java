@@ -3,6 +3,7 @@ package kontiki.node.setup.cli.backup;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.ClusterStarter;
 import kontiki.node.setup.cli.HostCommand;
@@ -32,15 +33,13 @@ record RestoreHostCommands(HostCommand command, StepPrinter printer, boolean yes
   }
 
   @Override
-  public boolean check(ClusterSpec cluster, boolean exists)
-      throws IOException, InterruptedException {
-    return !command.reportProblems(
-            cluster.network().isHostNode() ? cluster.network().problems() : List.of())
-        && new ClusterStarter(command, printer, yes).runPreflight(cluster, exists);
+  public void check(ClusterSpec cluster, boolean exists) throws IOException, InterruptedException {
+    command.failIfAny(cluster.network().isHostNode() ? cluster.network().problems() : List.of());
+    Step.runAll(List.of(new ClusterStarter(command, printer, yes).preflight(cluster, exists)));
   }
 
   @Override
   public void start(ClusterSpec cluster) throws IOException, InterruptedException {
-    new ClusterStarter(command, printer, yes).run(cluster);
+    Step.runAll(new ClusterStarter(command, printer, yes).start(cluster));
   }
 }

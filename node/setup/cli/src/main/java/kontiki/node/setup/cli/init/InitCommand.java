@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.base.cli.DryRunFlag;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
@@ -27,7 +28,6 @@ import kontiki.node.setup.host.preflight.PreflightChecks;
 import kontiki.node.setup.spec.ClusterNetworkDefaults;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ExternalTrafficSettings;
-import kontiki.node.setup.spec.KubeletConfigDirectory;
 import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.ProcessMode;
 import kontiki.node.setup.spec.ProgramName;
@@ -217,6 +217,8 @@ public final class InitCommand extends HostCommand {
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
 
+  @Mixin private DryRunFlag dryRun = new DryRunFlag();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (config != null) {
@@ -237,9 +239,10 @@ public final class InitCommand extends HostCommand {
     if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return FAILED;
     }
-    try (HostLock _ = HostLock.acquire()) {
-      return start(directory, starter, printer, wanted);
+    try (HostLock _ = HostLock.await(printer::step)) {
+      run(directory, starter, printer, wanted);
     }
+    return 0;
   }
 
   /**
@@ -275,52 +278,24 @@ public final class InitCommand extends HostCommand {
     }
   }
 
-  private int start(
+  private void run(
       Path directory, ClusterStarter starter, StepPrinter printer, Set<InitPhase> wanted)
       throws IOException, InterruptedException {
     Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
     NetworkSpec network = networkSpec(existing).withMoreSans(extraSans);
-    if (reportProblems(network.problems())) {
-      return FAILED;
-    }
+    failIfAny(network.problems());
     ClusterSpec base =
         existing.isPresent() ? existing.get().withNetwork(network) : newCluster(directory, network);
     ClusterSpec cluster = cloud.applyTo(components.applyTo(proxyMode.applyTo(withIngress(base))));
-    boolean hasNewRegistries = registries.save(cluster);
-    InitFinalizer finalizer =
-        new InitFinalizer(
-            out(),
-            new InitFinalizer.Options(
-                token, tokenTtl, uploadCerts, certificateKey, podNetwork.mode(), kubeletConfig),
-            wanted);
-    if (wanted.contains(InitPhase.CONTROL_PLANE) && !ClusterStarter.isRunning(cluster)) {
-      new KubeletConfigDirectory(cluster, network.node()).saveKubeadmConfig(kubeletConfig);
+    var options =
+        new InitSteps.Options(
+            existing.isPresent(), certificateValidity, kubeletConfig, registries, wanted);
+    var tokens = new InitFinalizer.Tokens(token, tokenTtl, uploadCerts, certificateKey);
+    try (var finalizer = new InitFinalizer(cluster, options, tokens, podNetwork.mode(), out())) {
+      var steps = new InitSteps(cluster, options, finalizer, starter, printer);
+      Optional<InitPhase> single = phases.single();
+      dryRun.runOrPrint(single.isPresent() ? steps.of(single.get()) : steps.all(), out());
     }
-    if (phases.single().isPresent()) {
-      InitPhaseRunner runner = new InitPhaseRunner(cluster, existing.isPresent(), starter, printer);
-      return runner.run(phases.single().get(), certificateValidity, finalizer) ? 0 : FAILED;
-    }
-    if (existing.isEmpty() || !starter.updateIfRunning(cluster, hasNewRegistries)) {
-      if (!starter.runPreflight(cluster, existing.isPresent())) {
-        return FAILED;
-      }
-      printer.step(
-          (existing.isPresent() ? "found" : "starting")
-              + " a control plane in "
-              + directory
-              + ": node "
-              + network.node()
-              + " at "
-              + network.address());
-      if (certificateValidity != null && existing.isEmpty()) {
-        InitPhaseRunner.createCertificates(cluster, certificateValidity);
-      }
-      starter.run(cluster);
-    } else if (wanted.contains(InitPhase.SERVICE)) {
-      starter.startAtBoot(cluster);
-    }
-    finalizer.run(cluster, existing.isEmpty());
-    return 0;
   }
 
   /** Returns the spec from the flags, which must match that of an existing cluster. */

@@ -7,6 +7,8 @@ import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.phase.InitPhaseFlags;
 import kontiki.node.setup.spec.ProgramName;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Unmatched;
 
 /** {@code kontiki init phase}: runs single phases of {@code init}, named as in kubeadm. */
@@ -39,12 +41,22 @@ import picocli.CommandLine.Unmatched;
     })
 final class InitPhaseCommand extends GroupCommand {
 
+  /**
+   * The phase would not see the flag, so {@code init --dry-run phase ...} would change the host.
+   */
+  static void rejectEarlierDryRun(CommandSpec phase) {
+    if (phase.parent().parent().commandLine().getParseResult().hasMatchedOption("--dry-run")) {
+      throw new ParameterException(phase.commandLine(), "put --dry-run after the phase's name");
+    }
+  }
+
   /** Runs {@code init} with the given flags, limited to this phase. */
   private abstract static class SinglePhase extends HostCommand {
     @Unmatched private List<String> flags = new ArrayList<>();
 
     @Override
     public final Integer call() {
+      rejectEarlierDryRun(spec);
       List<String> arguments =
           new ArrayList<>(List.of("init", InitPhaseFlags.ONLY_PHASE_FLAG + "=" + spec.name()));
       arguments.addAll(flags);

@@ -61,6 +61,7 @@ public final class UploadCertsCommand extends HostCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    InitPhaseCommand.rejectEarlierDryRun(spec);
     TokenCommand.checkCertificateKey(spec, key);
     Path directory = dataDir.directory();
     ClusterSpec cluster =

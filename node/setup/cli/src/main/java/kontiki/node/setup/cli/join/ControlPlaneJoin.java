@@ -10,15 +10,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneRemover;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
 import kontiki.node.setup.bootstrap.controlplane.KubeconfigApiServerUpdater;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
-import kontiki.node.setup.cli.ClusterStarter;
-import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.init.InitFinalizer;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.spec.CertificatePlanner;
@@ -31,6 +28,7 @@ import kontiki.node.setup.spec.KubeadmConfigMap;
 import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.NodeJoinResourceWriter;
+import kontiki.node.setup.spec.ProgressMarker;
 import kontiki.node.setup.spec.SavedApiServerAddresses;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.ApiClient;
@@ -40,50 +38,41 @@ import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 
 /**
- * Joins this host to a cluster as an additional control plane. Steps that can fail locally run
- * first: the etcd member is added only when the host is prepared, and counts toward quorum only
- * once it has caught up. A host that fails before then is not part of the cluster and can join
- * again.
+ * The steps that only a control plane needs to join. Those that can fail locally run first: the
+ * etcd member is added when the host is prepared, and counts toward quorum only once it has caught
+ * up.
  */
-final class ControlPlaneJoin {
-  private final HostCommand command;
-  private final ClusterStarter starter;
-  private final StepPrinter printer;
-
-  ControlPlaneJoin(HostCommand command, ClusterStarter starter, StepPrinter printer) {
-    this.command = command;
-    this.starter = starter;
-    this.printer = printer;
-  }
-
+record ControlPlaneJoin(StepPrinter printer) {
   /**
-   * Performs the join.
+   * Downloads the CAs, and returns the step that installs them and writes a control plane's spec.
    *
    * @param node this host's spec as a worker; its {@code server} is an API server that has
    *     responded
    * @param bootstrapClient a client that uses the bootstrap token
    * @param key decrypts the certificates that another control plane has uploaded
-   * @return the updated spec
    */
-  ClusterSpec run(
+  Step createCertificates(
       ClusterSpec node, KubeadmConfigMap settings, ApiClient bootstrapClient, String key)
-      throws IOException, InterruptedException {
-    String server = node.network().server();
-    ClusterSpec planned = planned(node, settings);
+      throws IOException {
     Map<String, byte[]> files =
         ControlPlaneCertBundle.decrypt(downloadCertificates(bootstrapClient), key);
-    if (command.reportProblems(planned.network().problems())
-        || !starter.runPreflight(planned, false)) {
-      throw new IOException("this host cannot be a control plane yet; nothing was changed");
-    }
+    return new Step(
+        "install-cas",
+        "Save the cluster's CAs and keys in %s, and issue this host's certificates."
+            .formatted(node.layout().pki()),
+        () -> install(node, settings, files));
+  }
+
+  private static void install(
+      ClusterSpec node, KubeadmConfigMap settings, Map<String, byte[]> files) throws IOException {
+    String server = node.network().server();
+    ClusterSpec planned = planned(node, settings);
     ClusterDataDirLayout layout = node.layout();
-    Files.createDirectories(layout.root());
-    node.write(layout.spec());
     Path stagingPki = layout.pki().resolveSibling("pki.new");
     DirectoryTrees.delete(stagingPki);
     ControlPlaneCertBundle.write(files, PkiDirectory.empty(stagingPki));
     SavedApiServerAddresses.write(layout, List.of(server));
-    PkiDirectory pki = createCertificates(planned, stagingPki);
+    PkiDirectory pki = issue(planned, stagingPki);
     KubeConfig admin =
         new KubeconfigGenerator(pki, planned.network())
             .admin()
@@ -92,16 +81,13 @@ final class ControlPlaneJoin {
       checkNodeName(api, node.network());
       List<String> servers = KubeconfigApiServerUpdater.liveServers(api);
       SavedApiServerAddresses.write(layout, servers);
-      List<String> etcdEndpoints =
-          servers.stream()
-              .map(SavedApiServerAddresses::host)
-              .map(EtcdMembership::clientUrl)
-              .toList();
       // All API servers use the same port, because the kubernetes Service has one target port.
       ClusterSpec joining = planned(node, settings, portOf(servers.getFirst()));
-      try (EtcdMembership members = EtcdMembership.connect(etcdEndpoints, pki)) {
-        return joinEtcd(joining, members, stagingPki, api);
-      }
+      DirectoryTrees.delete(layout.pki());
+      Files.move(stagingPki, layout.pki(), StandardCopyOption.ATOMIC_MOVE);
+      // From here on, a reset removes the member, which the next step adds.
+      String self = node.network().node() + "=" + peerUrl(node);
+      joining.withJoined(new EtcdJoinState(self, Optional.empty())).write(layout.spec());
     }
   }
 
@@ -109,8 +95,7 @@ final class ControlPlaneJoin {
    * Creates the certificates in a staging directory. If externally issued certificates are still
    * missing, the host keeps those it had.
    */
-  private static PkiDirectory createCertificates(ClusterSpec planned, Path stagingPki)
-      throws IOException {
+  private static PkiDirectory issue(ClusterSpec planned, Path stagingPki) throws IOException {
     ClusterDataDirLayout layout = planned.layout();
     if (Files.isDirectory(layout.pki())) {
       ControlPlaneCertBundle.addImported(
@@ -123,6 +108,8 @@ final class ControlPlaneJoin {
       for (Path created : List.of(stagingPki, layout.servers(), layout.spec())) {
         DirectoryTrees.delete(created);
       }
+      ProgressMarker.SETUP.clear(layout);
+      ProgressMarker.JOIN.clear(layout);
       throw failure;
     }
   }
@@ -206,43 +193,67 @@ final class ControlPlaneJoin {
     }
   }
 
-  private ClusterSpec joinEtcd(
-      ClusterSpec planned, EtcdMembership members, Path stagingPki, ApiClient api)
-      throws IOException, InterruptedException {
-    ClusterDataDirLayout layout = planned.layout();
-    NetworkSpec network = planned.network();
-    String peer = EtcdMembership.peerUrl(network.address());
-    String initialCluster = members.addLearner(network.node(), peer);
-    ClusterSpec joined =
-        planned.withJoined(new EtcdJoinState(initialCluster, members.soleVoterUrl()));
-    DirectoryTrees.delete(layout.pki());
-    Files.move(stagingPki, layout.pki(), StandardCopyOption.ATOMIC_MOVE);
-    joined.write(layout.spec());
-    printer.step("added this host to etcd; certificates are in " + layout.pki());
+  /** Returns the step that follows {@link #createCertificates}. It replaces an earlier attempt. */
+  Step addMember(ClusterDataDirLayout layout) {
+    return new Step(
+        "add-etcd-member",
+        "Add this host to etcd as a learner, and promote an earlier learner.",
+        () -> {
+          ClusterSpec cluster = ClusterSpec.read(layout.spec()).orElseThrow();
+          try (EtcdMembership members = connect(cluster)) {
+            String initialCluster = members.addLearner(cluster.network().node(), peerUrl(cluster));
+            cluster
+                .withJoined(new EtcdJoinState(initialCluster, members.soleVoterUrl()))
+                .write(layout.spec());
+          }
+          ProgressMarker.JOIN.clear(layout);
+          printer.step("added this host to etcd; certificates are in " + layout.pki());
+        });
+  }
 
-    CompletableFuture<Boolean> promotion = new CompletableFuture<>();
-    Thread promoter =
-        Thread.ofVirtual()
-            .start(() -> {
-              try {
-                promotion.complete(members.promoteWhenReady(peer));
-              } catch (IOException | InterruptedException | RuntimeException failed) {
-                promotion.completeExceptionally(failed);
+  /** Returns the last steps. The first runs during the start, which needs a voter. */
+  List<Step> finish(ClusterSpec cluster) {
+    return List.of(
+        new Step(
+                "promote-etcd-member",
+                "Make this host's member a voter, unless etcd would then have two.",
+                () -> promote(cluster))
+            .inParallel(),
+        new Step(
+            "mark-control-plane",
+            "Label this node as a control plane.",
+            () -> {
+              try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(cluster))) {
+                api.awaitServer();
+                InitFinalizer.markControlPlane(api, cluster.network().node());
               }
-            });
-    try {
-      starter.run(joined);
+              ProgressMarker.SETUP.clear(cluster.layout());
+            }));
+  }
+
+  private void promote(ClusterSpec cluster) throws IOException, InterruptedException {
+    try (EtcdMembership members = connect(cluster)) {
       printer.step(
-          promotion.join()
+          members.promoteWhenReady(peerUrl(cluster))
               ? "this etcd member is now a voter"
               : "this etcd member is a learner, and becomes a voter when a third control plane"
                   + " joins");
-    } catch (CompletionException failed) {
-      throw new IOException(String.valueOf(failed.getCause()), failed);
-    } finally {
-      promoter.interrupt();
     }
-    InitFinalizer.markControlPlane(api, network.node());
-    return joined;
+  }
+
+  private static String peerUrl(ClusterSpec cluster) {
+    return EtcdMembership.peerUrl(cluster.network().address());
+  }
+
+  /** Connects to the members on the other control planes. */
+  private static EtcdMembership connect(ClusterSpec cluster)
+      throws IOException, InterruptedException {
+    List<String> endpoints =
+        SavedApiServerAddresses.read(cluster).stream()
+            .filter(server -> !server.equals(cluster.network().server()))
+            .map(SavedApiServerAddresses::host)
+            .map(EtcdMembership::clientUrl)
+            .toList();
+    return EtcdMembership.connect(endpoints, PkiDirectory.open(cluster.layout().pki()));
   }
 }

@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import kontiki.base.cli.DryRunFlag;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
 import kontiki.node.setup.bootstrap.join.ControlPlaneFlagStore;
 import kontiki.node.setup.bootstrap.join.DiscoveredCluster;
-import kontiki.node.setup.bootstrap.join.JoinCertificateRequester;
 import kontiki.node.setup.bootstrap.join.TokenDiscovery;
+import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.ClusterStarter;
@@ -32,15 +34,15 @@ import kontiki.node.setup.cli.phase.PhaseSubcommand;
 import kontiki.node.setup.cli.token.TokenCommand;
 import kontiki.node.setup.host.network.NodeAddressDetector;
 import kontiki.node.setup.host.preflight.PreflightChecks;
+import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ExternalTrafficSettings;
 import kontiki.node.setup.spec.KubeadmConfigMap;
-import kontiki.node.setup.spec.KubeconfigGenerator;
-import kontiki.node.setup.spec.KubeletConfigDirectory;
 import kontiki.node.setup.spec.KubeletConfigMap;
 import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.ProcessMode;
 import kontiki.node.setup.spec.ProgramName;
+import kontiki.node.setup.spec.ProgressMarker;
 import kontiki.node.setup.spec.SavedApiServerAddresses;
 import kontiki.node.setup.supervisor.CertificateValidityCheck;
 import kontiki.node.setup.supervisor.ClusterLocator;
@@ -49,10 +51,7 @@ import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
-import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.KeyPin;
-import kontiki.pki.ca.Pem;
-import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -154,6 +153,8 @@ public final class JoinCommand extends HostCommand {
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
 
+  @Mixin private DryRunFlag dryRun = new DryRunFlag();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (config != null) {
@@ -178,16 +179,24 @@ public final class JoinCommand extends HostCommand {
     if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return FAILED;
     }
-    try (HostLock _ = HostLock.acquire()) {
+    try (HostLock _ = HostLock.await(printer::step)) {
       Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(directory);
       if (existing.isPresent()) {
         checkMatchesExisting(existing.get());
-        replaceInvalidCertificates(existing.get(), printer);
       }
-      return existing.isPresent() && ClusterLocator.hasJoined(existing.get())
-          ? resume(cloud.applyTo(components.applyTo(proxyMode.applyTo(existing.get()))), starter)
-          : join(directory, starter, printer);
+      if (existing.filter(JoinCommand::hasCertificates).isPresent()) {
+        ClusterSpec cluster = cloud.applyTo(components.applyTo(proxyMode.applyTo(existing.get())));
+        resume(cluster, starter, printer);
+      } else {
+        join(directory, starter, printer);
+      }
     }
+    return 0;
+  }
+
+  /** The spec becomes that of a control plane only when its certificates are in place. */
+  private static boolean hasCertificates(ClusterSpec existing) {
+    return existing.hasControlPlane() || ClusterLocator.hasJoined(existing);
   }
 
   private boolean isSelected(CommandPhase phase) {
@@ -200,7 +209,15 @@ public final class JoinCommand extends HostCommand {
         isFirstControlPlane
             || (controlPlane && !existing.hasControlPlane())
             || (node != null && !node.equals(existing.network().node()));
-    if (conflicts && (isFirstControlPlane || ClusterLocator.hasJoined(existing))) {
+    if (!controlPlane
+        && !hasCertificates(existing)
+        && ProgressMarker.SETUP.isSet(existing.layout())) {
+      throw new IOException(
+          "this host has begun to join as a control plane, and may have the cluster's keys: add"
+              + " --control-plane, or start over; "
+              + existing.teardownAdvice());
+    }
+    if (conflicts && hasCertificates(existing)) {
       throw new IOException(
           "this host is already "
               + (existing.network().isHostNode()
@@ -214,14 +231,11 @@ public final class JoinCommand extends HostCommand {
   }
 
   /** A worker whose client certificate has expired authenticates with a token, like a new node. */
-  private void replaceInvalidCertificates(ClusterSpec existing, StepPrinter printer)
+  private List<Step> replaceInvalidCertificates(ClusterSpec existing, StepPrinter printer)
       throws IOException, InterruptedException {
     Optional<String> problem = CertificateValidityCheck.problem(existing, Instant.now());
-    if (problem.isEmpty()
-        || existing.hasControlPlane()
-        || !ClusterLocator.hasJoined(existing)
-        || !isSelected(CommandPhase.CERTS)) {
-      return;
+    if (problem.isEmpty() || existing.hasControlPlane() || !isSelected(CommandPhase.CERTS)) {
+      return List.of();
     }
     if (token == null) {
       throw new IOException(problem.get());
@@ -229,47 +243,65 @@ public final class JoinCommand extends HostCommand {
     BootstrapToken secret = checkArguments();
     String server = Objects.requireNonNull(endpoint);
     DiscoveredCluster target = new TokenDiscovery(server, secret, caCertHashes).discover();
-    Path trusted =
-        PkiDirectory.open(existing.layout().pki()).caCertificate(CertificateSet.API_SERVER);
-    if (Pem.certificates(trusted).stream().map(KeyPin::of).noneMatch(target.pins()::contains)) {
-      throw new IOException(
-          "the cluster at "
-              + server
-              + " has another CA than the one that this host joined, which it must leave first: "
-              + existing.teardownAdvice());
-    }
-    try (ApiClient api = ApiClient.connect(target.bootstrapKubeconfig(secret, server))) {
-      requestCertificates(existing, target, KubeadmConfigMap.read(api), api, printer);
-    }
-    printer.step("replaced this node's certificates");
+    return List.of(
+        new WorkerCertificates(
+                existing, target, target.bootstrapKubeconfig(secret, server), printer)
+            .replace());
   }
 
-  private int resume(ClusterSpec existing, ClusterStarter starter)
+  private void resume(ClusterSpec cluster, ClusterStarter starter, StepPrinter printer)
       throws IOException, InterruptedException {
-    boolean hasNewRegistries = registries.save(existing);
-    boolean isRunning =
-        isSelected(CommandPhase.START) && starter.updateIfRunning(existing, hasNewRegistries);
-    if (!isRunning && !starter.runPreflight(existing, true)) {
-      return FAILED;
+    List<Step> steps = new ArrayList<>(replaceInvalidCertificates(cluster, printer));
+    steps.addAll(registries.save(cluster));
+    if (isSelected(CommandPhase.START) && ClusterLocator.isStarted(cluster)) {
+      steps.add(starter.update(cluster, registries::hasChanged));
+      if (isSelected(CommandPhase.ENABLE)) {
+        steps.add(starter.startAtBoot(cluster));
+      }
+      if (ProgressMarker.SETUP.isSet(cluster.layout())) {
+        steps.addAll(new ControlPlaneJoin(printer).finish(cluster));
+      }
+      dryRun.runOrPrint(steps, out());
+      return;
     }
-    boolean shouldStart = isSelected(CommandPhase.START) && !isRunning;
-    if (shouldStart) {
-      starter.run(existing);
+    steps.add(starter.preflight(cluster, true));
+    if (isSelected(CommandPhase.START)) {
+      steps.add(ClusterUpSequence.writeSpec(cluster));
+      if (ProgressMarker.JOIN.isSet(cluster.layout())) {
+        steps.add(new ControlPlaneJoin(printer).addMember(cluster.layout()));
+      }
     }
-    return finish(existing, starter, shouldStart);
+    runAndStart(steps, cluster, starter, printer);
   }
 
-  private int finish(ClusterSpec cluster, ClusterStarter starter, boolean hasStarted)
-      throws IOException {
-    if (hasStarted) {
-      printSummary(cluster);
-    } else if (isSelected(CommandPhase.ENABLE)) {
-      starter.startAtBoot(cluster);
+  /** The start is planned after the other steps, which complete a control plane's spec. */
+  private void runAndStart(
+      List<Step> steps, ClusterSpec planned, ClusterStarter starter, StepPrinter printer)
+      throws IOException, InterruptedException {
+    if (dryRun.isSet()) {
+      steps.addAll(startSteps(planned, starter, printer));
     }
-    return 0;
+    if (dryRun.runOrPrint(steps, out())) {
+      ClusterSpec cluster = ClusterSpec.read(planned.layout().spec()).orElseThrow();
+      Step.runAll(startSteps(cluster, starter, printer));
+    }
   }
 
-  private int join(Path directory, ClusterStarter starter, StepPrinter printer)
+  private List<Step> startSteps(ClusterSpec cluster, ClusterStarter starter, StepPrinter printer) {
+    if (!isSelected(CommandPhase.START)) {
+      return isSelected(CommandPhase.ENABLE) ? List.of(starter.startAtBoot(cluster)) : List.of();
+    }
+    List<Step> steps = new ArrayList<>(starter.start(cluster));
+    ClusterDataDirLayout layout = cluster.layout();
+    if (cluster.hasControlPlane()
+        && (ProgressMarker.SETUP.isSet(layout) || !Files.exists(layout.spec()))) {
+      steps.addAll(new ControlPlaneJoin(printer).finish(cluster));
+    }
+    steps.add(steps.removeLast().andThen(() -> printSummary(cluster)));
+    return steps;
+  }
+
+  private void join(Path directory, ClusterStarter starter, StepPrinter printer)
       throws IOException, InterruptedException {
     if (!isSelected(CommandPhase.PREFLIGHT) && !isSelected(CommandPhase.CERTS)) {
       throw new IOException("this host has not joined yet: run 'join phase certs' first");
@@ -283,13 +315,12 @@ public final class JoinCommand extends HostCommand {
     String name = node == null ? NodeAddressDetector.hostName() : node;
     DiscoveredCluster target = new TokenDiscovery(server, secret, caCertHashes).discover();
     printer.step("found the cluster at " + server + "; verified the token and the CA");
-    try (ApiClient api = ApiClient.connect(target.bootstrapKubeconfig(secret, server))) {
+    KubeConfig bootstrap = target.bootstrapKubeconfig(secret, server);
+    try (ApiClient api = ApiClient.connect(bootstrap)) {
       KubeadmConfigMap settings = KubeadmConfigMap.read(api);
       NetworkSpec network =
           networkSpec(name, named, URI.create(api.server()).getAuthority(), settings);
-      if (reportProblems(network.problems())) {
-        return FAILED;
-      }
+      failIfAny(network.problems());
       ClusterSpec machine =
           proxyMode
               .applyTo(
@@ -301,29 +332,38 @@ public final class JoinCommand extends HostCommand {
               components.applyTo(
                   controlPlane ? ControlPlaneJoin.planned(machine, settings) : machine));
       ClusterSpec cluster = machine.withArguments(planned.arguments());
+      failIfAny(planned.network().problems());
+      Step preflight = starter.preflight(planned, false);
       if (!isSelected(CommandPhase.CERTS)) {
-        return starter.runPreflight(planned, false) ? 0 : FAILED;
+        dryRun.runOrPrint(List.of(preflight), out());
+        return;
       }
-      registries.save(cluster);
-      new KubeletConfigDirectory(cluster, name)
-          .saveKubeadmConfig(
-              kubeletConfig.isEmpty() ? KubeletConfigMap.readCommonConfig(api) : kubeletConfig);
+      List<Step> steps = new ArrayList<>(List.of(preflight.andThen(() -> begin(cluster.layout()))));
+      steps.add(ClusterUpSequence.writeSpec(cluster));
+      steps.addAll(registries.save(cluster));
+      steps.addAll(
+          ClusterStarter.saveKubeletConfig(
+              cluster,
+              kubeletConfig.isEmpty() ? KubeletConfigMap.readCommonConfig(api) : kubeletConfig));
       if (controlPlane) {
-        String key = Objects.requireNonNull(certificateKey);
-        ClusterSpec joined =
-            new ControlPlaneJoin(this, starter, printer).run(cluster, settings, api, key);
-        return finish(joined, starter, true);
+        var join = new ControlPlaneJoin(printer);
+        steps.add(
+            join.createCertificates(
+                cluster, settings, api, Objects.requireNonNull(certificateKey)));
+        steps.add(join.addMember(cluster.layout()));
+      } else {
+        steps.add(new WorkerCertificates(cluster, target, bootstrap, printer).request());
       }
-      if (!starter.runPreflight(cluster, false)) {
-        return FAILED;
-      }
-      Files.createDirectories(directory);
-      cluster.write(cluster.layout().spec());
-      requestCertificates(cluster, target, settings, api, printer);
-      if (isSelected(CommandPhase.START)) {
-        starter.run(cluster);
-      }
-      return finish(cluster, starter, isSelected(CommandPhase.START));
+      runAndStart(steps, planned, starter, printer);
+    }
+  }
+
+  private void begin(ClusterDataDirLayout layout) throws IOException {
+    ProgressMarker.JOIN.set(layout);
+    if (controlPlane) {
+      ProgressMarker.SETUP.set(layout);
+    } else {
+      ProgressMarker.SETUP.clear(layout);
     }
   }
 
@@ -385,36 +425,6 @@ public final class JoinCommand extends HostCommand {
     } catch (IllegalArgumentException invalid) {
       throw usageError("--token: " + invalid.getMessage());
     }
-  }
-
-  /**
-   * Requests the node's client certificate with the bootstrap token, then its other certificates
-   * with the client certificate.
-   */
-  private static void requestCertificates(
-      ClusterSpec cluster,
-      DiscoveredCluster target,
-      KubeadmConfigMap settings,
-      ApiClient bootstrapClient,
-      StepPrinter printer)
-      throws IOException, InterruptedException {
-    NetworkSpec network = cluster.network();
-    PkiDirectory pki = PkiDirectory.empty(cluster.layout().pki());
-    pki.trust(CertificateSet.API_SERVER, target.caPem());
-    pki.trust(CertificateSet.API_SERVER_NODE, settings.kubeletClientCa());
-    JoinCertificateRequester order =
-        new JoinCertificateRequester(pki, network.node(), printer::step);
-    order.requestClientCertificate(bootstrapClient);
-    new KubeconfigGenerator(pki, network).write(cluster);
-    Path own = cluster.layout().kubeconfig(network.node() + "-kubelet");
-    try (ApiClient api = ApiClient.connect(KubeConfig.load(own))) {
-      order.requestServingCertificate(api, network.addresses());
-      if (!settings.nodeCa().isEmpty()) {
-        pki.trust(CertificateSet.NODE, settings.nodeCa());
-        order.requestNodeToNodeCertificate(api, network.addresses());
-      }
-    }
-    printer.step("certificates are in " + pki.root());
   }
 
   private void printSummary(ClusterSpec cluster) {

@@ -3,11 +3,15 @@ package kontiki.node.setup.cli.migrate;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import kontiki.base.cli.DryRunFlag;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.DataDirFlag;
@@ -18,6 +22,7 @@ import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.pki.ca.PkiDirectory;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,6 +57,9 @@ public final class MigrateCommand extends HostCommand {
   @Mixin private MigrationFlags flags = new MigrationFlags();
 
   @Mixin private DataDirFlag dataDir = new DataDirFlag();
+  @Mixin private DryRunFlag dryRun = new DryRunFlag();
+
+  private @Nullable ClusterSpec converted;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -66,7 +74,9 @@ public final class MigrateCommand extends HostCommand {
     if (check) {
       check(converter);
     } else {
-      source.requireStopped();
+      if (!dryRun.isSet()) {
+        source.requireStopped();
+      }
       migrate(converter);
     }
     return 0;
@@ -89,16 +99,28 @@ public final class MigrateCommand extends HostCommand {
 
   private void migrate(ClusterConverter converter) throws IOException, InterruptedException {
     ClusterDataDirLayout layout = new ClusterDataDirLayout(dataDir.directory());
-    try (StagingDirectory staging = new StagingDirectory(layout)) {
-      Path database = staging.path().resolve(DATABASE);
-      ClusterSpec cluster = convert(converter, database);
-      converter.credentials().writeTo(PkiDirectory.empty(layout.pki()));
-      ClusterBackup.restoreDatastore(database, cluster, this::restore);
-      staging.commit(cluster);
+    var staging = new StagingDirectory(layout);
+    // A cluster that has run since is no longer the result of this migration.
+    if (staging.exists() && Files.exists(layout.spec()) && !Files.exists(layout.logs())) {
+      if (!dryRun.runOrPrint(List.of(staging.delete()), out())) {
+        return;
+      }
+    } else if (dryRun.isSet()) {
+      staging.check();
+      dryRun.runOrPrint(steps(converter, staging), out());
+      return;
+    } else {
+      staging.check();
+      try (FileChannel _ = staging.open()) {
+        try {
+          // Another migration may have finished before this one got the lock.
+          staging.check();
+          Step.runAll(steps(converter, staging));
+        } finally {
+          staging.close();
+        }
+      }
     }
-    converter
-        .printer()
-        .step("migrated " + converter.report().objectCount() + " objects to " + layout.root());
     String option =
         layout.root().equals(ClusterDataDirLayout.DEFAULT_ROOT)
             ? ""
@@ -112,16 +134,41 @@ public final class MigrateCommand extends HostCommand {
                 + "'.");
   }
 
+  private List<Step> steps(ClusterConverter converter, StagingDirectory staging) {
+    ClusterDataDirLayout layout = staging.layout();
+    Path database = staging.path().resolve(DATABASE);
+    return List.of(
+        new Step(
+            "convert-objects",
+            "Read etcd, and write the converted objects to %s.".formatted(staging.path()),
+            () -> converted = convert(converter, database)),
+        new Step(
+            "copy-keys",
+            "Copy kubeadm's CA and keys to %s.".formatted(layout.pki()),
+            () -> converter.credentials().writeTo(PkiDirectory.empty(layout.pki()))),
+        new Step(
+            "create-datastore",
+            "Create the datastore, write %s, and delete the converted objects."
+                .formatted(layout.spec()),
+            () -> {
+              ClusterSpec cluster = Objects.requireNonNull(converted);
+              ClusterBackup.restoreDatastore(database, cluster, this::restore);
+              cluster.write(layout.spec());
+              int count = converter.report().objectCount();
+              converter.printer().step("migrated " + count + " objects to " + layout.root());
+            }));
+  }
+
   /** Prints the report, and throws if it has errors. */
   private ClusterSpec convert(ClusterConverter converter, Path database)
       throws IOException, InterruptedException {
-    Optional<ClusterSpec> converted = converter.convert(database, dataDir.directory(), check);
+    Optional<ClusterSpec> cluster = converter.convert(database, dataDir.directory(), check);
     MigrationReport report = converter.report();
     report.printCounts(out());
-    converted.ifPresent(this::printSettings);
+    cluster.ifPresent(this::printSettings);
     report.warnings().forEach(this::warn);
     reportProblems(report.errors());
-    return converted.orElseThrow(() ->
+    return cluster.orElseThrow(() ->
         new IOException(
             "the cluster cannot be migrated until these errors are fixed; nothing was changed"));
   }

@@ -2,6 +2,11 @@ package kontiki.node.setup.cli.migrate;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import kontiki.base.cli.DryRunFlag;
+import kontiki.base.cli.Step;
+import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.bootstrap.teardown.ClusterTeardown;
@@ -33,6 +38,8 @@ final class MigrateNodeCommand extends HostCommand {
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
 
+  @Mixin private DryRunFlag dryRun = new DryRunFlag();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (!spec.parent().commandLine().getParseResult().matchedOptions().isEmpty()) {
@@ -42,7 +49,8 @@ final class MigrateNodeCommand extends HostCommand {
     if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return FAILED;
     }
-    try (HostLock _ = HostLock.acquire()) {
+    StepPrinter printer = new StepPrinter(out());
+    try (HostLock _ = HostLock.await(printer::step)) {
       ClusterSpec cluster =
           ClusterLocator.checkAndFind(directory)
               .orElseThrow(() ->
@@ -52,41 +60,41 @@ final class MigrateNodeCommand extends HostCommand {
                           + ": other hosts use '"
                           + ProgramName.NAME
                           + " join'"));
-      if (cluster.runsNodes()) {
+      if (cluster.runsNodes() && ClusterLocator.isStarted(cluster)) {
+        out().println("This host is already a Kontiki node.");
+      } else if (dryRun.runOrPrint(steps(cluster, printer), out())) {
         out()
-            .println(
-                "This host is already a Kontiki node. If it is stopped, run '"
-                    + ProgramName.NAME
-                    + " up'.");
-        return 0;
+            .printf(
+                "This host now runs Kontiki's kubelet. Run 'kubectl uncordon %s'.%n",
+                cluster.network().node());
       }
-      return addNode(cluster);
     }
+    return 0;
   }
 
-  private int addNode(ClusterSpec cluster) throws IOException, InterruptedException {
-    StepPrinter printer = new StepPrinter(out());
+  private List<Step> steps(ClusterSpec cluster, StepPrinter printer) throws IOException {
     ClusterStarter starter = new ClusterStarter(this, printer, yes);
-    // Check the host as a worker, because the control plane is still using its own ports.
-    ClusterSpec worker =
-        ClusterSpec.create(
-            cluster.dataDirectory(),
-            0,
-            1,
-            cluster.processes(),
-            cluster.network(),
-            cluster.ingress());
-    if (!starter.runPreflight(worker.withProxyMode(cluster.proxyMode()), false)) {
-      return FAILED;
+    ClusterSpec withNode = cluster.withNodes(1);
+    List<Step> steps = new ArrayList<>();
+    if (cluster.runsNodes()) {
+      steps.add(starter.preflight(cluster, true));
+    } else {
+      // Check the host as a worker, because the control plane is still using its own ports.
+      ClusterSpec worker =
+          ClusterSpec.create(
+              cluster.dataDirectory(),
+              0,
+              1,
+              cluster.processes(),
+              cluster.network(),
+              cluster.ingress());
+      steps.add(starter.preflight(worker.withProxyMode(cluster.proxyMode()), false));
+      steps.add(SystemdServiceControl.stopStep());
+      var teardown = new ClusterTeardown(cluster, printer::step);
+      steps.add(new Step("stop-components", "Stop the control plane.", teardown::stopComponents));
+      steps.add(ClusterUpSequence.writeSpec(withNode));
     }
-    SystemdServiceControl.stopStep().action().run();
-    new ClusterTeardown(cluster, printer::step).stopComponents();
-    starter.run(cluster.withNodes(1));
-    out()
-        .println(
-            "This host now runs Kontiki's kubelet. Run 'kubectl uncordon "
-                + cluster.network().node()
-                + "'.");
-    return 0;
+    steps.addAll(starter.start(withNode));
+    return steps;
   }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.host.registry.HttpProxyVariables;
 import kontiki.node.setup.host.registry.RegistryAddresses;
 import kontiki.node.setup.host.registry.RegistryFlagParser;
@@ -60,6 +61,7 @@ public final class RegistryFlags {
   private List<String> credentials = List.of();
 
   private RegistrySettings change = RegistrySettings.NONE;
+  private boolean hasChanged;
 
   /**
    * Reads and validates the flags and the files they name, before anything is changed.
@@ -95,12 +97,10 @@ public final class RegistryFlags {
   }
 
   /**
-   * Saves the flags and the proxy variables of this command's environment. Other settings are kept.
-   * A running cluster applies them within seconds.
-   *
-   * @return whether this host's settings have changed
+   * Returns the step that saves the flags and the proxy variables of this command's environment;
+   * none if there are none. Other settings are kept. A running cluster applies them within seconds.
    */
-  public boolean save(ClusterSpec cluster) throws IOException {
+  public List<Step> save(ClusterSpec cluster) {
     RegistrySettings all = change(cluster);
     try {
       all = all.followedBy(proxy(cluster, System.getenv()));
@@ -108,9 +108,14 @@ public final class RegistryFlags {
       // The variables may be meant for other programs, so they do not stop the cluster.
       warn("image pulls will not use the proxy of this environment: " + unusable.getMessage());
     }
-    if (all.isEmpty()) {
-      return false;
-    }
+    RegistrySettings settings = all;
+    String effect = "Save the registry settings: " + summary(all) + ".";
+    return all.isEmpty()
+        ? List.of()
+        : List.of(new Step("save-registries", effect, () -> save(cluster, settings)));
+  }
+
+  private void save(ClusterSpec cluster, RegistrySettings all) throws IOException {
     RegistrySettingsStore files = new RegistrySettingsStore(cluster.layout());
     RegistrySettings before = files.effective();
     if (spec.name().equals("join")
@@ -121,7 +126,12 @@ public final class RegistryFlags {
       files.changeCluster(cluster, all);
     }
     spec.commandLine().getOut().println("Saved the registry settings: " + summary(all) + ".");
-    return !files.effective().equals(before);
+    hasChanged = !files.effective().equals(before);
+  }
+
+  /** Returns whether the step of {@link #save} has changed this host's settings. */
+  public boolean hasChanged() {
+    return hasChanged;
   }
 
   /** Returns the change that the flags describe. */

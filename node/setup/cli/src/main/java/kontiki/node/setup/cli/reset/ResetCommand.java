@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import kontiki.base.cli.DryRunFlag;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneRemover;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
@@ -16,16 +18,16 @@ import kontiki.node.setup.bootstrap.teardown.ClusterFileRemover;
 import kontiki.node.setup.bootstrap.teardown.ClusterTeardown;
 import kontiki.node.setup.cli.ConfirmationPrompt;
 import kontiki.node.setup.cli.HostCommand;
+import kontiki.node.setup.cli.migrate.StagingDirectory;
 import kontiki.node.setup.cli.options.DataDirFlag;
-import kontiki.node.setup.cli.options.DryRunFlag;
 import kontiki.node.setup.cli.phase.CommandPhase;
 import kontiki.node.setup.cli.phase.PhaseFlags;
 import kontiki.node.setup.cli.phase.PhaseSubcommand;
 import kontiki.node.setup.host.packages.SystemPackages;
 import kontiki.node.setup.host.preflight.PreflightChecks;
-import kontiki.node.setup.host.system.Step;
 import kontiki.node.setup.host.systemd.SystemdServiceControl;
 import kontiki.node.setup.host.systemd.SystemdUnit;
+import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.supervisor.ClusterLocator;
@@ -104,16 +106,13 @@ public final class ResetCommand extends HostCommand {
     if (reportProblems(PreflightChecks.basicProblems(directory))) {
       return FAILED;
     }
-    try (HostLock _ = HostLock.acquire()) {
+    try (HostLock _ = HostLock.await(printer::step)) {
       if (!dryRun.isSet()) {
         SystemPackages.cleanUp();
       }
-      Optional<ClusterSpec> partlyDeleted =
-          ClusterLocator.findPartlyDeleted(directory)
-              .filter(cluster -> cluster.network().isHostNode());
-      if (partlyDeleted.isPresent() && lost == null && selected.contains(CommandPhase.CLEAN)) {
-        Step last = new ClusterFileRemover(partlyDeleted.get(), printer::step).data();
-        if (dryRun.runOrPrint(List.of(last), out)) {
+      Optional<Step> last = lastStep(directory, printer);
+      if (last.isPresent() && lost == null && selected.contains(CommandPhase.CLEAN)) {
+        if (dryRun.runOrPrint(List.of(last.get()), out)) {
           out.println("This host is reset.");
         }
         return 0;
@@ -152,6 +151,22 @@ public final class ResetCommand extends HostCommand {
       }
       return 0;
     }
+  }
+
+  /** Returns what is left to do if an interrupted command has left files, but no cluster. */
+  private static Optional<Step> lastStep(Path directory, StepPrinter printer) throws IOException {
+    Optional<ClusterSpec> partlyDeleted = ClusterLocator.findPartlyDeleted(directory);
+    if (partlyDeleted.isPresent()) {
+      return partlyDeleted
+          .filter(cluster -> cluster.network().isHostNode())
+          .map(cluster -> new ClusterFileRemover(cluster, printer::step).data());
+    } else if (ClusterLocator.find(directory).isPresent()) {
+      return Optional.empty();
+    }
+    var migration = new StagingDirectory(new ClusterDataDirLayout(directory));
+    return migration.exists()
+        ? Optional.of(migration.delete())
+        : ClusterFileRemover.leftovers(directory, printer::step);
   }
 
   private List<Step> steps(

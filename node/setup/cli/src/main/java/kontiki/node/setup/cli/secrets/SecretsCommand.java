@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.base.cli.DryRunFlag;
 import kontiki.base.cli.GroupCommand;
 import kontiki.kvstore.api.KvClient;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
@@ -92,6 +93,7 @@ public final class SecretsCommand extends GroupCommand {
       footer = {"", "Example:", "  sudo " + ProgramName.IN_HELP + " secrets rotate"})
   static final class Rotate extends HostCommand {
     @Mixin private ClusterFlags dataDir = new ClusterFlags();
+    @Mixin private DryRunFlag dryRun = new DryRunFlag();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -99,30 +101,25 @@ public final class SecretsCommand extends GroupCommand {
       PrintWriter out = out();
       PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
       KubeConfig adminConfig = new KubeconfigGenerator(pki, cluster.network()).reloadingAdmin();
-      try (HostLock _ = HostLock.acquire();
+      try (HostLock _ = HostLock.await(out::println);
+          ApiClient api = ApiClient.connect(adminConfig);
           KvClient store = EtcdMembership.client(cluster.etcdEndpoints(), pki)) {
-        String key =
+        var scanner = new SecretEncryptionScanner(store);
+        var rotation =
             new EncryptionKeyRotation(
-                    pki,
-                    adminConfig,
-                    servers(cluster, adminConfig),
-                    new SecretEncryptionScanner(store),
-                    out::println)
-                .run();
-        out.println("All secrets are encrypted with " + key + ".");
+                pki, adminConfig, servers(cluster, api), scanner, out::println);
+        dryRun.runOrPrint(rotation.steps(api), out);
       }
       return 0;
     }
 
-    private static List<String> servers(ClusterSpec cluster, KubeConfig adminConfig) {
+    private static List<String> servers(ClusterSpec cluster, ApiClient api) {
       if (!cluster.network().isHostNode()) {
         return List.of("https://127.0.0.1:" + cluster.network().serverPort());
       }
-      try (ApiClient api = ApiClient.connect(adminConfig)) {
-        return KubeconfigApiServerUpdater.liveServers(api).stream()
-            .map(server -> "https://" + server)
-            .toList();
-      }
+      return KubeconfigApiServerUpdater.liveServers(api).stream()
+          .map(server -> "https://" + server)
+          .toList();
     }
   }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import kontiki.base.cli.ErrorFormatter;
-import kontiki.node.setup.cli.backup.BackupCommand;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.LocalNode;
@@ -28,7 +27,7 @@ final class NodeReadinessCheck {
             : ListOptions.fields("metadata.name=" + cluster.network().node());
     try (ApiClient api =
         cluster.hasControlPlane()
-            ? BackupCommand.connect(cluster)
+            ? KubeconfigGenerator.connectAsAdmin(cluster)
             : ApiClient.connect(KubeconfigGenerator.hostKubeconfig(cluster))) {
       return problems(
           api.resource(Node.class).listAll(visible).items(),

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
 import kontiki.node.setup.bootstrap.controlplane.EtcdQuorumStatus;
 import kontiki.node.setup.cli.HostCommand;
-import kontiki.node.setup.cli.backup.BackupCommand;
 import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.doctor.network.ConnectivityCollector;
 import kontiki.node.setup.doctor.network.ConnectivityReport;
@@ -25,6 +24,7 @@ import kontiki.node.setup.host.processes.ProcessIdentity;
 import kontiki.node.setup.maintenance.backup.BackupStatus;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.spec.SecretEncryptionKeys;
 import kontiki.node.setup.supervisor.CertificateValidityCheck;
@@ -211,7 +211,7 @@ public final class StatusCommand extends HostCommand {
         || !Files.isReadable(cluster.layout().adminKubeconfig())) {
       return List.of();
     }
-    try (ApiClient api = BackupCommand.connect(cluster)) {
+    try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
       return BackupProblem.of(BackupStatus.readCached(api), Instant.now()).stream()
           .map(BackupProblem::cause)
           .toList();

@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import kontiki.base.cli.DryRunFlag;
 import kontiki.base.cli.ErrorFormatter;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.bootstrap.teardown.ClusterFileRemover;
 import kontiki.node.setup.bootstrap.teardown.ClusterTeardown;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.ClusterFlags;
-import kontiki.node.setup.cli.options.DryRunFlag;
 import kontiki.node.setup.host.network.NodeBridgeNetwork;
 import kontiki.node.setup.host.packages.SystemPackages;
 import kontiki.node.setup.host.preflight.PreflightChecks;
-import kontiki.node.setup.host.system.Step;
 import kontiki.node.setup.host.systemd.SystemdServiceControl;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterNetworkDefaults;
@@ -107,8 +107,6 @@ public final class DownCommand extends HostCommand {
         // If this cluster is stopped, another one may have taken its namespaces and interfaces.
         ClusterLocator.checkNoOtherCluster(existing.get().dataDirectory());
         return tearDown(existing.get(), printer);
-      } else if (dataDir.hasName()) {
-        printNothingToDo(directory);
       } else {
         tearDownWithoutSpec(directory, printer);
       }
@@ -154,6 +152,7 @@ public final class DownCommand extends HostCommand {
                     () -> removeContext(slot, file, printer))));
     var files = new ClusterFileRemover(cluster, printer::step);
     steps.addAll(keepData ? List.of(files.temporaryFiles()) : files.allFiles());
+    boolean isLink = Files.isSymbolicLink(cluster.dataDirectory());
     if (!dryRun.runOrPrint(steps, out())) {
       return 0;
     }
@@ -163,7 +162,9 @@ public final class DownCommand extends HostCommand {
             keepData
                 ? "%s is stopped; '%s' starts it again."
                     .formatted(cluster.network().isHostNode() ? "This node" : "The cluster", up)
-                : "The cluster is removed.");
+                : isLink
+                    ? "The cluster is stopped, and the link to its data is removed."
+                    : "The cluster is removed.");
     return reportProblems(teardown.podFailures()) || hasFailed ? FAILED : 0;
   }
 
@@ -188,6 +189,17 @@ public final class DownCommand extends HostCommand {
   /** Cleans up when there is no cluster spec: removes the node network if Kontiki created it. */
   private void tearDownWithoutSpec(Path directory, StepPrinter printer)
       throws IOException, InterruptedException {
+    List<Step> steps = dataDir.hasName() ? new ArrayList<>() : networkSteps(directory, printer);
+    ClusterFileRemover.leftovers(directory, printer::step).ifPresent(steps::add);
+    if (steps.isEmpty()) {
+      out().println("There is no cluster in " + directory + "; nothing to do.");
+      ClusterFlags.otherClusters(directory).ifPresent(out()::println);
+    } else if (dryRun.runOrPrint(steps, out()) && !dataDir.hasName()) {
+      Files.deleteIfExists(ClusterDataDirLayout.ACTIVE_SPEC);
+    }
+  }
+
+  private static List<Step> networkSteps(Path directory, StepPrinter printer) throws IOException {
     ClusterLocator.checkDataDirectory(directory);
     // The resources on this host may belong to a cluster in another data directory.
     ClusterLocator.checkNoOtherCluster(directory);
@@ -214,15 +226,6 @@ public final class DownCommand extends HostCommand {
                 printer.step("the host's network settings are restored");
               }));
     }
-    if (steps.isEmpty()) {
-      printNothingToDo(directory);
-    } else if (dryRun.runOrPrint(steps, out())) {
-      Files.deleteIfExists(ClusterDataDirLayout.ACTIVE_SPEC);
-    }
-  }
-
-  private void printNothingToDo(Path directory) throws IOException {
-    out().println("There is no cluster in " + directory + "; nothing to do.");
-    ClusterFlags.otherClusters(directory).ifPresent(out()::println);
+    return steps;
   }
 }

@@ -2,8 +2,12 @@ package kontiki.node.setup.cli.up;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import kontiki.base.cli.DryRunFlag;
+import kontiki.base.cli.Step;
 import kontiki.base.tls.RsaKeys;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkModeWatcher;
@@ -37,7 +41,6 @@ import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.node.setup.supervisor.SupervisorProcess;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -138,6 +141,8 @@ public final class UpCommand extends HostCommand {
   @Option(names = "--yes", description = "Install missing packages without asking.")
   private boolean yes;
 
+  @Mixin private DryRunFlag dryRun = new DryRunFlag();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     checkOptions();
@@ -151,13 +156,16 @@ public final class UpCommand extends HostCommand {
       ClusterSpec prepared =
           ClusterLocator.find(directory)
               .orElseThrow(() -> new IOException("there is no cluster in " + directory));
-      registries.save(prepared);
+      Step.runAll(registries.save(prepared));
       SupervisorProcess.replace(prepared);
       return 0;
     }
     try (HostLock _ = HostLock.await(printer::step)) {
-      return start(directory, starter, printer);
+      dryRun.runOrPrint(steps(directory, starter, printer), out());
+    } catch (ControlPlaneWaitException timeout) {
+      warn(String.valueOf(timeout.getMessage()));
     }
+    return 0;
   }
 
   private void checkOptions() throws IOException {
@@ -180,8 +188,8 @@ public final class UpCommand extends HostCommand {
     }
   }
 
-  private int start(Path directory, ClusterStarter starter, StepPrinter printer)
-      throws IOException, InterruptedException {
+  private List<Step> steps(Path directory, ClusterStarter starter, StepPrinter printer)
+      throws IOException {
     Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(name, directory);
     if (existing.isPresent()) {
       checkMatchesExisting(existing.get());
@@ -197,45 +205,67 @@ public final class UpCommand extends HostCommand {
                     existing.isPresent()
                         ? withStartOptions(existing.get())
                         : newCluster(directory))));
-    boolean hasNewRegistries = existing.isPresent() && registries.save(cluster);
-    if (existing.isPresent() && ClusterLocator.supervisor(cluster).isPresent()) {
-      boolean isResized = resize(existing.get(), printer);
-      if (!isResized || hasNewRegistries || !cluster.equals(existing.get())) {
-        starter.updateIfRunning(cluster, hasNewRegistries);
-      }
-      if (SystemdServiceControl.isInsideUnit()) {
-        SupervisorProcess.replace(cluster);
-      }
-      changePodNetwork(cluster);
-      return 0;
+    return existing.isPresent() && ClusterLocator.isStarted(cluster)
+        ? updateSteps(existing.get(), cluster, starter, printer)
+        : startSteps(cluster, existing.isPresent(), starter, printer);
+  }
+
+  private List<Step> updateSteps(
+      ClusterSpec existing, ClusterSpec cluster, ClusterStarter starter, StepPrinter printer)
+      throws IOException {
+    List<Step> steps = new ArrayList<>(registries.save(cluster));
+    boolean hasOtherChanges = !steps.isEmpty() || !cluster.equals(existing);
+    List<Step> resize = resize(existing, printer);
+    steps.addAll(resize);
+    if (resize.isEmpty() || hasOtherChanges) {
+      steps.add(starter.update(cluster, registries::hasChanged));
     }
-    return startStopped(cluster, existing.isPresent(), starter, printer);
+    if (SystemdServiceControl.isInsideUnit()) {
+      String effect = "Start the supervisor in kontiki.service.";
+      steps.add(new Step("replace-supervisor", effect, () -> SupervisorProcess.replace(cluster)));
+    }
+    podNetwork.mode().ifPresent(mode -> steps.add(changePodNetwork(cluster, mode)));
+    return steps;
   }
 
   /** Applies {@code --nodes}, or completes an interrupted removal. */
-  private boolean resize(ClusterSpec cluster, StepPrinter printer)
-      throws IOException, InterruptedException {
+  private List<Step> resize(ClusterSpec cluster, StepPrinter printer) throws IOException {
     int count = nodes == null ? cluster.nodes() : nodes;
-    boolean isResized =
-        !SystemdServiceControl.isInsideUnit() && new ClusterResizer(printer).run(cluster, count);
-    if (isResized) {
-      out().println("The cluster has " + count + (count == 1 ? " node." : " nodes."));
+    List<Step> steps = new ArrayList<>();
+    if (!SystemdServiceControl.isInsideUnit()) {
+      steps.addAll(new ClusterResizer(printer).steps(cluster, count));
     }
-    return isResized;
+    if (!steps.isEmpty()) {
+      String result = "The cluster has " + count + (count == 1 ? " node." : " nodes.");
+      steps.add(steps.removeLast().andThen(() -> out().println(result)));
+    }
+    return steps;
   }
 
-  private int startStopped(
+  private List<Step> startSteps(
       ClusterSpec cluster, boolean exists, ClusterStarter starter, StepPrinter printer)
-      throws IOException, InterruptedException {
+      throws IOException {
     if (!cluster.network().isHostNode()) {
       new UserKubeconfig(UserKubeconfig.locate()).check(cluster.slot().context());
     }
-    if (!starter.runPreflight(cluster, exists)) {
-      return FAILED;
+    List<Step> steps = new ArrayList<>();
+    steps.add(starter.preflight(cluster, exists).andThen(() -> announce(cluster, exists, printer)));
+    steps.add(ClusterUpSequence.writeSpec(cluster));
+    steps.addAll(registries.save(cluster));
+    steps.addAll(new ClusterUpSequence(cluster, printer).steps(this::tolerateInService));
+    if (SystemdServiceControl.isInsideUnit()) {
+      return steps;
     }
-    if (!exists) {
-      registries.save(cluster);
+    podNetwork.mode().ifPresent(mode -> steps.add(changePodNetwork(cluster, mode)));
+    List<Step> resize = resize(cluster, printer);
+    if (resize.isEmpty()) {
+      steps.add(steps.removeLast().andThen(() -> printNextSteps(cluster, printer)));
     }
+    steps.addAll(resize);
+    return steps;
+  }
+
+  private static void announce(ClusterSpec cluster, boolean exists, StepPrinter printer) {
     printer.step(
         (exists ? "found" : "starting")
             + " a cluster in "
@@ -254,24 +284,6 @@ public final class UpCommand extends HostCommand {
           "API server %s, pods %s, services %s"
               .formatted(network.server(), network.podCidr(), network.serviceCidr()));
     }
-    try {
-      new ClusterUpSequence(cluster, printer).run(this::tolerateInService);
-    } catch (ControlPlaneWaitException timeout) {
-      warn(String.valueOf(timeout.getMessage()));
-      return 0;
-    }
-    if (SystemdServiceControl.isInsideUnit()) {
-      return 0;
-    }
-    changePodNetwork(cluster);
-    if (cluster.network().isHostNode()) {
-      out().println("This host has rejoined its cluster as node " + cluster.network().node() + ".");
-      return 0;
-    }
-    if (!resize(cluster, printer)) {
-      printNextSteps(cluster, printer);
-    }
-    return 0;
   }
 
   /**
@@ -286,17 +298,16 @@ public final class UpCommand extends HostCommand {
   }
 
   /** Applies {@code --pod-network}. All nodes pick up the change within seconds. */
-  private void changePodNetwork(ClusterSpec cluster) throws IOException {
-    Optional<PodNetworkMode> mode = podNetwork.mode();
-    if (mode.isEmpty()) {
-      return;
-    }
-    PkiDirectory pki = PkiDirectory.open(cluster.layout().pki());
-    try (ApiClient api =
-        ApiClient.connect(new KubeconfigGenerator(pki, cluster.network()).reloadingAdmin())) {
-      PodNetworkModeWatcher.write(api, mode.get());
-      out().println("Pod network mode: " + mode.get().flagValue());
-    }
+  private Step changePodNetwork(ClusterSpec cluster, PodNetworkMode mode) {
+    return new Step(
+        "set-pod-network",
+        "Set the pod network mode to %s.".formatted(mode.flagValue()),
+        () -> {
+          try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
+            PodNetworkModeWatcher.write(api, mode);
+            out().println("Pod network mode: " + mode.flagValue());
+          }
+        });
   }
 
   private ClusterSpec newCluster(Path directory) throws IOException {
@@ -373,6 +384,10 @@ public final class UpCommand extends HostCommand {
   }
 
   private void printNextSteps(ClusterSpec cluster, StepPrinter printer) {
+    if (cluster.network().isHostNode()) {
+      out().println("This host has rejoined its cluster as node " + cluster.network().node() + ".");
+      return;
+    }
     String ready = cluster.nodes() == 1 ? "node ready" : cluster.nodes() + " nodes ready";
     out()
         .println(

@@ -2,6 +2,7 @@ package kontiki.node.setup.cli.upgrade;
 
 import java.io.IOException;
 import java.util.List;
+import kontiki.base.cli.DryRunFlag;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.DataDirFlag;
@@ -42,6 +43,8 @@ final class UpgradeClusterCommand extends HostCommand {
       description = "With one control plane, do not ask before the API becomes unavailable.")
   private boolean yes;
 
+  @Mixin private DryRunFlag dryRun = new DryRunFlag();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     ClusterSpec cluster = UpgradeCommand.runningCluster(dataDir.directory());
@@ -58,6 +61,7 @@ final class UpgradeClusterCommand extends HostCommand {
               + " upgrade only this host");
     }
     if (!yes
+        && !dryRun.isSet()
         && ComponentRollingRestart.otherApiServers(cluster).isEmpty()
         && !UpgradeCommand.plan(cluster).outdated().isEmpty()) {
       UpgradeCommand.confirmApiDowntime();
@@ -65,7 +69,10 @@ final class UpgradeClusterCommand extends HostCommand {
     List<String> skipped;
     try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(cluster), "kontiki");
         var upgrade = new ClusterUpgrade(cluster, api, new StepPrinter(out())::step)) {
-      skipped = upgrade.run();
+      if (!dryRun.runOrPrint(upgrade.steps(), out())) {
+        return 0;
+      }
+      skipped = upgrade.skipped();
     }
     out()
         .println(

@@ -5,22 +5,25 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import kontiki.base.cli.DryRunFlag;
 import kontiki.base.cli.GroupCommand;
-import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
+import kontiki.node.setup.cli.ClusterStarter;
 import kontiki.node.setup.cli.ConfirmationPrompt;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.cli.phase.CommandPhase;
 import kontiki.node.setup.cli.phase.PhaseFlags;
 import kontiki.node.setup.cli.phase.PhaseSubcommand;
-import kontiki.node.setup.host.containerd.RuntimeRestartWaiter;
 import kontiki.node.setup.host.preflight.PreflightChecks;
 import kontiki.node.setup.maintenance.upgrade.ComponentRollingRestart;
+import kontiki.node.setup.maintenance.upgrade.HostUpgrade;
 import kontiki.node.setup.maintenance.upgrade.UpgradePlan;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ProgramName;
+import kontiki.node.setup.spec.ProgressMarker;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.node.setup.supervisor.ProcessTopology;
 import kontiki.pki.ca.PkiDirectory;
@@ -53,12 +56,16 @@ import picocli.CommandLine.Parameters;
     })
 public final class UpgradeCommand extends GroupCommand {
 
-  /** Returns the cluster in the directory, which must be running. */
+  /**
+   * Returns the cluster in the directory, which must be running. An interrupted upgrade may have
+   * stopped its supervisor.
+   */
   static ClusterSpec runningCluster(Path directory) throws IOException {
     ClusterSpec cluster =
         ClusterLocator.find(directory)
             .orElseThrow(() -> new IOException("there is no cluster in " + directory));
-    if (ClusterLocator.supervisor(cluster).isEmpty()) {
+    if (ClusterLocator.supervisor(cluster).isEmpty()
+        && !(ProgressMarker.UPGRADE.isSet(cluster.layout()) && ClusterStarter.isRunning(cluster))) {
       throw new IOException(
           "the cluster in "
               + directory
@@ -155,20 +162,30 @@ public final class UpgradeCommand extends GroupCommand {
     private boolean yes;
 
     @Mixin private PhaseFlags phases = new PhaseFlags();
+    @Mixin private DryRunFlag dryRun = new DryRunFlag();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
       PrintWriter out = out();
       Set<CommandPhase> selected = phases.selected();
       StepPrinter printer = new StepPrinter(out);
-      ClusterSpec cluster = runningCluster(dataDir.directory());
-      if (reportProblems(PreflightChecks.basicProblems(cluster.dataDirectory()))) {
+      Path directory = runningCluster(dataDir.directory()).dataDirectory();
+      if (reportProblems(PreflightChecks.basicProblems(directory))) {
         return FAILED;
       }
-      try (HostLock _ = HostLock.acquire()) {
+      try (HostLock _ = HostLock.await(printer::step)) {
+        // The command that held the lock may have changed or stopped the cluster.
+        ClusterSpec cluster = runningCluster(directory);
         UpgradePlan plan = plan(cluster);
         checkVersion(plan.installed().version());
-        if (plan.outdated().isEmpty()) {
+        UpgradePlan selectedPlan =
+            plan.limitedTo(
+                selected.contains(CommandPhase.CONTROL_PLANE),
+                selected.contains(CommandPhase.KUBELET));
+        List<Step> steps =
+            new HostUpgrade(cluster, printer, printer::step)
+                .steps(selectedPlan, selected.contains(CommandPhase.KUBELET));
+        if (steps.isEmpty() && plan.outdated().isEmpty()) {
           printUpToDate(plan, out);
           return 0;
         }
@@ -177,17 +194,11 @@ public final class UpgradeCommand extends GroupCommand {
             cluster.hasControlPlane()
                 && otherServers.isEmpty()
                 && selected.contains(CommandPhase.CONTROL_PLANE);
-        if (interruptsApi && !yes) {
+        if (interruptsApi && !yes && !dryRun.isSet() && !plan.outdated().isEmpty()) {
           confirmApiDowntime();
         }
-        PkiDirectory pki = new ClusterUpSequence(cluster, printer).prepareCredentials();
-        UpgradePlan selectedPlan =
-            plan.limitedTo(
-                selected.contains(CommandPhase.CONTROL_PLANE),
-                selected.contains(CommandPhase.KUBELET));
-        new ComponentRollingRestart(cluster, pki, printer::step).run(selectedPlan);
-        if (selected.contains(CommandPhase.KUBELET)) {
-          RuntimeRestartWaiter.await(cluster);
+        if (!dryRun.runOrPrint(steps, out)) {
+          return 0;
         }
         if (!selectedPlan.outdated().equals(plan.outdated())) {
           out.println(

@@ -14,8 +14,8 @@ import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.node.proxy.network.CniConfigFiles;
 import kontiki.node.proxy.network.CniPluginDetector;
 import kontiki.node.setup.host.packages.SystemPackages;
+import kontiki.node.setup.host.system.CreatedDirectories;
 import kontiki.node.setup.host.system.DirectoryTrees;
-import kontiki.node.setup.host.system.HostMounts;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.LocalNode;
@@ -66,11 +66,17 @@ public final class StandardPaths {
     }
     List<String> warnings = new ArrayList<>();
     if (isNode()) {
-      List<Step> steps =
-          List.of(this::linkKubeletDirectory, this::linkSocket, this::copyCniPlugins);
-      for (Step step : steps) {
+      new CreatedDirectories(layout.createdDirectories())
+          .recordMissing(
+              List.of(
+                  root.resolve(CniPluginDetector.CONF_DIR),
+                  root.resolve(CniPluginDetector.BIN_DIR),
+                  Path.of(root.toString(), PodPaths.STANDARD_LOG_ROOT.toString()),
+                  Path.of(root.toString(), "var/log/containers")));
+      for (Action action :
+          List.<Action>of(this::linkKubeletDirectory, this::linkSocket, this::copyCniPlugins)) {
         try {
-          step.run();
+          action.run();
         } catch (FileSystemException failure) {
           warnings.add("add-ons may not find this node's files: " + failure.getMessage());
         }
@@ -79,7 +85,7 @@ public final class StandardPaths {
     return warnings;
   }
 
-  private interface Step {
+  private interface Action {
     void run() throws IOException;
   }
 
@@ -94,11 +100,7 @@ public final class StandardPaths {
   private void linkKubeletDirectory() throws IOException {
     Path link = kubeletLink();
     // Removing kubeadm's kubelet leaves an empty directory.
-    if (Files.isDirectory(link, NOFOLLOW_LINKS)
-        && DirectoryTrees.isEmpty(link)
-        && !HostMounts.isMountPoint(link)) {
-      Files.delete(link);
-    }
+    DirectoryTrees.deleteIfEmpty(link);
     link(link, layout.kubeletDirectory(spec.network().node()));
     if (!isOwnLink(link)) {
       throw new FileSystemException(
@@ -167,10 +169,14 @@ public final class StandardPaths {
       return;
     }
     removeLink(kubeletLink());
-    Files.deleteIfExists(
-        root.resolve(CniPluginDetector.CONF_DIR).resolve(CniConfigFiles.STANDARD_NAME));
+    Path network = root.resolve(CniPluginDetector.CONF_DIR).resolve(CniConfigFiles.STANDARD_NAME);
+    Files.deleteIfExists(network);
+    Files.deleteIfExists(DurableFiles.temporary(network));
     for (String name : CNI_PLUGINS) {
       Path copy = root.resolve(CniPluginDetector.BIN_DIR).resolve(name);
+      if (Files.exists(DurableFiles.temporary(copy))) {
+        Files.delete(DurableFiles.temporary(copy));
+      }
       if (Files.exists(copy)
           && Files.exists(marker())
           && Files.getLastModifiedTime(copy).equals(Files.getLastModifiedTime(marker()))) {

@@ -14,6 +14,7 @@ import kontiki.node.setup.spec.ClusterSlot;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.HostClusters;
 import kontiki.node.setup.spec.LocalNode;
+import kontiki.node.setup.spec.ProgressMarker;
 import kontiki.orchestrator.api.value.IpFamily;
 
 /**
@@ -38,7 +39,8 @@ public final class NodeBridgeNetwork {
     if (spec.network().isHostNode()) {
       return !spec.runsNodes() || HostNetworkSetup.isPrepared();
     }
-    return namespaceNames(spec).stream().allMatch(name -> Files.exists(namespace(name)))
+    return !ProgressMarker.NETWORK.isSet(spec.layout())
+        && namespaceNames(spec).stream().allMatch(name -> Files.exists(namespace(name)))
         && Files.exists(LINKS.resolve(spec.slot().hostLink()));
   }
 
@@ -80,11 +82,11 @@ public final class NodeBridgeNetwork {
       HostNetworkSetup.build(spec.network());
       return;
     }
+    ProgressMarker.NETWORK.set(spec.layout());
     // Clusters pass the marker on, so that the last one to stop removes the mount.
     if (!HostMounts.isMountPoint(NAMESPACES)
         || HostClusters.LOCAL.activeExcept(spec.slot()).stream()
             .anyMatch(other -> Files.exists(netnsMountMarker(other)))) {
-      Files.createDirectories(spec.layout().run());
       Files.writeString(netnsMountMarker(spec), "");
     }
     String bridgeNamespace = spec.slot().bridgeNamespace();
@@ -116,6 +118,7 @@ public final class NodeBridgeNetwork {
     for (LocalNode place : spec.localNodes()) {
       buildNode(spec, place);
     }
+    ProgressMarker.NETWORK.clear(spec.layout());
   }
 
   /** Connects another node to the cluster's bridge. Replaces what an interrupted call has left. */

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.orchestrator.api.value.IpFamily;
@@ -33,6 +34,9 @@ public record SavedSysctls(Path file) {
 
   /** Starts a comment that names an interface which existed before the first change. */
   private static final String LINK = "# link ";
+
+  /** Starts a comment with a {@code name=value} that was applied. */
+  private static final String APPLIED = "# applied ";
 
   /** Returns whether any sysctl has been changed since the host booted. */
   public boolean isPresent() {
@@ -68,14 +72,14 @@ public record SavedSysctls(Path file) {
       }
     }
     all.addAll(settings);
-    save(all.stream().map(setting -> setting.substring(0, setting.indexOf('='))).toList());
+    save(all);
     for (String setting : all) {
       String[] parts = setting.split("=", 2);
       write(parts[0], parts[1]);
     }
   }
 
-  private void save(List<String> names) throws IOException {
+  private void save(List<String> settings) throws IOException {
     Map<String, String> saved = saved();
     List<String> lines = new ArrayList<>();
     if (isPresent()) {
@@ -83,8 +87,10 @@ public record SavedSysctls(Path file) {
     } else {
       links().forEach(link -> lines.add(LINK + link));
     }
-    for (String name : names) {
-      if (!saved.containsKey(name)) {
+    for (String setting : settings) {
+      String name = setting.substring(0, setting.indexOf('='));
+      if (!saved.containsKey(name) && !setting.equals(name + "=" + read(name))) {
+        lines.add(APPLIED + setting);
         for (String affected : withSideEffects(name)) {
           lines.add(affected + " = " + read(affected));
         }
@@ -119,15 +125,16 @@ public record SavedSysctls(Path file) {
   }
 
   /**
-   * Restores the original values. Forwarding and bridge filtering stay enabled if a new bridge has
-   * appeared: Docker and libvirt need them, and do not re-enable a setting that was already on when
-   * they started.
+   * Restores the original values, except those that were changed again since. Forwarding and bridge
+   * filtering stay enabled if a new bridge has appeared: Docker and libvirt need them, and do not
+   * re-enable a setting that was already on when they started.
    *
    * @param inUse the IP families whose settings another cluster still needs
    * @return the bridges for which they stay enabled
    */
   public List<String> restore(Set<IpFamily> inUse) throws IOException {
     if (!isPresent()) {
+      Files.deleteIfExists(DurableFiles.temporary(file));
       return List.of();
     }
     List<String> newBridges =
@@ -139,7 +146,8 @@ public record SavedSysctls(Path file) {
       String name = setting.getKey();
       if (inUse.contains(name.startsWith("net/ipv6/") ? IpFamily.IPV6 : IpFamily.IPV4)
           || !Files.exists(SETTINGS.resolve(name))
-          || read(name).equals(setting.getValue())) {
+          || read(name).equals(setting.getValue())
+          || isChangedByOthers(name)) {
         continue;
       }
       if (!newBridges.isEmpty() && name.matches(".*/(ip_forward|forwarding|accept_ra|bridge-.*)")) {
@@ -149,9 +157,17 @@ public record SavedSysctls(Path file) {
       }
     }
     if (inUse.isEmpty()) {
+      Files.deleteIfExists(DurableFiles.temporary(file));
       Files.delete(file);
     }
     return kept ? newBridges : List.of();
+  }
+
+  private boolean isChangedByOthers(String name) throws IOException {
+    String prefix = APPLIED + name + "=";
+    String current = prefix + read(name);
+    return Files.readAllLines(file).stream()
+        .anyMatch(line -> line.startsWith(prefix) && !line.equals(current));
   }
 
   /** Returns the interfaces added since the first change, or none if that was not recorded. */

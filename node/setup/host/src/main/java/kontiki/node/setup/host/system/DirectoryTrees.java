@@ -27,6 +27,15 @@ public final class DirectoryTrees {
     TreeDeleter.delete(root);
   }
 
+  /** Deletes an empty directory, unless it is a link or a mount point. */
+  public static void deleteIfEmpty(Path directory) throws IOException {
+    if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+        && isEmpty(directory)
+        && !HostMounts.isMountPoint(directory)) {
+      Files.delete(directory);
+    }
+  }
+
   /** Deletes the contents of a directory, except for one subtree at any depth. */
   public static void deleteAllExcept(Path preserved, Path root) throws IOException {
     if (!Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {

@@ -6,9 +6,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import kontiki.base.cli.Step;
 import kontiki.base.process.CommandRunner;
 import kontiki.node.setup.host.processes.ProcessIdentity;
-import kontiki.node.setup.host.system.Step;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ProgramName;
@@ -30,7 +30,7 @@ public final class SystemdServiceControl {
       ClusterDataDirLayout.ACTIVE_SPEC.resolveSibling("supervisor.pid");
 
   private static final String UNIT = "kontiki.service";
-  private static final Path HANDOVER = ClusterDataDirLayout.ACTIVE_SPEC.resolveSibling("handover");
+  public static final Path HANDOVER = ClusterDataDirLayout.ACTIVE_SPEC.resolveSibling("handover");
 
   /** Why systemd has stopped the unit's main process. */
   public enum StopReason {

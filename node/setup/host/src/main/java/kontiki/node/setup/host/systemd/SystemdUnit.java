@@ -106,9 +106,7 @@ ExecStart=/usr/bin/kontiki up --yes --data-dir %1$s
       Files.deleteIfExists(file);
       Files.deleteIfExists(DurableFiles.temporary(file));
     }
-    if (Files.isDirectory(dropInDirectory()) && DirectoryTrees.isEmpty(dropInDirectory())) {
-      Files.delete(dropInDirectory());
-    }
+    DirectoryTrees.deleteIfEmpty(dropInDirectory());
   }
 
   /** Runs systemctl. With {@code --root} it only changes files and does not contact systemd. */

@@ -61,9 +61,7 @@ public final class CaPropagationWaiter implements CaConsumers {
                 + spec.slot().command("up")
                 + "', then run this command again to resume");
       }
-      try (ApiClient api =
-          ApiClient.connect(
-              new KubeconfigGenerator(directory, spec.network()).reloadingAdmin(), "kontiki")) {
+      try (ApiClient api = KubeconfigGenerator.connectAsAdmin(spec)) {
         List<String> unmanaged = new ArrayList<>();
         if (spec.network().isHostNode()) {
           await(

@@ -4,9 +4,11 @@ import io.fabric8.kubernetes.api.model.Secret;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import kontiki.base.cli.Step;
 import kontiki.base.time.Poller;
 import kontiki.node.setup.bootstrap.controlplane.EncryptionKeySync;
 import kontiki.node.setup.maintenance.secrets.SecretEncryptionScanner.StoredSecret;
@@ -61,28 +63,48 @@ public final class EncryptionKeyRotation {
   }
 
   /**
-   * Runs or resumes the rotation.
+   * Returns the steps that run or resume the rotation. If one fails, no data is lost.
    *
-   * @return the name of the new key
-   * @throws IOException if the rotation cannot continue; no data is lost
+   * @param api an administrator's client, which must stay open while they run
    */
-  public String run() throws IOException, InterruptedException {
-    try (ApiClient api = ApiClient.connect(admin)) {
-      EncryptionKeySync shared = new EncryptionKeySync(api, pki);
-      SecretEncryptionKeys keys = shared.current();
-      if (keys.isNewestInUse() && outdated(keys).isEmpty()) {
-        keys = keys.withNewKey();
-      }
-      if (!keys.isNewestInUse()) {
-        publishAndAwait(shared, keys);
-        progress.accept("all API servers have loaded the new key");
-        keys = keys.withNewestFirst();
-      }
-      publishAndAwait(shared, keys);
-      progress.accept("new writes are encrypted with the new key");
-      rewriteSecrets(api.resource(Secret.class), keys);
-      return keys.writeKey().orElseThrow().name();
+  public List<Step> steps(ApiClient api) throws IOException {
+    EncryptionKeySync shared = new EncryptionKeySync(api, pki);
+    SecretEncryptionKeys current = shared.current();
+    boolean isNew = current.isNewestInUse() && outdated(current).isEmpty();
+    SecretEncryptionKeys added = isNew ? current.withNewKey() : current;
+    SecretEncryptionKeys switched = added.withNewestFirst();
+    String key = switched.writeKey().orElseThrow().name();
+    List<Step> steps = new ArrayList<>();
+    if (isNew && current.keys().size() > 1) {
+      String effect = "Check that nothing uses the previous key, which the next step deletes.";
+      steps.add(new Step("check-previous-key", effect, () -> requireOnlyNewest(shared, current)));
     }
+    if (!added.isNewestInUse()) {
+      String effect = "Give %s to every API server, for decryption.".formatted(key);
+      steps.add(
+          new Step("add-key", effect, () -> publishAndAwait(shared, added))
+              .andThen(() -> progress.accept("all API servers have loaded the new key")));
+    }
+    steps.add(
+        new Step(
+                "switch-key",
+                "Make every API server encrypt with %s.".formatted(key),
+                () -> publishAndAwait(shared, switched))
+            .andThen(() -> progress.accept("new writes are encrypted with the new key")));
+    steps.add(
+        new Step(
+                "rewrite-secrets",
+                "Rewrite each Secret that has another key.",
+                () -> rewriteSecrets(api.resource(Secret.class), switched))
+            .andThen(() -> progress.accept("All secrets are encrypted with " + key + ".")));
+    return steps;
+  }
+
+  /** After an interruption, an API server may not have switched to the newest key yet. */
+  private void requireOnlyNewest(EncryptionKeySync shared, SecretEncryptionKeys keys)
+      throws IOException, InterruptedException {
+    publishAndAwait(shared, keys);
+    requireNoneOutdated(keys);
   }
 
   private void publishAndAwait(EncryptionKeySync shared, SecretEncryptionKeys keys)
@@ -165,6 +187,11 @@ public final class EncryptionKeyRotation {
         }
       }
     }
+    requireNoneOutdated(keys);
+    progress.accept(old.size() + " secrets re-encrypted");
+  }
+
+  private void requireNoneOutdated(SecretEncryptionKeys keys) throws IOException {
     List<StoredSecret> remaining = outdated(keys);
     if (!remaining.isEmpty()) {
       throw new IOException(
@@ -172,6 +199,5 @@ public final class EncryptionKeyRotation {
               + " secrets were written with the previous key in the meantime: run this command"
               + " again");
     }
-    progress.accept(old.size() + " secrets re-encrypted");
   }
 }

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.maintenance.carotation.CaSyncLoop;
 import kontiki.node.setup.maintenance.upgrade.UpgradeReport.State;
 import kontiki.node.setup.spec.ClusterSpec;
@@ -41,6 +43,8 @@ public final class ClusterUpgrade implements AutoCloseable {
   private final ApiClient api;
   private final Consumer<String> progress;
   private final String release = Release.current().toString();
+  private final List<String> skipped = new ArrayList<>();
+  private final List<String> pending = new ArrayList<>();
   private UpgradeRequest request = UpgradeRequest.create(release, "");
 
   /** The client needs an administrator's permissions. */
@@ -51,13 +55,29 @@ public final class ClusterUpgrade implements AutoCloseable {
   }
 
   /**
-   * Runs once.
-   *
-   * @return a message for each worker that could not take part
-   * @throws IOException if a control plane cannot take part, or at the first host that fails
+   * Returns the steps. The first fails if a control plane cannot take part, and the second at the
+   * first host that fails.
    */
-  public List<String> run() throws IOException, InterruptedException {
+  public List<Step> steps() {
     List<Node> hosts = hosts();
+    String names = hosts.stream().map(ClusterUpgrade::name).collect(Collectors.joining(", "));
+    return List.of(
+        new Step(
+            "check-hosts",
+            "Ask these hosts which release they have and run: %s.".formatted(names),
+            () -> check(hosts)),
+        new Step(
+            "upgrade-hosts",
+            "Run 'upgrade apply' on each that needs it, one at a time and control planes first.",
+            this::upgradeAll));
+  }
+
+  /** Returns a message for each worker that could not take part. */
+  public List<String> skipped() {
+    return List.copyOf(skipped);
+  }
+
+  private void check(List<Node> hosts) throws IOException, InterruptedException {
     progress.accept("checking that " + release + " is installed on each host");
     new NodeJoinResourceWriter(api).publishToNodes(UpgradeRequest.CONFIG_MAP, request.data());
     Map<String, UpgradeReport> states =
@@ -69,8 +89,6 @@ public final class ClusterUpgrade implements AutoCloseable {
                 node -> Objects.requireNonNull(states.get(name(node))).state() != State.UNFINISHED)
             .thenComparing(node -> !name(node).equals(spec.network().node()))
             .thenComparing(ClusterUpgrade::name));
-    List<String> skipped = new ArrayList<>();
-    List<String> pending = new ArrayList<>();
     boolean isBlocked = false;
     for (Node host : hosts) {
       UpgradeReport report = Objects.requireNonNull(states.get(name(host)));
@@ -89,11 +107,13 @@ public final class ClusterUpgrade implements AutoCloseable {
           "nothing was changed, because every control plane must take part: fix the hosts named"
               + " above, then run this command again");
     }
+  }
+
+  private void upgradeAll() throws IOException, InterruptedException {
     for (int i = 0; i < pending.size(); i++) {
       progress.accept("upgrading %s (%d of %d)".formatted(pending.get(i), i + 1, pending.size()));
       upgrade(pending.get(i), pending.subList(i + 1, pending.size()));
     }
-    return skipped;
   }
 
   /** Returns the nodes that have a supervisor. */

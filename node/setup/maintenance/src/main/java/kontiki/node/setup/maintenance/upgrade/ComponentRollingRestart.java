@@ -2,10 +2,12 @@ package kontiki.node.setup.maintenance.upgrade;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import kontiki.base.cli.Step;
 import kontiki.base.time.Poller;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
 import kontiki.node.setup.host.network.RestartSynDropRules;
@@ -48,7 +50,7 @@ public final class ComponentRollingRestart {
   private final Duration stopTimeout;
 
   /** Creates an upgrade for this host that reports progress after each step. */
-  public ComponentRollingRestart(ClusterSpec spec, PkiDirectory pki, Consumer<String> progress) {
+  ComponentRollingRestart(ClusterSpec spec, PkiDirectory pki, Consumer<String> progress) {
     this(spec, pki, progress, STOP_TIMEOUT);
   }
 
@@ -69,61 +71,76 @@ public final class ComponentRollingRestart {
   }
 
   /**
-   * Runs the upgrade.
-   *
-   * @throws IOException if a component does not become healthy, with its name and last log line;
-   *     later processes keep running unchanged
+   * Returns the restarts. One fails if a component does not become healthy, with its name and last
+   * log line; later processes then keep running unchanged.
    */
-  public void run(UpgradePlan plan) throws IOException, InterruptedException {
+  List<Step> steps(UpgradePlan plan) throws IOException {
     List<RunningProcess> due = plan.outdated();
     List<RunningProcess> controlPlane =
         due.stream().filter(RunningProcess::isControlPlane).toList();
+    List<Step> steps = new ArrayList<>();
     if (!controlPlane.isEmpty()) {
-      awaitQuorumMargin();
+      String effect = "Wait until etcd can spare a member.";
+      steps.add(new Step("check-quorum", effect, this::awaitQuorumMargin));
     }
-    Optional<RunningProcess> supervisor =
-        due.stream().filter(RunningProcess::isSupervisor).findFirst();
-    if (supervisor.isPresent()) {
-      replaceSupervisor(supervisor.get().process());
+    for (RunningProcess target : due) {
+      if (target.isSupervisor()) {
+        steps.add(step(List.of(target), "", () -> replaceSupervisor(List.of(target.process()))));
+      }
     }
     List<String> others = otherApiServers(spec);
     if (!others.isEmpty() && !controlPlane.isEmpty()) {
-      try (ApiServerDrain _ = ApiServerDrain.begin(spec, pki, others)) {
-        progress.accept("clients are redirected to the other API servers");
-        restart(controlPlane);
-      }
+      steps.add(
+          step(
+              controlPlane,
+              ", while clients use the other API servers",
+              () -> {
+                try (ApiServerDrain _ = ApiServerDrain.begin(spec, pki, others)) {
+                  progress.accept("clients are redirected to the other API servers");
+                  restart(controlPlane);
+                }
+              }));
     } else {
-      restartSequentially(controlPlane);
+      steps.addAll(sequentialSteps(controlPlane));
     }
     for (RunningProcess target : due) {
       if (!target.isSupervisor() && !target.isControlPlane()) {
-        restart(List.of(target));
+        steps.add(step(List.of(target), "", () -> restart(List.of(target))));
       }
     }
+    return steps;
+  }
+
+  private static Step step(List<RunningProcess> targets, String detail, Step.Action action) {
+    String names = targets.stream().map(RunningProcess::name).collect(Collectors.joining(", "));
+    return new Step("restart", "Restart %s%s.".formatted(names, detail), action);
   }
 
   /**
    * Restarts the control plane in sequence. A single etcd member restarts together with the API
    * server, which cannot work without it.
    */
-  private void restartSequentially(List<RunningProcess> controlPlane)
-      throws IOException, InterruptedException {
-    List<RunningProcess> restartedTogether =
+  private List<Step> sequentialSteps(List<RunningProcess> controlPlane) {
+    List<RunningProcess> together =
         controlPlane.stream()
             .filter(target ->
                 target.components().contains(ProcessTopology.API_SERVER)
                     || (spec.members() == 1
                         && target.components().contains(ProcessTopology.etcdMemberName(1))))
             .toList();
+    List<Step> steps = new ArrayList<>();
     for (RunningProcess target : controlPlane) {
-      if (!restartedTogether.contains(target)) {
-        awaitQuorumMargin();
-        restart(List.of(target));
-      } else if (target.equals(restartedTogether.getLast())) {
-        awaitQuorumMargin();
-        restartWhileClientsWait(restartedTogether);
+      if (!together.contains(target)) {
+        steps.add(
+            step(List.of(target), "", this::awaitQuorumMargin)
+                .andThen(() -> restart(List.of(target))));
+      } else if (target.equals(together.getLast())) {
+        steps.add(
+            step(together, ", while clients wait", this::awaitQuorumMargin)
+                .andThen(() -> restartWhileClientsWait(together)));
       }
     }
+    return steps;
   }
 
   private void restartWhileClientsWait(List<RunningProcess> targets)
@@ -145,10 +162,11 @@ public final class ComponentRollingRestart {
     EtcdQuorumWaiter.await(() -> EtcdMembership.quorumStatus(urls, pki), QUORUM_TIMEOUT);
   }
 
-  private void replaceSupervisor(ProcessIdentity old) throws IOException {
+  /** Starts a supervisor in place of the old one, if there is one. */
+  void replaceSupervisor(List<ProcessIdentity> old) throws IOException {
     // The new supervisor's JVM starts while the old one is still supervising.
     try (SupervisorProcess next = SupervisorProcess.start(spec)) {
-      stop(List.of(old));
+      stop(old);
       next.begin();
     }
     boolean started =
@@ -157,7 +175,7 @@ public final class ComponentRollingRestart {
             () -> {
               try {
                 return SupervisorStateFile.runningSupervisor(layout.state())
-                    .filter(identity -> !identity.equals(old))
+                    .filter(identity -> !old.contains(identity))
                     .isPresent();
               } catch (IOException unreadable) {
                 return false;

@@ -2,27 +2,21 @@ package kontiki.node.setup.maintenance.upgrade;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import kontiki.base.time.Poller;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.controlplane.KubeconfigApiServerUpdater;
-import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
-import kontiki.node.setup.host.containerd.RuntimeRestartWaiter;
 import kontiki.node.setup.maintenance.upgrade.UpgradeReport.State;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.Release;
 import kontiki.node.setup.spec.SavedApiServerAddresses;
-import kontiki.node.setup.supervisor.ComponentPhase;
-import kontiki.node.setup.supervisor.ComponentReport;
 import kontiki.node.setup.supervisor.ProcessTopology;
-import kontiki.node.setup.supervisor.SupervisorStateFile;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.pki.ca.PkiDirectory;
@@ -33,11 +27,6 @@ import kontiki.pki.ca.PkiException;
  * {@code upgrade apply} does, and only if this program is the requested release. Not thread-safe.
  */
 public final class UpgradeResponder {
-  /** The supervisor's longest restart delay, and the time to start. */
-  private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(60);
-
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
-
   private final ClusterSpec spec;
   private final String node;
   private final StepPrinter printer;
@@ -96,7 +85,9 @@ public final class UpgradeResponder {
     if (outdated.stream().anyMatch(UpgradePlan.RunningProcess::isSupervisor)) {
       return State.PENDING;
     }
-    return outdated.isEmpty() && unhealthy().isEmpty() ? State.DONE : State.UNFINISHED;
+    return outdated.isEmpty() && new HostUpgrade(spec, printer, printer::step).unhealthy().isEmpty()
+        ? State.DONE
+        : State.UNFINISHED;
   }
 
   private void send(ApiClient api, UpgradeReport progress) {
@@ -114,29 +105,13 @@ public final class UpgradeResponder {
 
   private void upgrade(ApiClient api, Consumer<String> progress)
       throws IOException, InterruptedException {
-    if (!plan().outdated().isEmpty()) {
-      if (spec.hasControlPlane()) {
-        // The saved list may still lack the control plane that was upgraded just before.
-        var _ =
-            SavedApiServerAddresses.write(
-                spec.layout(), KubeconfigApiServerUpdater.liveServers(api));
-      }
-      PkiDirectory pki = new ClusterUpSequence(spec, printer).prepareCredentials();
-      new ComponentRollingRestart(spec, pki, progress).run(plan());
-      RuntimeRestartWaiter.await(spec);
+    if (spec.hasControlPlane() && !plan().outdated().isEmpty()) {
+      // The saved list may still lack the control plane that was upgraded just before.
+      var _ =
+          SavedApiServerAddresses.write(spec.layout(), KubeconfigApiServerUpdater.liveServers(api));
     }
-    // A component that failed in an earlier run is no longer outdated, but must stop this one too.
-    Poller poller = new Poller(HEALTH_TIMEOUT, POLL_INTERVAL);
-    for (var report = unhealthy(); report.isPresent(); report = unhealthy()) {
-      if (!poller.pause()) {
-        throw new IOException(ComponentRollingRestart.failureMessage(spec.layout(), report.get()));
-      }
-    }
-  }
-
-  private Optional<ComponentReport> unhealthy() throws IOException {
-    return SupervisorStateFile.read(spec.layout().state()).stream()
-        .filter(report -> report.phase() != ComponentPhase.RUNNING)
-        .findFirst();
+    var upgrade = new HostUpgrade(spec, printer, progress);
+    Step.runAll(upgrade.steps(plan(), true));
+    upgrade.awaitHealth();
   }
 }

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.cli.Step;
 import kontiki.base.time.Poller;
 import kontiki.node.setup.host.processes.ClusterProcessFinder;
 import kontiki.node.setup.host.processes.ProcessIdentity;
@@ -119,7 +120,7 @@ class ComponentRollingRestartTest {
     assertThat(plan.outdated())
         .extracting(UpgradePlan.RunningProcess::name)
         .containsExactly("kn1/node");
-    upgrade().run(plan);
+    Step.runAll(upgrade().steps(plan));
     assertThat(progress).singleElement().asString().startsWith("kn1/node healthy with ");
     UpgradePlan after = UpgradePlan.of(spec, List.of(old, present));
     assertThat(after.runningProcesses().getFirst().process())
@@ -135,7 +136,7 @@ class ComponentRollingRestartTest {
     ProcessSpec second = process("kn2/node", "old", "exec sleep 1000");
     UpgradePlan plan = supervised(first, second);
     assertThat(Poller.until(TIMEOUT, () -> Files.exists(directory.resolve("ran")))).isTrue();
-    assertThatThrownBy(() -> upgrade().run(plan))
+    assertThatThrownBy(() -> Step.runAll(upgrade().steps(plan)))
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("kn1/node did not become healthy with ")
         .hasMessageContaining("last error: error: no such flag")
@@ -164,7 +165,7 @@ class ComponentRollingRestartTest {
         new ComponentRollingRestart(spec, PkiDirectory.open(directory), progress::add, stopTimeout);
     FutureTask<Boolean> upgrade =
         new FutureTask<>(() -> {
-          restart.run(plan);
+          Step.runAll(restart.steps(plan));
           return true;
         });
     Thread.ofPlatform().start(upgrade);
@@ -186,7 +187,7 @@ class ComponentRollingRestartTest {
             process("kn1/node", "old", "exec sleep 1000"));
     assertThat(plan.limitedTo(true, false).outdated())
         .containsExactly(plan.runningProcesses().getFirst());
-    upgrade().run(plan.limitedTo(false, true));
+    Step.runAll(upgrade().steps(plan.limitedTo(false, true)));
     assertThat(plan.runningProcesses())
         .extracting(part -> part.process().isAlive())
         .containsExactly(true, false);

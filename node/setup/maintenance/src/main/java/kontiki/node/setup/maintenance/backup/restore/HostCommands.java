@@ -17,11 +17,11 @@ public interface HostCommands {
   int run(PrintWriter out, List<String> arguments);
 
   /**
-   * Checks that this host can run a cluster. Prints any problems.
+   * Throws unless this host can run a cluster.
    *
    * @param exists whether the cluster's data is in place already
    */
-  boolean check(ClusterSpec cluster, boolean exists) throws IOException, InterruptedException;
+  void check(ClusterSpec cluster, boolean exists) throws IOException, InterruptedException;
 
   void start(ClusterSpec cluster) throws IOException, InterruptedException;
 

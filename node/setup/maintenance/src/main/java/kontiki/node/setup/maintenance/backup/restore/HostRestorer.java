@@ -93,9 +93,8 @@ public final class HostRestorer {
     return failures;
   }
 
-  /** Restores the host that took the backup, and starts it. Returns empty if a check fails. */
-  public Optional<ClusterSpec> restoreControlPlane(Flags flags)
-      throws IOException, InterruptedException {
+  /** Restores the host that took the backup, and starts it. */
+  public ClusterSpec restoreControlPlane(Flags flags) throws IOException, InterruptedException {
     ClusterBackup.Content content = extract();
     ClusterSpec cluster = relocate(content.spec(), flags);
     Optional<ClusterSpec> existing = ClusterSpec.read(layout.spec());
@@ -103,9 +102,7 @@ public final class HostRestorer {
       throw clusterExists(existing.get());
     }
     boolean isUnpacked = existing.isPresent();
-    if (!command.check(cluster, isUnpacked)) {
-      return Optional.empty();
-    }
+    command.check(cluster, isUnpacked);
     marker.begin(backup);
     if (!isUnpacked) {
       BackupSuspension.begin(host, layout, backup.id());
@@ -134,7 +131,7 @@ public final class HostRestorer {
                           + " --node %1$s'.%n",
                       node, whole.id()));
     }
-    return Optional.of(cluster);
+    return cluster;
   }
 
   /** Restores another node's files, and joins it to the running cluster. */
