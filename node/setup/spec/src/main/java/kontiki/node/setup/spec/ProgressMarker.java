@@ -6,9 +6,8 @@ import java.nio.file.Path;
 import kontiki.base.files.DurableFiles;
 
 /**
- * An empty file in the data directory that exists while some work is unfinished. It tells the next
- * command what the state of the host does not. Set it before the first change, and clear it after
- * the last.
+ * An empty file in the data directory that exists while some work is unfinished, where the state of
+ * the host does not show that. Set it before the first change, and clear it after the last.
  */
 public enum ProgressMarker {
   /** The first {@code init}, or the {@code join} of a control plane. */

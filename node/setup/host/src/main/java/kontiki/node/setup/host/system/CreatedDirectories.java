@@ -12,7 +12,7 @@ import kontiki.base.files.DurableFiles;
 
 /**
  * Records the directories that a cluster adds to the host. They have standard names, so only this
- * record tells them from those that were there before.
+ * record distinguishes them from those that already existed.
  */
 public record CreatedDirectories(Path file) {
   /** Adds the directories and their parents, if they do not exist yet. Creates none. */
