@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBinding;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -73,6 +74,25 @@ class NodeJoinTest {
   private static NetworkSpec site(String server) {
     return new NetworkSpec(
         "n1", "10.9.9.1", server, List.of(), "10.244.0.0/16", "10.96.0.0/16", "cluster.local");
+  }
+
+  /** A change of a CA writes these objects again. */
+  @Test
+  void manualApprovalOfNodesStaysOn(TestControlPlane cluster) throws Exception {
+    try (ApiClient api = cluster.admin()) {
+      var writer = new NodeJoinResourceWriter(api);
+      Resource<ClusterRoleBinding> bindings = api.resource(ClusterRoleBinding.class);
+      NetworkSpec network = site(api.server().replace("https://", ""));
+      writer.write(network, ExternalTrafficSettings.NONE, cluster.pki());
+      ClusterRoleBinding approval = bindings.get("kubeadm:node-autoapprove-bootstrap");
+      bindings.delete(approval.getMetadata().getName(), DeleteOptions.DEFAULT);
+
+      writer.write(network, ExternalTrafficSettings.NONE, cluster.pki());
+
+      assertThat(bindings.find(approval.getMetadata().getName())).isEmpty();
+      approval.getMetadata().setResourceVersion(null);
+      bindings.create(approval); // The other tests share the cluster.
+    }
   }
 
   @Test

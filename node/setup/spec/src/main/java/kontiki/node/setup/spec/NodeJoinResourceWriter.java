@@ -1,6 +1,7 @@
 package kontiki.node.setup.spec;
 
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBinding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ public final class NodeJoinResourceWriter {
   public static final String CERTS_SECRET = "kubeadm-certs";
 
   private static final String NODES_GROUP = "system:nodes";
+  private static final String NODE_PROXIER = "kontiki:node-proxier";
   private static final String RBAC = "rbac.authorization.k8s.io";
   private static final String CSR_ROLE_PREFIX =
       "system:certificates.k8s.io:certificatesigningrequests:";
@@ -68,10 +70,14 @@ public final class NodeJoinResourceWriter {
     // certificate.
     bindClusterRole(
         "kubeadm:kubelet-bootstrap", "system:node-bootstrapper", group(BOOTSTRAP_GROUP));
-    bindClusterRole(
-        "kubeadm:node-autoapprove-bootstrap",
-        CSR_ROLE_PREFIX + "nodeclient",
-        group(BOOTSTRAP_GROUP));
+    // An operator deletes this binding to approve nodes manually, so it is written only until a
+    // later one exists.
+    if (api.resource(ClusterRoleBinding.class).find(NODE_PROXIER).isEmpty()) {
+      bindClusterRole(
+          "kubeadm:node-autoapprove-bootstrap",
+          CSR_ROLE_PREFIX + "nodeclient",
+          group(BOOTSTRAP_GROUP));
+    }
     bindClusterRole(
         "kubeadm:node-autoapprove-certificate-rotation",
         CSR_ROLE_PREFIX + "selfnodeclient",
@@ -88,7 +94,7 @@ public final class NodeJoinResourceWriter {
         "system:certificates.k8s.io:kubelet-serving-approver",
         subject("User", "system:kube-controller-manager"));
     // A node's proxy uses the node's identity, and also enforces NetworkPolicies.
-    bindClusterRole("kontiki:node-proxier", "system:node-proxier", group(NODES_GROUP));
+    bindClusterRole(NODE_PROXIER, "system:node-proxier", group(NODES_GROUP));
     bindClusterRole(
         "kontiki:node-network-policies", "kontiki:network-policies", group(NODES_GROUP));
 
