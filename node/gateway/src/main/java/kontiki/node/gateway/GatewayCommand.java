@@ -261,7 +261,8 @@ public final class GatewayCommand implements Callable<Integer> {
   }
 
   /**
-   * Creates the gateway's IngressClass unless it exists.
+   * Creates the gateway's IngressClass unless it exists. Beside other classes it is not the
+   * default: as the newest, it would win over the one that the operator marks.
    *
    * @return false if the API server is unavailable and the call should be retried
    */
@@ -269,7 +270,7 @@ public final class GatewayCommand implements Callable<Integer> {
     if (classes.stream().anyMatch(one -> one.getMetadata().getName().equals(className))) {
       return true;
     }
-    boolean isDefault = classes.stream().noneMatch(IngressClasses::isDefault);
+    boolean isDefault = classes.isEmpty();
     try {
       api.resource(IngressClass.class)
           .create(

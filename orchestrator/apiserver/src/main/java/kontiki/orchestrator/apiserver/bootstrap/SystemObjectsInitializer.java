@@ -106,6 +106,15 @@ public final class SystemObjectsInitializer {
     if (cached == null || isUpToDate(cached.tree(), desired)) {
       return;
     }
+    String role = cached.tree().stringOrEmpty("roleRef", "name");
+    if (!role.equals(desired.stringOrEmpty("roleRef", "name"))) {
+      LOG.warn(
+          "a default binding refers to another role, so it gets no default subjects name={}"
+              + " role={}",
+          call.name(),
+          role);
+      return;
+    }
     registry.writer().guaranteedUpdate(call, old -> merge(old, desired));
   }
 

@@ -111,14 +111,20 @@ public final class NodeDiskProvisioner extends Controller {
                 .forEach(volume -> volumeQueue.add(Store.key(volume)))));
   }
 
-  /** Creates the StorageClass if it is missing. User changes to it are preserved. */
+  /**
+   * Creates the StorageClass if it is missing. User changes to it are preserved. Beside other
+   * classes it is not the default: as the newest, it would win over the one that the operator
+   * marks.
+   */
   private @Nullable Duration ensureStorageClass(String name) {
     if (classStore.get(name).isEmpty()) {
       StorageClass storageClass =
           new StorageClassBuilder()
               .withNewMetadata()
               .withName(name)
-              .addToAnnotations("storageclass.kubernetes.io/is-default-class", "true")
+              .addToAnnotations(
+                  "storageclass.kubernetes.io/is-default-class",
+                  Boolean.toString(classStore.list().isEmpty()))
               .endMetadata()
               .withProvisioner(NodeDisk.DRIVER)
               .withReclaimPolicy("Delete")
