@@ -1,8 +1,10 @@
 package kontiki.orchestrator.client;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
@@ -67,6 +69,18 @@ public final class Discovery {
       }
     }
     return List.copyOf(out);
+  }
+
+  /**
+   * Returns each resource once: in its group's preferred version, or else in the first that has it.
+   * A group's newer resources are often served only in an alpha version.
+   */
+  public static List<Served> distinct(List<Served> served) {
+    Map<String, Served> byName = new LinkedHashMap<>();
+    served.forEach(one ->
+        byName.merge(
+            one.ref().qualifiedName(), one, (first, other) -> other.preferred() ? other : first));
+    return List.copyOf(byName.values());
   }
 
   private static boolean isAggregated(JsonNode document) {

@@ -43,13 +43,15 @@ public final class ApiCalls {
   }
 
   /** Patches metadata fields, with the object's UID and resource version as preconditions. */
-  public static <T extends HasMetadata> void patchMetadata(
+  public static <T extends HasMetadata> T patchMetadata(
       Resource<T> resource, T object, Map<String, ?> fields) {
     ObjectMeta meta = object.getMetadata();
     Map<String, Object> patch = new LinkedHashMap<>(fields);
     patch.put("uid", meta.getUid());
     patch.put("resourceVersion", meta.getResourceVersion());
-    resource.inNamespace(meta.getNamespace()).mergePatch(meta.getName(), Map.of("metadata", patch));
+    return resource
+        .inNamespace(meta.getNamespace())
+        .mergePatch(meta.getName(), Map.of("metadata", patch));
   }
 
   /** Sends a request, and treats the expected failures as success. */

@@ -4,9 +4,12 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.ResourceHandler;
@@ -28,6 +31,7 @@ public abstract class Controller {
 
   private final String name;
   private final ControllerContext context;
+  private final Map<String, Events> recorders = new ConcurrentHashMap<>();
   private final List<WorkLoop<?>> loops = new ArrayList<>();
 
   protected Controller(String name, ControllerContext context) {
@@ -63,9 +67,19 @@ public abstract class Controller {
     addLoop(context.loop(name, informer, queue, reconcile));
   }
 
-  /** Creates the event recorder for a component, such as {@code replicaset-controller}. */
+  /** Shows a refused request on the object, for a loop whose keys are not those of an informer. */
+  protected final void reportingFailuresOn(HasMetadata object, Runnable requests) {
+    try {
+      requests.run();
+    } catch (ApiException e) {
+      FailureEvents.warnIfUnreported(eventRecorder("controllermanager"), object, name, e);
+      throw e;
+    }
+  }
+
+  /** Returns the event recorder for a component, such as {@code replicaset-controller}. */
   protected final Events eventRecorder(String component) {
-    return context.events().apply(component);
+    return recorders.computeIfAbsent(component, context.events());
   }
 
   protected final void enqueue(HasMetadata object) {

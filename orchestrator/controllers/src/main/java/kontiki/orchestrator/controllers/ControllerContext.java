@@ -43,6 +43,6 @@ public record ControllerContext(
         new FailureReportingReconciler<>(
             name, informer.store(), events.apply("controllermanager"), reconcile);
     informer.handler(ResourceHandler.ofUnreadable(object -> queue.add(object.key())));
-    return new WorkLoop<>(name, queue, guarded);
+    return new WorkLoop<>(name, queue, new QuotaRetries(cluster.resourceQuotas, queue, guarded));
   }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 record FailureReportingReconciler<T extends HasMetadata>(
     String name, Store<T> store, Events events, WorkLoop.Reconcile<String> delegate)
     implements WorkLoop.Reconcile<String> {
-  private static final String REASON = "ReconcileFailed";
+  static final String REASON = "ReconcileFailed";
 
   @Override
   public @Nullable Duration reconcile(String key) throws InterruptedException {
@@ -27,12 +27,7 @@ record FailureReportingReconciler<T extends HasMetadata>(
     try {
       return delegate.reconcile(key);
     } catch (ApiException e) {
-      if (e.code() == 400 || e.code() == 413 || e.code() == 422) {
-        store
-            .get(key)
-            .ifPresent(
-                object -> warn(object, "sent a request that was rejected: " + e.getMessage()));
-      }
+      store.get(key).ifPresent(object -> FailureEvents.warnIfUnreported(events, object, name, e));
       throw e;
     } catch (RuntimeException | StackOverflowError e) {
       // The exception's message may quote a value of the object, so it goes only to the log.

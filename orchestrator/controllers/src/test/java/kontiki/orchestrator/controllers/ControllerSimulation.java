@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
+import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
@@ -202,6 +204,21 @@ final class ControllerSimulation {
     } finally {
       faults(was);
     }
+  }
+
+  <T extends HasMetadata> Resource<T> in(Class<T> type) {
+    return client.resource(type).inNamespace("default");
+  }
+
+  /** Creates an object in the default namespace, from JSON with single quotes. */
+  <T extends HasMetadata> void create(Class<T> type, String json) {
+    T object = read(type, json);
+    object.getMetadata().setNamespace("default");
+    in(type).create(object);
+  }
+
+  static <T> T read(Class<T> type, String json) {
+    return Json.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
   }
 
   Resource<Pod> pods() {

@@ -8,10 +8,12 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Secret;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
@@ -59,6 +61,22 @@ class GarbageCollectorSimulationTest {
     assertThat(maps.find("kept")).isPresent();
     pods.mergePatch("held", Map.of("metadata", Map.of("finalizers", List.of())));
     sim.settle(() -> namespaces.find("team").isEmpty());
+  }
+
+  /** Secrets have no informer until the garbage collector has discovered them. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  void orphaningThatIsPendingAtTheStartKeepsTheDependents(long seed) {
+    ControllerSimulation sim = new ControllerSimulation(seed);
+    sim.create(ConfigMap.class, "{'metadata':{'name':'owner'}}");
+    OwnerReference owner = Owners.controller(sim.in(ConfigMap.class).get("owner"));
+    sim.create(
+        Secret.class,
+        "{'metadata':{'name':'kept','ownerReferences':[%s]}}".formatted(Json.text(owner)));
+    sim.in(ConfigMap.class).delete("owner", DeleteOptions.DEFAULT.propagating("Orphan"));
+    sim.settle(() -> sim.in(ConfigMap.class).find("owner").isEmpty());
+
+    assertThat(sim.in(Secret.class).get("kept").getMetadata().getOwnerReferences()).isEmpty();
   }
 
   private static Pod pod(String name) {

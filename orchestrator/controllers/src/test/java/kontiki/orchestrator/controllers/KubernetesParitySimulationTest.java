@@ -1,11 +1,9 @@
 package kontiki.orchestrator.controllers;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Endpoints;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.NamespaceCondition;
 import io.fabric8.kubernetes.api.model.Node;
@@ -15,11 +13,11 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.DeleteOptions;
-import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
@@ -42,7 +40,7 @@ class KubernetesParitySimulationTest {
   @Test
   void nodeGetsTtlAnnotationAndLifecycleEvents() {
     Resource<Node> nodes = sim.client.resource(Node.class);
-    nodes.create(read(Node.class, "{'metadata':{'name':'n2'}}"));
+    nodes.create(ControllerSimulation.read(Node.class, "{'metadata':{'name':'n2'}}"));
     sim.settle(() -> true);
     assertThat(nodes.get("n2").getMetadata().getAnnotations())
         .containsEntry("node.alpha.kubernetes.io/ttl", "0");
@@ -57,15 +55,15 @@ class KubernetesParitySimulationTest {
 
   @Test
   void headlessServiceWithoutPortsListsItsPods() {
-    create(
+    sim.create(
         Pod.class,
         "{'metadata':{'name':'p','labels':{'app':'a'}},'spec':{'containers':[{'name':'c'}]}}");
-    create(
+    sim.create(
         Service.class,
         "{'metadata':{'name':'s'},'spec':{'clusterIP':'None','selector':{'app':'a'}}}");
     sim.settle(() -> Pods.isReady(sim.pods().get("p")));
 
-    assertThat(in(Endpoints.class).get("s").getSubsets())
+    assertThat(sim.in(Endpoints.class).get("s").getSubsets())
         .singleElement()
         .satisfies(subset -> {
           assertThat(subset.getAddresses()).hasSize(1);
@@ -74,8 +72,29 @@ class KubernetesParitySimulationTest {
   }
 
   @Test
+  void sliceThatAFinalizerKeepsDoesNotStopUpdates() {
+    sim.create(
+        Pod.class,
+        "{'metadata':{'name':'p','labels':{'app':'a'}},'spec':{'containers':[{'name':'c'}]}}");
+    sim.create(
+        Service.class,
+        "{'metadata':{'name':'s'},'spec':{'ports':[{'port':80}],'selector':{'app':'a'}}}");
+    sim.settle(() -> Pods.isReady(sim.pods().get("p")));
+    Resource<EndpointSlice> slices = sim.in(EndpointSlice.class);
+    String held = slices.listAll(ListOptions.ALL).items().getFirst().getMetadata().getName();
+    slices.mergePatch(held, Map.of("metadata", Map.of("finalizers", List.of("a.io/hold"))));
+    slices.delete(held, DeleteOptions.DEFAULT);
+    sim.settle(() -> true);
+
+    assertThat(slices.listAll(ListOptions.ALL).items())
+        .filteredOn(slice -> !slice.isMarkedForDeletion())
+        .singleElement()
+        .satisfies(slice -> assertThat(slice.getEndpoints()).hasSize(1));
+  }
+
+  @Test
   void terminatingNamespaceHasAllConditions() {
-    create(ConfigMap.class, "{'metadata':{'name':'held','finalizers':['a.io/hold']}}");
+    sim.create(ConfigMap.class, "{'metadata':{'name':'held','finalizers':['a.io/hold']}}");
     Resource<Namespace> namespaces = sim.client.resource(Namespace.class);
     namespaces.delete("default", DeleteOptions.DEFAULT);
     sim.settle(() -> true);
@@ -93,13 +112,13 @@ class KubernetesParitySimulationTest {
     sim.client
         .resource(StorageClass.class)
         .create(
-            read(
+            ControllerSimulation.read(
                 StorageClass.class,
                 "{'metadata':{'name':'late'},'provisioner':'a.io/b','volumeBindingMode':'WaitForFirstConsumer'}"));
-    create(
+    sim.create(
         Pod.class,
         "{'metadata':{'name':'p'},'spec':{'containers':[{'name':'c'}],'volumes':[{'name':'v','persistentVolumeClaim':{'claimName':'data'}}]}}");
-    create(
+    sim.create(
         PersistentVolumeClaim.class,
         "{'metadata':{'name':'data'},'spec':{'storageClassName':'late','resources':{'requests':{'storage':'1Gi'}}}}");
     sim.settle(() -> true);
@@ -109,15 +128,15 @@ class KubernetesParitySimulationTest {
 
   @Test
   void changeOfRetentionPolicyIsRecordedAsPodUpdate() {
-    create(
+    sim.create(
         StatefulSet.class,
         "{'metadata':{'name':'db'},'spec':{%s,'volumeClaimTemplates':[{'metadata':{'name':'v'},'spec':{'resources':{'requests':{'storage':'1Gi'}}}}]}}"
             .formatted(WORKLOAD));
     sim.settle(() -> sim.activePods().size() == 1);
-    String updated = "SuccessfulUpdate: update Pod db-0 in StatefulSet db successful";
+    String updated = "SuccessfulUpdate: Update Pod db-0 in StatefulSet db successful";
     assertThat(sim.events).doesNotContain(updated);
 
-    in(StatefulSet.class)
+    sim.in(StatefulSet.class)
         .mergePatch(
             "db",
             Map.of(
@@ -129,7 +148,7 @@ class KubernetesParitySimulationTest {
 
   @Test
   void daemonPodHasTemplateGenerationAndRevisionsInUseCountTowardTheLimit() {
-    create(
+    sim.create(
         DaemonSet.class,
         "{'metadata':{'name':'d','annotations':{'deprecated.daemonset.template.generation':'4'}},'spec':{%s,'revisionHistoryLimit':1,'updateStrategy':{'type':'OnDelete'}}}"
             .formatted(WORKLOAD));
@@ -138,27 +157,13 @@ class KubernetesParitySimulationTest {
         .containsEntry("pod-template-generation", "4");
 
     for (String image : List.of("two", "three")) {
-      DaemonSet set = in(DaemonSet.class).get("d");
+      DaemonSet set = sim.in(DaemonSet.class).get("d");
       set.getSpec().getTemplate().getSpec().getContainers().getFirst().setImage(image);
-      in(DaemonSet.class).update(set);
+      sim.in(DaemonSet.class).update(set);
       sim.settle(() -> true);
     }
-    assertThat(in(ControllerRevision.class).listAll(ListOptions.ALL).items())
+    assertThat(sim.in(ControllerRevision.class).listAll(ListOptions.ALL).items())
         .extracting(ControllerRevision::getRevision)
         .containsExactlyInAnyOrder(1L, 3L);
-  }
-
-  private <T extends HasMetadata> Resource<T> in(Class<T> type) {
-    return sim.client.resource(type).inNamespace("default");
-  }
-
-  private <T extends HasMetadata> void create(Class<T> type, String json) {
-    T object = read(type, json);
-    object.getMetadata().setNamespace("default");
-    in(type).create(object);
-  }
-
-  private static <T> T read(Class<T> type, String json) {
-    return Json.read(json.replace('\'', '"').getBytes(UTF_8), type);
   }
 }

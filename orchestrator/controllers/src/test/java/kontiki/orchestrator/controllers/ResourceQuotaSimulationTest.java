@@ -62,6 +62,24 @@ class ResourceQuotaSimulationTest {
     return used == null ? "" : new TreeMap<>(used).toString();
   }
 
+  @Test
+  void releasesUsageOfAQuotaThatIsChargedAllTheTime() {
+    ControllerSimulation simulation = new ControllerSimulation(4);
+    createQuota(simulation);
+    simulation.settle(() -> used(simulation).contains("pods=0"));
+    quotas(simulation).mergePatchStatus("q", Map.of("status", Map.of("used", Map.of("pods", "5"))));
+    for (int i = 2; i < 12; i++) {
+      quotas(simulation)
+          .mergePatchStatus(
+              "q", Map.of("status", Map.of("used", Map.of("count/configmaps", "" + i))));
+      configMaps(simulation).create(configMap("map-" + i));
+      simulation.advance(Duration.ofSeconds(1));
+      simulation.settle(() -> true);
+      assertThat(used(simulation)).contains("count/configmaps=" + i);
+    }
+    assertThat(used(simulation)).contains("pods=0");
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void countsExistingObjects(long seed) {

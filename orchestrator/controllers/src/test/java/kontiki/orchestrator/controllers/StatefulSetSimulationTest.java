@@ -213,8 +213,8 @@ class StatefulSetSimulationTest {
     sim.nodes.healthy(pod -> true);
     sim.settle(() -> pods(sim).size() == 1);
     assertThat(sim.events)
-        .contains("SuccessfulCreate: create Pod web-0 in StatefulSet web successful")
-        .contains("SuccessfulDelete: delete Pod web-2 in StatefulSet web successful");
+        .contains("SuccessfulCreate: Create Pod web-0 in StatefulSet web successful")
+        .contains("SuccessfulDelete: Delete Pod web-2 in StatefulSet web successful");
   }
 
   @Test

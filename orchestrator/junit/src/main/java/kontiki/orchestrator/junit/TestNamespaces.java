@@ -57,8 +57,8 @@ final class TestNamespaces {
   void delete(String name) throws InterruptedException {
     client.sendUnlessRaced("DELETE", NAMESPACES + "/" + name, new JsonObject());
     List<ResourceRef> resources =
-        Discovery.all(client.api()).stream()
-            .filter(served -> served.ref().namespaced() && served.preferred())
+        Discovery.distinct(Discovery.all(client.api())).stream()
+            .filter(served -> served.ref().namespaced())
             .filter(served -> served.verbs().containsAll(List.of("list", "delete")))
             .map(Discovery.Served::ref)
             .toList();

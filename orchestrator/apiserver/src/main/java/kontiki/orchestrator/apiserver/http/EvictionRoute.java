@@ -59,11 +59,12 @@ record EvictionRoute(ResourceRegistry registry, ResponseWriter responses, Instan
         ObjectMetadataAccessor.isBeingDeleted(pod)
             || phase.equals("Succeeded")
             || phase.equals("Failed");
-    if (uidMismatch || terminating) {
+    if (uidMismatch) {
       delete(call, options);
       return;
     }
-    Optional<JsonObject> budget = phase.equals("Pending") ? Optional.empty() : budgetOf(call, pod);
+    Optional<JsonObject> budget =
+        terminating || phase.equals("Pending") ? Optional.empty() : budgetOf(call, pod);
     boolean bypassesBudget =
         budget.isPresent()
             && !PodConditions.isTrue(pod, "Ready")
@@ -73,7 +74,8 @@ record EvictionRoute(ResourceRegistry registry, ResponseWriter responses, Instan
     }
     // If the decision depended on the pod's state, delete the pod only if it is unchanged.
     boolean pinVersion =
-        options.resourceVersion() == null && (bypassesBudget || phase.equals("Pending"));
+        options.resourceVersion() == null
+            && (bypassesBudget || (!terminating && phase.equals("Pending")));
     try {
       String version =
           pinVersion ? ObjectMetadataAccessor.resourceVersion(pod) : options.resourceVersion();

@@ -34,6 +34,7 @@ final class PodConditions {
       condition.put("status", value);
       condition.put("lastTransitionTime", now);
     }
+    condition.remove("observedGeneration");
     condition.putOrRemove("reason", reason);
     condition.putOrRemove("message", message);
   }

@@ -19,17 +19,20 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeMatch {
   private VolumeMatch() {}
 
-  /** Returns the PV pre-bound or bound to a PVC, ignoring its storage class and access modes. */
+  /** Returns the PV pre-bound or bound to a PVC, ignoring its storage class. */
   public static Optional<PersistentVolume> reserved(
       PersistentVolumeClaim claim, Collection<PersistentVolume> volumes) {
     return volumes.stream()
         .filter(volume -> isFor(volume, claim) && !isBeingDeleted(volume))
         .filter(volume -> bytes(volume) >= Claims.bytes(claim) && sameMode(volume, claim))
+        .filter(volume ->
+            volume.getSpec().getAccessModes().containsAll(claim.getSpec().getAccessModes()))
         .findFirst();
   }
 
   /**
-   * Returns the smallest available PV that satisfies a PVC.
+   * Returns the smallest available PV that satisfies a PVC, among those with the fewest access
+   * modes.
    *
    * @param node the node that must be able to access it, or null for any
    */
@@ -43,7 +46,9 @@ public final class VolumeMatch {
                 || LabelSelectors.matches(claim.getSpec().getSelector(), volume))
         .filter(volume -> node == null || matchesNodeAffinity(volume, node))
         .min(
-            Comparator.comparingLong(VolumeMatch::bytes)
+            Comparator.comparingInt(
+                    (PersistentVolume volume) -> volume.getSpec().getAccessModes().size())
+                .thenComparingLong(VolumeMatch::bytes)
                 .thenComparing(volume -> volume.getMetadata().getName()));
   }
 

@@ -1,12 +1,14 @@
 package kontiki.orchestrator.controllers.attachdetach;
 
 import io.fabric8.kubernetes.api.model.AttachedVolume;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentBuilder;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -99,14 +102,15 @@ public final class AttachDetachController extends Controller {
         volumeStore
             .get(name)
             .or(() -> reconstructDeletedVolume(name, existing))
-            .filter(this::isAttachable);
+            .filter(found -> found.getSpec().getCsi() != null);
     if (volume.isEmpty()) {
       return null;
     }
-    Map<String, List<Pod>> podsByNode = podsByNode(volume.get());
+    Map<String, List<Pod>> podsByNode =
+        isAttachable(volume.get()) ? podsByNode(volume.get()) : Map.of();
     AttachPlan plan = plan(volume.get(), podsByNode.keySet(), existing);
     Duration requeueAfter = null;
-    for (AttachStep step : plan.decide(MonotonicClock.of(clock).instant())) {
+    for (AttachStep step : plan.decide(MonotonicClock.of(clock).instant(), clock.instant())) {
       Duration wait = execute(volume.get(), plan, step, podsByNode);
       requeueAfter =
           wait != null && (requeueAfter == null || wait.compareTo(requeueAfter) < 0)
@@ -174,9 +178,25 @@ public final class AttachDetachController extends Controller {
         claimStore.get(key).filter(claim -> VolumeMatch.isFor(volume, claim)).isPresent();
     return isBoundToClaim
         ? podStore.byIndex(Indexes.CLAIM, key).stream()
-            .filter(pod -> !Pods.isFinished(pod) && !Pods.nodeName(pod).isEmpty())
+            .filter(pod -> !hasStopped(pod) && !Pods.nodeName(pod).isEmpty())
             .collect(Collectors.groupingBy(Pods::nodeName))
         : Map.of();
+  }
+
+  /** A terminating pod whose containers never started needs no volume any more. */
+  private static boolean hasStopped(Pod pod) {
+    PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
+    return Pods.isFinished(pod)
+        || (Pods.isTerminating(pod)
+            && Stream.of(
+                    status.getInitContainerStatuses(),
+                    status.getContainerStatuses(),
+                    status.getEphemeralContainerStatuses())
+                .flatMap(List::stream)
+                .map(ContainerStatus::getState)
+                .allMatch(state ->
+                    state != null
+                        && (state.getTerminated() != null || state.getWaiting() != null)));
   }
 
   private AttachPlan plan(
@@ -245,18 +265,42 @@ public final class AttachDetachController extends Controller {
             "AttachVolume.Attach failed for volume \"" + name + "\" : " + fail.message());
         return null;
       }
+      case AttachStep.WaitForAttach wait -> {
+        if (wait.remaining().isPositive()) {
+          return wait.remaining();
+        }
+        warn(
+            podsByNode.get(wait.node()),
+            "AttachVolume.Attach failed for volume \"%s\" : timed out waiting for the external-attacher of %s"
+                .formatted(name, volume.getSpec().getCsi().getDriver()));
+      }
       case AttachStep.MultiAttachError conflict ->
           warn(
               podsByNode.get(conflict.node()),
-              "Multi-Attach error for volume \""
-                  + name
-                  + "\" Volume is already exclusively attached to one node and can't be attached to"
-                  + " another");
+              multiAttachMessage(name, conflict.node(), podsByNode));
       case AttachStep.WaitForUnmount wait -> {
         return wait.remaining();
       }
     }
     return RESYNC_PERIOD;
+  }
+
+  /** All of the pods are in the namespace of the volume's PVC. */
+  private static String multiAttachMessage(
+      String volume, String node, Map<String, List<Pod>> podsByNode) {
+    String users =
+        podsByNode.values().stream()
+            .flatMap(List::stream)
+            .filter(pod -> !Pods.nodeName(pod).equals(node))
+            .map(pod -> pod.getMetadata().getName())
+            .sorted()
+            .collect(Collectors.joining(", "));
+    return "Multi-Attach error for volume \"%s\" Volume is already %s"
+        .formatted(
+            volume,
+            users.isEmpty()
+                ? "exclusively attached to one node and can't be attached to another"
+                : "used by pod(s) " + users);
   }
 
   private void warn(@Nullable List<Pod> pods, String message) {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.nodelifecycle.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,11 @@ record AttachPlan(
   /** How long to wait for a NotReady node to unmount a volume before force-detaching it. */
   static final Duration MAX_WAIT_FOR_UNMOUNT = Duration.ofMinutes(6);
 
-  List<AttachStep> decide(Instant now) {
+  /** After this long without a result, the pods get an event: the driver may not be running. */
+  private static final Duration ATTACH_TIMEOUT = Duration.ofMinutes(2);
+
+  /** {@code now} is from the same clock as {@code idleSince}. */
+  List<AttachStep> decide(Instant now, Instant wallTime) {
     List<AttachStep> steps = new ArrayList<>();
     Set<String> attachedNodes = new TreeSet<>();
     for (VolumeAttachment each : attachments) {
@@ -54,6 +59,12 @@ record AttachPlan(
       } else if (each.getStatus() != null && each.getStatus().getAttachError() != null) {
         String message = String.valueOf(each.getStatus().getAttachError().getMessage());
         steps.add(new AttachStep.AttachError(node, message));
+      } else if (!isAttached(each)) {
+        Instant created =
+            Timestamps.parse(each.getMetadata().getCreationTimestamp()).orElse(wallTime);
+        steps.add(
+            new AttachStep.WaitForAttach(
+                node, Duration.between(wallTime, created.plus(ATTACH_TIMEOUT))));
       }
     }
     for (String node : new TreeSet<>(needed)) {

@@ -23,6 +23,9 @@ sealed interface AttachStep {
   /** The driver failed to attach the volume and retries on its own. */
   record AttachError(String node, String message) implements AttachStep {}
 
+  /** The driver has not reported a result yet. */
+  record WaitForAttach(String node, Duration remaining) implements AttachStep {}
+
   /** The volume is exclusive and attached to another node. */
   record MultiAttachError(String node) implements AttachStep {}
 

@@ -79,6 +79,11 @@ sealed interface PodMetricTarget {
       pod.getSpec().getInitContainers().stream()
           .filter(each -> "Always".equals(each.getRestartPolicy()))
           .forEach(containers::add);
+      if (container != null
+          && containers.stream().map(Container::getName).noneMatch(container::equals)) {
+        throw new InvalidMetricException(
+            "container %s not found in Pod %s".formatted(container, name));
+      }
       for (Container each : containers) {
         if (container == null || container.equals(each.getName())) {
           Quantity request = request(each.getResources(), resource);

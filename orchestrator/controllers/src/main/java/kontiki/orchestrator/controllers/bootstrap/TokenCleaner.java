@@ -18,7 +18,7 @@ public final class TokenCleaner extends Controller {
 
   public TokenCleaner(ControllerContext context) {
     super("token-cleaner", context);
-    addLoop(this::reconcile);
+    addLoop(cluster.bootstrapTokens, this::reconcile);
     enqueueChanges(cluster.bootstrapTokens);
   }
 

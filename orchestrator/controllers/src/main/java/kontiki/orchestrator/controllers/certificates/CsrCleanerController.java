@@ -21,7 +21,7 @@ public final class CsrCleanerController extends Controller {
 
   public CsrCleanerController(ControllerContext context) {
     super("certificatesigningrequest-cleaner", context);
-    addLoop(this::reconcile);
+    addLoop(cluster.signingRequests, this::reconcile);
     enqueueChanges(cluster.signingRequests);
   }
 

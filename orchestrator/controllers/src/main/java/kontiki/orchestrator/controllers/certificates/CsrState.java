@@ -19,7 +19,10 @@ record CsrState(
   static final String APPROVED = "Approved";
   private static final String DENIED = "Denied";
 
-  /** How long a CSR is kept after it was decided, and how long while it is pending. */
+  /**
+   * How long a CSR is kept after it was decided, and how long while it waits for approval or its
+   * signer.
+   */
   private static final Duration DECIDED_TTL = Duration.ofHours(1);
 
   private static final Duration PENDING_TTL = Duration.ofHours(24);
@@ -50,10 +53,15 @@ record CsrState(
         && condition(FAILED).isEmpty();
   }
 
-  /** Returns when the CSR should be deleted; empty while it is waiting to be signed. */
+  /** Returns when the CSR should be deleted. */
   Optional<Instant> deleteAt() {
     if (conditions.isEmpty()) {
       return created.map(time -> time.plus(PENDING_TTL));
+    }
+    if (needsSigning()) {
+      return condition(APPROVED)
+          .flatMap(each -> Timestamps.parse(each.getLastUpdateTime()))
+          .map(time -> time.plus(PENDING_TTL));
     }
     return condition(DENIED)
         .or(() -> condition(FAILED))

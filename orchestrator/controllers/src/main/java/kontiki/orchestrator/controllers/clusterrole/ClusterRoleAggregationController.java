@@ -25,7 +25,7 @@ public final class ClusterRoleAggregationController extends Controller {
 
   public ClusterRoleAggregationController(ControllerContext context) {
     super("clusterrole-aggregation", context);
-    addLoop(this::reconcile);
+    addLoop(cluster.clusterRoles, this::reconcile);
     cluster.clusterRoles.handler(ResourceHandler.each(_ -> enqueueAll()));
   }
 

@@ -24,6 +24,7 @@ import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.FailureEvents;
 import kontiki.orchestrator.controllers.WrittenVersionTracker;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,8 @@ public final class CronJobController extends Controller {
   private final Store<CronJob> cronJobStore = cluster.cronJobs.store();
   private final Store<Job> jobStore = cluster.jobs.store();
   private final Events events = eventRecorder("cronjob-controller");
+  private final ScheduleChangeTracker scheduleChanges =
+      new ScheduleChangeTracker(cluster.cronJobs, client, clock);
   private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
 
   /** The name of the last Job started for each CronJob key, until the status records it. */
@@ -65,12 +68,23 @@ public final class CronJobController extends Controller {
     if (writtenVersions.isOutdated(cronJob)) {
       return null;
     }
-    CronJobPlan plan = CronJobPlan.decide(cronJob, jobsOf(key, cronJob), clock.instant());
+    CronJobPlan plan =
+        CronJobPlan.decide(
+            cronJob,
+            jobsOf(key, cronJob),
+            due -> scheduleChanges.hasChangedAfter(cronJob, due),
+            clock.instant());
     plan.events().forEach(event -> event.record(events, cronJob));
     plan.replace().forEach(job -> delete(cronJob, job));
     CronJobStatus status = plan.status();
     if (plan.start().isPresent()) {
-      Optional<Job> job = start(key, cronJob, plan.start().get());
+      Optional<Job> job;
+      try {
+        job = start(key, cronJob, plan.start().get());
+      } catch (ApiException e) {
+        updateStatus(cronJob, status); // Jobs still finish while new ones are refused.
+        throw e;
+      }
       if (job.isEmpty()) {
         return null;
       }
@@ -116,7 +130,8 @@ public final class CronJobController extends Controller {
       if (e.isNamespaceTerminating()) {
         return Optional.empty();
       }
-      events.warning(cronJob, "FailedCreate", "Error creating job: " + e.getMessage());
+      FailureEvents.warn(
+          events, cronJob, "FailedCreate", "Error creating job: " + e.getMessage(), e);
       throw e;
     }
   }
@@ -153,7 +168,7 @@ public final class CronJobController extends Controller {
         events.normal(cronJob, "SuccessfulDelete", "Deleted job " + name);
       }
     } catch (ApiException e) {
-      events.warning(cronJob, "FailedDelete", "Deleted job: " + e.getMessage());
+      FailureEvents.warn(events, cronJob, "FailedDelete", "Deleted job: " + e.getMessage(), e);
       throw e;
     }
   }

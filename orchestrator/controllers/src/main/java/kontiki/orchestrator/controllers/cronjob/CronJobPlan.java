@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import kontiki.orchestrator.controllers.PendingEvent;
 
 /**
@@ -30,9 +31,11 @@ record CronJobPlan(
     Optional<Duration> requeueAfter) {
 
   /** Computes the plan from all Jobs that the CronJob controls. */
-  static CronJobPlan decide(CronJob cronJob, List<Job> jobs, Instant now) {
+  static CronJobPlan decide(
+      CronJob cronJob, List<Job> jobs, Predicate<Instant> predatesSchedule, Instant now) {
     CronJobStatusUpdate running = CronJobStatusUpdate.of(cronJob, jobs);
-    CronJobStartDecision next = CronJobStartDecision.decide(cronJob, running.status(), now);
+    CronJobStartDecision next =
+        CronJobStartDecision.decide(cronJob, running.status(), predatesSchedule, now);
     List<String> active =
         running.status().getActive().stream().map(ObjectReference::getUid).toList();
     boolean replaces =

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.PendingEvent;
 
@@ -31,8 +32,13 @@ record CronJobStartDecision(
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss Z", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
-  /** Computes the decision. The status must be up to date. */
-  static CronJobStartDecision decide(CronJob cronJob, CronJobStatus status, Instant now) {
+  /**
+   * Computes the decision. The status must be up to date.
+   *
+   * @param predatesSchedule whether a time lies before the last change of the schedule
+   */
+  static CronJobStartDecision decide(
+      CronJob cronJob, CronJobStatus status, Predicate<Instant> predatesSchedule, Instant now) {
     CronJobSpec spec = cronJob.getSpec();
     boolean deleting = cronJob.isMarkedForDeletion();
     Optional<PendingEvent> problem = ZonedCronSchedule.validate(spec);
@@ -55,12 +61,7 @@ record CronJobStartDecision(
                   + ", when this CronJob was created or last scheduled. If the clock is right,"
                   + " recreate the CronJob"));
     }
-    Optional<Instant> due = schedule.latest(last, now);
-    if (due.isPresent()) {
-      Optional<PendingEvent> skipReason = skipReason(spec, status, due.get(), now);
-      skipReason.ifPresent(events::add);
-      due = skipReason.isPresent() ? Optional.empty() : due;
-    }
+    Optional<Instant> due = schedule.latest(last, now).filter(predatesSchedule.negate());
     if (due.isPresent()
         && schedule.hasMoreRunsThan(MAX_MISSED_SCHEDULES, notBefore(spec, last, now), now)) {
       events.add(
@@ -68,6 +69,11 @@ record CronJobStartDecision(
               "TooManyMissedTimes",
               "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check"
                   + " clock skew"));
+    }
+    if (due.isPresent()) {
+      Optional<PendingEvent> skipReason = skipReason(spec, status, due.get(), now);
+      skipReason.ifPresent(events::add);
+      due = skipReason.isPresent() ? Optional.empty() : due;
     }
     Optional<Instant> next = schedule.next(now);
     if (next.isEmpty()) {

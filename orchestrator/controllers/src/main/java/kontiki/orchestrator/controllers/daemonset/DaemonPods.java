@@ -44,7 +44,7 @@ final class DaemonPods {
         .endMetadata()
         .editSpec()
         .withAffinity(pinToNode(pod.getSpec().getAffinity(), node))
-        .addAllToTolerations(tolerations(pod.getSpec()))
+        .withTolerations(tolerations(pod.getSpec()))
         .endSpec()
         .build();
   }
@@ -58,15 +58,10 @@ final class DaemonPods {
             .build();
     AffinityBuilder builder =
         affinity == null ? new AffinityBuilder() : new AffinityBuilder(affinity);
-    List<NodeSelectorTerm> terms = new ArrayList<>(requiredTerms(affinity));
-    if (terms.isEmpty()) {
-      terms.add(new NodeSelectorTerm());
-    }
-    terms.replaceAll(term -> new NodeSelectorTermBuilder(term).addToMatchFields(rule).build());
     return builder
         .editOrNewNodeAffinity()
         .withNewRequiredDuringSchedulingIgnoredDuringExecution()
-        .withNodeSelectorTerms(terms)
+        .withNodeSelectorTerms(new NodeSelectorTermBuilder().withMatchFields(rule).build())
         .endRequiredDuringSchedulingIgnoredDuringExecution()
         .endNodeAffinity()
         .build();
@@ -94,23 +89,28 @@ final class DaemonPods {
     return "";
   }
 
-  /** Returns the default tolerations of daemon pods, for unhealthy and cordoned nodes. */
-  static List<Toleration> tolerations(PodSpec spec) {
-    List<Toleration> out = new ArrayList<>();
-    out.add(toleration("node.kubernetes.io/not-ready", "NoExecute"));
-    out.add(toleration("node.kubernetes.io/unreachable", "NoExecute"));
-    out.add(toleration("node.kubernetes.io/disk-pressure", "NoSchedule"));
-    out.add(toleration("node.kubernetes.io/memory-pressure", "NoSchedule"));
-    out.add(toleration("node.kubernetes.io/pid-pressure", "NoSchedule"));
-    out.add(toleration("node.kubernetes.io/unschedulable", "NoSchedule"));
+  /** Returns the template's tolerations, and those for unhealthy and cordoned nodes. */
+  private static List<Toleration> tolerations(PodSpec spec) {
+    List<Toleration> out = new ArrayList<>(spec.getTolerations());
+    tolerate(out, "node.kubernetes.io/not-ready", "NoExecute");
+    tolerate(out, "node.kubernetes.io/unreachable", "NoExecute");
+    tolerate(out, "node.kubernetes.io/disk-pressure", "NoSchedule");
+    tolerate(out, "node.kubernetes.io/memory-pressure", "NoSchedule");
+    tolerate(out, "node.kubernetes.io/pid-pressure", "NoSchedule");
+    tolerate(out, "node.kubernetes.io/unschedulable", "NoSchedule");
     if (Boolean.TRUE.equals(spec.getHostNetwork())) {
-      out.add(toleration("node.kubernetes.io/network-unavailable", "NoSchedule"));
+      tolerate(out, "node.kubernetes.io/network-unavailable", "NoSchedule");
     }
     return out;
   }
 
-  private static Toleration toleration(String key, String effect) {
-    return new TolerationBuilder().withKey(key).withOperator("Exists").withEffect(effect).build();
+  /** Replaces an equal toleration, whose {@code tolerationSeconds} would let the pod be evicted. */
+  private static void tolerate(List<Toleration> all, String key, String effect) {
+    all.removeIf(one ->
+        key.equals(one.getKey())
+            && effect.equals(one.getEffect())
+            && "Exists".equals(one.getOperator()));
+    all.add(new TolerationBuilder().withKey(key).withOperator("Exists").withEffect(effect).build());
   }
 
   /** Returns whether a new daemon pod should be created on the node. */
@@ -132,8 +132,7 @@ final class DaemonPods {
     if (!NodeSelectors.matches(spec, node)) {
       return false;
     }
-    List<Toleration> tolerations = new ArrayList<>(spec.getTolerations());
-    tolerations.addAll(tolerations(spec));
+    List<Toleration> tolerations = tolerations(spec);
     List<Taint> taints = node.getSpec() == null ? List.of() : node.getSpec().getTaints();
     return taints.stream()
         .filter(taint ->

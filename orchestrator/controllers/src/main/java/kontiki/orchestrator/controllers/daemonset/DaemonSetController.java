@@ -9,15 +9,23 @@ import io.fabric8.kubernetes.api.model.apps.DaemonSet;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.DaemonSetStatus;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.LabelSelectors;
+import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
@@ -40,16 +48,14 @@ public final class DaemonSetController extends Controller {
   private final Store<Pod> podStore = cluster.pods.store();
   private final ControllerExpectations expectations = new ControllerExpectations(clock);
   private final PodControl podControl;
+  private final Events events = eventRecorder("daemonset-controller");
+  private final Map<String, FailedPodBackoff> backoffs = new ConcurrentHashMap<>();
 
   public DaemonSetController(ControllerContext context) {
     super("daemonset", context);
     this.history = new RevisionHistory(context);
     this.podControl =
-        new PodControl(
-            client.resource(Pod.class),
-            eventRecorder("daemonset-controller"),
-            expectations,
-            context.parallelizer());
+        new PodControl(client.resource(Pod.class), events, expectations, context.parallelizer());
     addLoop(cluster.daemonSets, this::reconcile);
     enqueueChanges(cluster.daemonSets);
     cluster.nodes.handler(
@@ -64,6 +70,7 @@ public final class DaemonSetController extends Controller {
     Optional<DaemonSet> found = setStore.get(key);
     if (found.isEmpty()) {
       podControl.forget(key);
+      backoffs.remove(key);
       return null;
     }
     DaemonSet set = found.get();
@@ -87,7 +94,7 @@ public final class DaemonSetController extends Controller {
       return null;
     }
     Set<String> podHashes =
-        claim.owned().stream().map(ControllerRevisions::hashOf).collect(Collectors.toSet());
+        claim.claimed().stream().map(ControllerRevisions::hashOf).collect(Collectors.toSet());
     Predicate<ControllerRevision> inUse =
         revision -> podHashes.contains(ControllerRevisions.hashOf(revision));
     List<ControllerRevision> older =
@@ -101,9 +108,13 @@ public final class DaemonSetController extends Controller {
         .filter(revision -> ControllerRevisions.stores(revision, set.getSpec().getTemplate()))
         .forEach(revision -> upToDate.add(ControllerRevisions.hashOf(revision)));
     DaemonSetPlan plan =
-        DaemonSetPlan.decide(set, nodes.list(), claim.owned(), upToDate, clock.instant());
+        DaemonSetPlan.decide(set, nodes.list(), claim.claimed(), upToDate, clock.instant());
+    List<Duration> waits = new ArrayList<>();
+    Pods.untilAvailable(
+            claim.claimed(), orZero(set.getSpec().getMinReadySeconds()), clock.instant())
+        .ifPresent(waits::add);
     Optional<ApiException> failure =
-        expectationsSatisfied ? syncPods(set, plan, hash) : Optional.empty();
+        expectationsSatisfied ? syncPods(set, plan, hash, waits) : Optional.empty();
     if (differs(set.getStatus(), plan.status())) {
       sets.updateStatus(new DaemonSetBuilder(set).withStatus(plan.status()).build());
     }
@@ -111,14 +122,37 @@ public final class DaemonSetController extends Controller {
     if (failure.isPresent()) {
       throw failure.get();
     }
-    int minReady = orZero(set.getSpec().getMinReadySeconds());
-    return plan.awaitsMinReady() && minReady > 0 ? Duration.ofSeconds(minReady) : null;
+    return waits.stream().min(Comparator.naturalOrder()).orElse(null);
   }
 
-  private Optional<ApiException> syncPods(DaemonSet set, DaemonSetPlan plan, String hash) {
+  /** Adds the remaining backoff of each failed pod to {@code waits}. */
+  private Optional<ApiException> syncPods(
+      DaemonSet set, DaemonSetPlan plan, String hash, List<Duration> waits) {
+    Instant now = MonotonicClock.of(clock).instant();
+    FailedPodBackoff backoff =
+        backoffs.computeIfAbsent(Store.key(set), _ -> new FailedPodBackoff());
+    backoff.expire(Objects.requireNonNullElse(set.getMetadata().getGeneration(), 0L), now);
+    List<Pod> delete = new ArrayList<>(plan.delete());
+    for (Pod pod : plan.finished()) {
+      String node = DaemonPods.nodeOf(pod);
+      String what = "daemon pod %s on node %s, will try to".formatted(Store.key(pod), node);
+      if (Pods.phase(pod).equals("Succeeded")) {
+        events.normal(set, "SucceededDaemonPod", "Found succeeded " + what + " delete it");
+        delete.add(pod);
+      } else {
+        backoff
+            .delay(node, now)
+            .ifPresentOrElse(
+                waits::add,
+                () -> {
+                  events.warning(set, "FailedDaemonPod", "Found failed " + what + " kill it");
+                  delete.add(pod);
+                });
+      }
+    }
     List<Pod> create =
         plan.create().stream().map(node -> DaemonPods.build(set, node, hash)).toList();
-    return podControl.createAndDelete(set, create, plan.delete());
+    return podControl.createAndDelete(set, create, delete);
   }
 
   private static boolean differs(@Nullable DaemonSetStatus now, DaemonSetStatus desired) {

@@ -15,8 +15,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import kontiki.orchestrator.client.IntOrPercent;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
@@ -27,122 +29,139 @@ import org.jspecify.annotations.Nullable;
  * The next actions for one DaemonSet, and its status. Pure.
  *
  * @param create the nodes that need a pod
- * @param delete pods that are surplus, finished, on the wrong node, or outdated and due for
- *     replacement
- * @param awaitsMinReady whether a pod is still waiting for {@code minReadySeconds} to pass
+ * @param delete pods that are surplus, on the wrong node, or outdated and due for replacement
+ * @param finished pods that have to be deleted before their nodes get new ones
  */
 record DaemonSetPlan(
-    List<String> create, List<Pod> delete, DaemonSetStatus status, boolean awaitsMinReady) {
+    List<String> create, List<Pod> delete, List<Pod> finished, DaemonSetStatus status) {
+  /** Of several pods on a node, the first is kept and counted. */
+  private static final Comparator<Pod> SCHEDULED_AND_OLDEST_FIRST =
+      Comparator.comparing((Pod pod) -> Pods.nodeName(pod).isEmpty())
+          .thenComparing(pod -> pod.getMetadata().getCreationTimestamp())
+          .thenComparing(pod -> pod.getMetadata().getName());
+
   static DaemonSetPlan decide(
       DaemonSet set, List<Node> nodes, List<Pod> owned, Set<String> currentHashes, Instant now) {
-    Map<String, List<Pod>> byNode = new LinkedHashMap<>();
-    for (Pod pod : owned) {
-      byNode.computeIfAbsent(DaemonPods.nodeOf(pod), n -> new ArrayList<>()).add(pod);
-    }
+    Map<String, List<Pod>> byNode =
+        owned.stream()
+            .filter(pod -> !(Pods.isTerminating(pod) && Pods.isFinished(pod)))
+            .sorted(SCHEDULED_AND_OLDEST_FIRST)
+            .collect(
+                Collectors.groupingBy(DaemonPods::nodeOf, LinkedHashMap::new, Collectors.toList()));
+    byNode.remove("");
     Planner planner = new Planner(set, currentHashes, now);
     for (Node node : nodes) {
-      planner.addNode(node, byNode.getOrDefault(node.getMetadata().getName(), List.of()));
+      planner.addNode(
+          node, Objects.requireNonNullElse(byNode.remove(node.getMetadata().getName()), List.of()));
     }
+    // Pods that were bound to a deleted node are left to the pod garbage collector.
+    byNode.values().stream()
+        .flatMap(List::stream)
+        .filter(pod -> Pods.nodeName(pod).isEmpty() && !Pods.isTerminating(pod))
+        .forEach(planner.delete::add);
     planner.planRollingUpdate();
     return new DaemonSetPlan(
         planner.create.stream().limit(PodCreationLimit.burst(set.getSpec())).toList(),
         planner.delete,
-        planner.status(),
-        planner.ready > planner.available || planner.surging > 0);
+        planner.finished,
+        planner.status());
   }
 
   private static final class Planner {
     private final DaemonSet set;
     private final Set<String> currentHashes;
     private final Instant now;
-    private final int minReady;
+    private final @Nullable RollingUpdateDaemonSet rolling;
+    private final boolean isOnDelete;
     private final List<String> create = new ArrayList<>();
     private final List<Pod> delete = new ArrayList<>();
-    private final List<Pod> oldAvailable = new ArrayList<>();
-    private final List<Pod> oldUnavailable = new ArrayList<>();
+    private final List<Pod> finished = new ArrayList<>();
 
-    /** Nodes that have a ready old pod and no updated pod. */
+    /** Available, outdated pods that a rolling update deletes as its limit allows. */
+    private final List<Pod> replaceable = new ArrayList<>();
+
+    /** Nodes that have an available old pod and no updated pod. */
     private final List<String> surgeCandidates = new ArrayList<>();
 
     private int surging;
+    private int unavailableNodes;
+    private int availableNodes;
     private int desired;
     private int current;
     private int misscheduled;
     private int ready;
     private int available;
     private int updated;
-    private int unavailable;
 
     Planner(DaemonSet set, Set<String> currentHashes, Instant now) {
       this.set = set;
       this.currentHashes = currentHashes;
       this.now = now;
-      this.minReady = orZero(set.getSpec().getMinReadySeconds());
+      var strategy = set.getSpec().getUpdateStrategy();
+      isOnDelete = strategy != null && "OnDelete".equals(strategy.getType());
+      rolling = strategy == null || isOnDelete ? null : strategy.getRollingUpdate();
     }
 
     void addNode(Node node, List<Pod> pods) {
+      String name = node.getMetadata().getName();
       boolean shouldRun = DaemonPods.shouldRun(set, node);
-      boolean shouldContinueRunning = DaemonPods.shouldContinueRunning(set, node);
-      List<Pod> active = pods.stream().filter(pod -> !Pods.isTerminating(pod)).toList();
-      if (shouldRun) {
-        desired++;
-        current += pods.isEmpty() ? 0 : 1;
-      } else {
-        misscheduled += pods.isEmpty() ? 0 : 1;
-      }
-      if (!shouldRun && !shouldContinueRunning) {
-        delete.addAll(active);
+      count(shouldRun, pods);
+      if (!shouldRun && (pods.isEmpty() || !DaemonPods.shouldContinueRunning(set, node))) {
+        pods.stream().filter(pod -> !Pods.isTerminating(pod)).forEach(delete::add);
+        unavailableNodes += pods.isEmpty() ? 0 : 1;
         return;
       }
-      if (shouldRun && pods.isEmpty()) {
-        create.add(node.getMetadata().getName());
-        unavailable++;
-        return;
-      }
-      List<Pod> running = new ArrayList<>();
-      for (Pod pod : active) {
-        // Delete a finished pod. The next sync then finds the node without one and replaces it.
-        if (Pods.isFinished(pod)) {
-          delete.add(pod);
-        } else {
-          running.add(pod);
+      pods.stream().filter(Pods::isFinished).forEach(finished::add);
+      List<Pod> running = pods.stream().filter(Pods::isActive).toList();
+      if (running.isEmpty()) {
+        unavailableNodes++;
+        // With surge, a new pod need not wait for a terminating one.
+        if (shouldRun
+            && (pods.isEmpty() || (maxSurge(1) > 0 && pods.stream().noneMatch(Pods::isFinished)))) {
+          create.add(name);
         }
-      }
-      running.sort(Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp()));
-      if (shouldRun && allowsSurge()) {
-        planSurge(node.getMetadata().getName(), running);
-      } else if (running.size() > 1) {
+      } else if (maxSurge(1) > 0) {
+        planSurge(name, shouldRun, running);
+      } else {
         delete.addAll(running.subList(1, running.size()));
-      }
-      if (shouldRun) {
-        count(running);
+        planReplacement(running.getFirst());
       }
     }
 
-    private @Nullable RollingUpdateDaemonSet rolling() {
-      var strategy = set.getSpec().getUpdateStrategy();
-      return strategy == null || "OnDelete".equals(strategy.getType())
-          ? null
-          : strategy.getRollingUpdate();
+    private void count(boolean shouldRun, List<Pod> pods) {
+      desired += shouldRun ? 1 : 0;
+      misscheduled += shouldRun || pods.isEmpty() ? 0 : 1;
+      if (shouldRun && !pods.isEmpty()) {
+        current++;
+        ready += Pods.isReady(pods.getFirst()) ? 1 : 0;
+        available += isAvailable(pods.getFirst()) ? 1 : 0;
+        updated += isUpdated(pods.getFirst()) ? 1 : 0;
+      }
     }
 
-    /** Returns whether an update creates the new pod before deleting the old one. */
-    private boolean allowsSurge() {
-      RollingUpdateDaemonSet rolling = rolling();
-      return rolling != null
-          && rolling.getMaxSurge() != null
-          && IntOrPercent.scaled(rolling.getMaxSurge(), 1, true) > 0;
+    private int maxSurge(int nodes) {
+      return rolling == null || rolling.getMaxSurge() == null
+          ? 0
+          : IntOrPercent.scaled(rolling.getMaxSurge(), nodes, true);
     }
 
     private boolean isUpdated(Pod pod) {
       return currentHashes.contains(ControllerRevisions.hashOf(pod));
     }
 
-    /**
-     * Plans a surge update on one node. The old pod is deleted once the new one is available, or if
-     * the old one is not ready.
-     */
-    private void planSurge(String node, List<Pod> running) {
+    private boolean isAvailable(Pod pod) {
+      return Pods.isAvailable(pod, orZero(set.getSpec().getMinReadySeconds()), now);
+    }
+
+    private void planReplacement(Pod pod) {
+      unavailableNodes += isAvailable(pod) ? 0 : 1;
+      if (!isOnDelete && !isUpdated(pod)) {
+        (isAvailable(pod) ? replaceable : delete).add(pod);
+      }
+    }
+
+    /** The old pod is deleted once the new one is available, or if the old one is not ready. */
+    private void planSurge(String node, boolean shouldRun, List<Pod> running) {
       Optional<Pod> next = running.stream().filter(this::isUpdated).findFirst();
       Optional<Pod> old = running.stream().filter(pod -> !isUpdated(pod)).findFirst();
       for (Pod pod : running) {
@@ -150,61 +169,37 @@ record DaemonSetPlan(
           delete.add(pod);
         }
       }
+      availableNodes += old.or(() -> next).filter(this::isAvailable).isPresent() ? 1 : 0;
       if (old.isEmpty()) {
         return;
       }
-      boolean healthy = Pods.isReady(old.get());
-      if (next.isEmpty() && healthy) {
-        surgeCandidates.add(node);
-      } else if (next.isEmpty()) {
-        create.add(node);
-      } else if (!healthy || Pods.isAvailable(next.get(), minReady, now)) {
-        delete.add(old.get());
+      if (next.isPresent()) {
+        if (!Pods.isReady(old.get()) || isAvailable(next.get())) {
+          delete.add(old.get());
+        } else {
+          surging++;
+        }
+      } else if (shouldRun) {
+        (isAvailable(old.get()) ? surgeCandidates : create).add(node);
       } else {
-        surging++;
-      }
-    }
-
-    private void count(List<Pod> running) {
-      if (running.isEmpty()) {
-        unavailable++;
-        return;
-      }
-      Pod pod = running.get(0);
-      boolean healthy = Pods.isAvailable(pod, minReady, now);
-      ready += Pods.isReady(pod) ? 1 : 0;
-      available += healthy ? 1 : 0;
-      unavailable += healthy ? 0 : 1;
-      if (isUpdated(pod)) {
-        updated++;
-      } else if (healthy) {
-        oldAvailable.add(pod);
-      } else {
-        oldUnavailable.add(pod);
+        (isAvailable(old.get()) ? replaceable : delete).add(old.get());
       }
     }
 
     /** Deletes old pods within maxUnavailable, or creates new ones beside them within maxSurge. */
     void planRollingUpdate() {
-      var strategy = set.getSpec().getUpdateStrategy();
-      if (strategy != null && "OnDelete".equals(strategy.getType())) {
-        return;
-      }
-      RollingUpdateDaemonSet rolling = rolling();
-      if (rolling != null && allowsSurge()) {
-        int surgeBudget = IntOrPercent.scaled(rolling.getMaxSurge(), desired, true) - surging;
+      int deletions;
+      if (maxSurge(1) > 0) {
         create.addAll(
-            surgeCandidates.subList(0, Math.clamp(surgeBudget, 0, surgeCandidates.size())));
-        return;
+            surgeCandidates.subList(
+                0, Math.clamp(maxSurge(desired) - surging, 0, surgeCandidates.size())));
+        deletions = availableNodes - desired;
+      } else {
+        IntOrString limit = rolling == null ? null : rolling.getMaxUnavailable();
+        deletions =
+            (limit == null ? 1 : IntOrPercent.scaled(limit, desired, true)) - unavailableNodes;
       }
-      delete.addAll(oldUnavailable);
-      IntOrString maxUnavailable = rolling == null ? null : rolling.getMaxUnavailable();
-      int allowed =
-          Math.max(
-              0,
-              (maxUnavailable == null ? 1 : IntOrPercent.scaled(maxUnavailable, desired, true))
-                  - unavailable);
-      delete.addAll(oldAvailable.subList(0, Math.min(allowed, oldAvailable.size())));
+      delete.addAll(replaceable.subList(0, Math.clamp(deletions, 0, replaceable.size())));
     }
 
     DaemonSetStatus status() {

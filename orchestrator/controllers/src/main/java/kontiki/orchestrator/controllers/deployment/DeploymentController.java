@@ -8,13 +8,12 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
-import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.LabelSelectors;
@@ -25,6 +24,9 @@ import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.FailureEvents;
+import kontiki.orchestrator.controllers.WrittenVersionTracker;
+import kontiki.orchestrator.controllers.pod.PodControl;
 import org.jspecify.annotations.Nullable;
 
 /** Rolls out Deployments one step at a time. Level-triggered by Deployment key. */
@@ -35,12 +37,17 @@ public final class DeploymentController extends Controller {
   private final Store<ReplicaSet> setStore = cluster.replicaSets.store();
   private final Store<Pod> podStore = cluster.pods.store();
   private final Events events = eventRecorder("deployment-controller");
+  private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
 
   public DeploymentController(ControllerContext context) {
     super("deployment", context);
     addLoop(cluster.deployments, this::reconcile);
     enqueueChanges(cluster.deployments);
-    cluster.replicaSets.handler(ResourceHandler.each(this::setChanged));
+    cluster.replicaSets.handler(
+        ResourceHandler.of(
+            this::setChanged,
+            (old, set) -> List.of(old, set).forEach(this::setChanged),
+            this::setChanged));
     cluster.pods.handler(ResourceHandler.onDelete(this::podDeleted));
   }
 
@@ -71,9 +78,13 @@ public final class DeploymentController extends Controller {
   private @Nullable Duration reconcile(String key) {
     Optional<Deployment> found = deploymentStore.get(key);
     if (found.isEmpty()) {
+      writtenVersions.forget(key);
       return null;
     }
     Deployment deployment = found.get();
+    if (writtenVersions.isOutdated(deployment)) {
+      return null;
+    }
     if (LabelSelectors.isEmpty(deployment.getSpec().getSelector())) {
       events.warning(
           deployment,
@@ -82,19 +93,33 @@ public final class DeploymentController extends Controller {
       return null;
     }
     List<ReplicaSet> owned = claimReplicaSets(deployment);
-    List<Pod> pods = new ArrayList<>();
-    for (ReplicaSet set : owned) {
-      pods.addAll(podStore.ownedBy(set));
-    }
+    List<Pod> pods = owned.stream().flatMap(set -> podStore.ownedBy(set).stream()).toList();
     DeploymentPlan plan = DeploymentPlan.decide(deployment, owned, pods);
-    Integer collisions =
-        deployment.getStatus() == null ? null : deployment.getStatus().getCollisionCount();
-    for (DeploymentPlan.Step step : plan.steps()) {
-      if (perform(deployment, step)) {
-        collisions = collisions == null ? 1 : collisions + 1;
-      }
+    Optional<ReplicaSet> newest = plan.newest();
+    deployment = notePause(deployment);
+    for (DeploymentPlan.Update update : plan.updates()) {
+      recordScaleEvent(deployment, sets.update(update.set()), update.before());
     }
-    updateStatus(deployment, owned, plan, collisions);
+    if (plan.create().isPresent()) {
+      newest = create(deployment, plan.create().get());
+      if (newest.isEmpty()) {
+        return null;
+      }
+      deployment = noteCreation(deployment, newest.get());
+      if (RolloutCalculator.replicas(newest.get()) == 0) {
+        return null; // Until the next step has made room, the counts would look like a finished
+        // rollout.
+      }
+    } else if (newest.isPresent()) {
+      deployment = noteFound(deployment, newest.get());
+    }
+    plan.delete().forEach(set -> ApiCalls.delete(sets, set));
+    DeploymentStatus status =
+        DeploymentStatusCalculator.of(
+            deployment, newest, plan.old(), plan.isRollingOut(), clock.instant());
+    if (differs(DeploymentStatusCalculator.status(deployment), status)) {
+      deployment = write(new DeploymentBuilder(deployment).withStatus(status).build());
+    }
     return DeploymentStatusCalculator.untilTimeout(deployment, clock.instant()).orElse(null);
   }
 
@@ -104,27 +129,20 @@ public final class DeploymentController extends Controller {
     boolean deleting = deployment.isMarkedForDeletion();
     for (ReplicaSet set : setStore.inNamespace(deployment.getMetadata().getNamespace())) {
       boolean matches = LabelSelectors.matches(deployment.getSpec().getSelector(), set);
+      List<OwnerReference> owners = new ArrayList<>(set.getMetadata().getOwnerReferences());
       if (Owners.isControlledBy(set, deployment)) {
-        if (matches || deleting) {
+        if (matches) {
           owned.add(set);
-        } else {
-          var others = new ArrayList<>(set.getMetadata().getOwnerReferences());
-          others.removeIf(o -> o.getUid().equals(deployment.getMetadata().getUid()));
-          sets.update(
-              new ReplicaSetBuilder(set)
-                  .editMetadata()
-                  .withOwnerReferences(others)
-                  .endMetadata()
-                  .build());
+        } else if (!deleting) {
+          owners.removeIf(owner -> owner.getUid().equals(deployment.getMetadata().getUid()));
+          ApiCalls.patchMetadata(sets, set, Map.of("ownerReferences", owners));
         }
       } else if (matches && !deleting && isAdoptable(set)) {
-        owned.add(
-            sets.update(
-                new ReplicaSetBuilder(set)
-                    .editMetadata()
-                    .addToOwnerReferences(Owners.controller(deployment))
-                    .endMetadata()
-                    .build()));
+        if (!PodControl.canAdopt(deployments, deployment)) {
+          throw new ApiException(409, "Conflict", "the Deployment was just deleted");
+        }
+        owners.add(Owners.controller(deployment));
+        owned.add(ApiCalls.patchMetadata(sets, set, Map.of("ownerReferences", owners)));
       }
     }
     return owned;
@@ -134,99 +152,126 @@ public final class DeploymentController extends Controller {
     return Owners.controllerOf(set).isEmpty() && !set.isMarkedForDeletion();
   }
 
+  private Deployment notePause(Deployment deployment) {
+    DeploymentConditions conditions = new DeploymentConditions(deployment, clock.instant());
+    if (!deployment.isMarkedForDeletion()) {
+      conditions.notePause(Boolean.TRUE.equals(deployment.getSpec().getPaused()));
+    }
+    return note(deployment, conditions, Optional.empty());
+  }
+
+  private Deployment noteFound(Deployment deployment, ReplicaSet set) {
+    DeploymentConditions conditions = new DeploymentConditions(deployment, clock.instant());
+    if (conditions.find(DeploymentConditions.PROGRESSING).isEmpty()) {
+      String name = set.getMetadata().getName();
+      conditions.setProgress(
+          "True", "FoundNewReplicaSet", "Found new replica set \"" + name + "\"");
+    }
+    return note(deployment, conditions, Optional.of(set));
+  }
+
+  private Deployment noteCreation(Deployment deployment, ReplicaSet set) {
+    DeploymentConditions conditions = new DeploymentConditions(deployment, clock.instant());
+    String name = set.getMetadata().getName();
+    conditions.setProgress(
+        "True", "NewReplicaSetCreated", "Created new replica set \"" + name + "\"");
+    return note(deployment, conditions, Optional.of(set));
+  }
+
   /**
-   * Executes a step. Returns true on a hash collision: another template has the new ReplicaSet's
-   * name.
+   * Writes the conditions and the newest ReplicaSet's revision, if they have changed. This does not
+   * acknowledge the generation, since the counts still describe an earlier one.
    */
-  private boolean perform(Deployment deployment, DeploymentPlan.Step step) {
-    switch (step) {
-      case DeploymentPlan.Step.Create create -> {
-        return create(deployment, create.set());
-      }
-      case DeploymentPlan.Step.Update update -> {
-        ReplicaSet set = update.set();
-        sets.update(set);
-        int size = RolloutCalculator.replicas(set);
-        if (size != update.before()) {
-          recordScaleEvent(deployment, set, update.before(), size);
-        }
-      }
-      case DeploymentPlan.Step.Delete delete -> ApiCalls.delete(sets, delete.set());
-      // Written through the status subresource, so that the generation does not change.
-      case DeploymentPlan.Step.SetRevision(long revision) ->
-          changeStatus(
-              deployment,
-              live ->
-                  new DeploymentBuilder(live)
-                      .editMetadata()
-                      .addToAnnotations(DeploymentAnnotations.REVISION, Long.toString(revision))
-                      .endMetadata()
-                      .build());
+  private Deployment note(
+      Deployment deployment, DeploymentConditions conditions, Optional<ReplicaSet> newest) {
+    long revision = DeploymentAnnotations.revision(newest.isPresent() ? newest.get() : deployment);
+    boolean hasRevision = revision == DeploymentAnnotations.revision(deployment);
+    if (hasRevision
+        && conditions
+            .list()
+            .equals(DeploymentStatusCalculator.status(deployment).getConditions())) {
+      return deployment;
     }
-    return false;
+    Deployment changed =
+        new DeploymentBuilder(deployment)
+            .editOrNewStatus()
+            .withConditions(conditions.list())
+            .endStatus()
+            .build();
+    if (!hasRevision) {
+      changed
+          .getMetadata()
+          .getAnnotations()
+          .put(DeploymentAnnotations.REVISION, Long.toString(revision));
+    }
+    return write(changed);
   }
 
-  private boolean create(Deployment deployment, ReplicaSet set) {
+  /** Returns empty if the name is taken: by the same ReplicaSet, not cached yet, or by another. */
+  private Optional<ReplicaSet> create(Deployment deployment, ReplicaSet set) {
+    String name = set.getMetadata().getName();
     try {
-      sets.create(set);
+      ReplicaSet created = sets.create(set);
+      recordScaleEvent(deployment, created, 0);
+      return Optional.of(created);
     } catch (ApiException e) {
-      if (!e.isAlreadyExists()) {
-        throw e;
+      if (e.isAlreadyExists()) {
+        countCollision(deployment, sets.inNamespace(set.getMetadata().getNamespace()).get(name));
+        return Optional.empty();
       }
-      ReplicaSet existing =
-          sets.inNamespace(set.getMetadata().getNamespace()).get(set.getMetadata().getName());
-      boolean own =
-          Owners.isControlledBy(existing, deployment)
-              && DeploymentTemplates.newest(deployment, List.of(existing)).isPresent();
-      return !own;
+      if (!e.isNamespaceTerminating()) {
+        String message =
+            "Failed to create new replica set \"%s\": %s".formatted(name, e.getMessage());
+        FailureEvents.warn(events, deployment, "ReplicaSetCreateError", message, e);
+        DeploymentConditions conditions = new DeploymentConditions(deployment, clock.instant());
+        conditions.setProgress("False", "ReplicaSetCreateError", message);
+        note(deployment, conditions, Optional.empty());
+      }
+      throw e;
     }
-    if (RolloutCalculator.replicas(set) > 0) {
-      recordScaleEvent(deployment, set, 0, RolloutCalculator.replicas(set));
-    }
-    return false;
   }
 
-  private void recordScaleEvent(Deployment deployment, ReplicaSet set, int before, int after) {
-    events.normal(
-        deployment,
-        "ScalingReplicaSet",
-        "Scaled %s replica set %s from %d to %d"
-            .formatted(after > before ? "up" : "down", set.getMetadata().getName(), before, after));
+  /** A higher count gives the template another hash, and so another name. */
+  private void countCollision(Deployment deployment, ReplicaSet existing) {
+    if (!Owners.isControlledBy(existing, deployment)
+        || DeploymentTemplates.newest(deployment, List.of(existing)).isEmpty()) {
+      int count = orZero(DeploymentStatusCalculator.status(deployment).getCollisionCount()) + 1;
+      write(
+          new DeploymentBuilder(deployment)
+              .editOrNewStatus()
+              .withCollisionCount(count)
+              .endStatus()
+              .build());
+    }
   }
 
-  private void updateStatus(
-      Deployment deployment,
-      List<ReplicaSet> owned,
-      DeploymentPlan plan,
-      @Nullable Integer collisions) {
-    DeploymentStatus status =
-        DeploymentStatusCalculator.of(
-            deployment, owned, plan.newest(), collisions, clock.instant());
-    if (differs(deployment.getStatus(), status)) {
-      changeStatus(
+  private void recordScaleEvent(Deployment deployment, ReplicaSet set, int before) {
+    int after = RolloutCalculator.replicas(set);
+    if (after != before) {
+      events.normal(
           deployment,
-          live ->
-              new DeploymentBuilder(live)
-                  .withStatus(DeploymentStatusCalculator.withForeignConditions(status, live))
-                  .build());
+          "ScalingReplicaSet",
+          "Scaled %s replica set %s from %d to %d"
+              .formatted(
+                  after > before ? "up" : "down", set.getMetadata().getName(), before, after));
     }
   }
 
-  /** Reads the Deployment again, since a step or another client may have just changed it. */
-  private void changeStatus(Deployment deployment, UnaryOperator<Deployment> change) {
-    ApiCalls.findLive(deployments, deployment).map(change).ifPresent(deployments::updateStatus);
+  /** The status subresource also writes annotations, and leaves the generation as it is. */
+  private Deployment write(Deployment deployment) {
+    Deployment written = deployments.updateStatus(deployment);
+    writtenVersions.recordWrite(written);
+    return written;
   }
 
-  private static boolean differs(@Nullable DeploymentStatus now, DeploymentStatus desired) {
-    return now == null
-        || orZero(now.getReplicas()) != desired.getReplicas()
+  private static boolean differs(DeploymentStatus now, DeploymentStatus desired) {
+    return orZero(now.getReplicas()) != desired.getReplicas()
         || orZero(now.getUpdatedReplicas()) != desired.getUpdatedReplicas()
         || orZero(now.getReadyReplicas()) != desired.getReadyReplicas()
         || orZero(now.getAvailableReplicas()) != desired.getAvailableReplicas()
         || orZero(now.getUnavailableReplicas()) != desired.getUnavailableReplicas()
         || !Objects.equals(now.getTerminatingReplicas(), desired.getTerminatingReplicas())
         || !Objects.equals(now.getObservedGeneration(), desired.getObservedGeneration())
-        || !Objects.equals(now.getCollisionCount(), desired.getCollisionCount())
         || !Objects.equals(now.getConditions(), desired.getConditions());
   }
 }

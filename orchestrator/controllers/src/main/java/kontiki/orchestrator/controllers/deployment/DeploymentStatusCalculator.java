@@ -2,106 +2,120 @@ package kontiki.orchestrator.controllers.deployment;
 
 import static kontiki.orchestrator.controllers.OptionalFields.orDefault;
 import static kontiki.orchestrator.controllers.OptionalFields.orZero;
+import static kontiki.orchestrator.controllers.deployment.DeploymentConditions.AVAILABLE;
+import static kontiki.orchestrator.controllers.deployment.DeploymentConditions.FAILURE;
+import static kontiki.orchestrator.controllers.deployment.DeploymentConditions.PROGRESSING;
+import static kontiki.orchestrator.controllers.deployment.DeploymentConditions.TIMED_OUT;
 
 import io.fabric8.kubernetes.api.model.apps.Deployment;
-import io.fabric8.kubernetes.api.model.apps.DeploymentCondition;
-import io.fabric8.kubernetes.api.model.apps.DeploymentConditionBuilder;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.DeploymentStatusBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
-import io.fabric8.kubernetes.api.model.apps.ReplicaSetCondition;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetStatus;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /** Computes a Deployment's status from its ReplicaSets. Pure. */
 final class DeploymentStatusCalculator {
-  private static final String AVAILABLE = "Available";
-  private static final String PROGRESSING = "Progressing";
-  private static final String FAILURE = "ReplicaFailure";
-  private static final Set<String> OWNED_CONDITIONS = Set.of(AVAILABLE, PROGRESSING, FAILURE);
-  private static final String NEW_REPLICA_SET_AVAILABLE = "NewReplicaSetAvailable";
+  private static final String COMPLETE = "NewReplicaSetAvailable";
 
   private DeploymentStatusCalculator() {}
 
+  /** The ReplicaSets must have their new sizes, or a rollout that has just begun looks finished. */
   static DeploymentStatus of(
       Deployment deployment,
-      List<ReplicaSet> sets,
       Optional<ReplicaSet> newest,
-      @Nullable Integer collisions,
+      List<ReplicaSet> old,
+      boolean isRollingOut,
       Instant now) {
-    int replicas = 0;
-    int ready = 0;
-    int available = 0;
-    for (ReplicaSet set : sets) {
-      if (set.getStatus() != null) {
-        replicas += orZero(set.getStatus().getReplicas());
-        ready += orZero(set.getStatus().getReadyReplicas());
-        available += orZero(set.getStatus().getAvailableReplicas());
-      }
-    }
-    int updated =
-        newest
-            .filter(set -> set.getStatus() != null)
-            .map(set -> orZero(set.getStatus().getReplicas()))
-            .orElse(0);
-    DeploymentStatus counts =
+    List<ReplicaSet> sets = Stream.concat(newest.stream(), old.stream()).toList();
+    int available = sum(sets, ReplicaSetStatus::getAvailableReplicas);
+    DeploymentStatus status =
         new DeploymentStatusBuilder()
             .withObservedGeneration(deployment.getMetadata().getGeneration())
-            .withReplicas(replicas)
-            .withUpdatedReplicas(updated)
-            .withReadyReplicas(ready)
+            .withReplicas(sum(sets, ReplicaSetStatus::getReplicas))
+            .withUpdatedReplicas(sum(newest.stream().toList(), ReplicaSetStatus::getReplicas))
+            .withReadyReplicas(sum(sets, ReplicaSetStatus::getReadyReplicas))
             .withAvailableReplicas(available)
-            .withUnavailableReplicas(Math.max(0, RolloutCalculator.total(sets) - available))
+            .withUnavailableReplicas(unavailable(deployment, sets))
             .withTerminatingReplicas(terminating(sets))
-            .withCollisionCount(collisions)
+            .withCollisionCount(status(deployment).getCollisionCount())
             .build();
-    List<DeploymentCondition> conditions = new ArrayList<>();
-    conditions.add(availability(deployment, available, now));
-    progress(deployment, counts, newest, now).ifPresent(conditions::add);
-    failure(deployment, sets, newest, now).ifPresent(conditions::add);
-    return withForeignConditions(
-        new DeploymentStatusBuilder(counts).withConditions(conditions).build(), deployment);
+    DeploymentConditions conditions = new DeploymentConditions(deployment, now);
+    RolloutCalculator rollout = RolloutCalculator.of(deployment);
+    if (available >= rollout.desired() - rollout.unavailable()) {
+      conditions.set(
+          AVAILABLE, "True", "MinimumReplicasAvailable", "Deployment has minimum availability.");
+    } else {
+      conditions.set(
+          AVAILABLE,
+          "False",
+          "MinimumReplicasUnavailable",
+          "Deployment does not have minimum availability.");
+    }
+    if (isRollingOut) {
+      setProgress(conditions, deployment, status, newest, now);
+      setFailure(conditions, sets);
+    }
+    status.setConditions(conditions.list());
+    return status;
+  }
+
+  static DeploymentStatus status(Deployment deployment) {
+    return Objects.requireNonNullElseGet(deployment.getStatus(), DeploymentStatus::new);
+  }
+
+  private static ReplicaSetStatus status(ReplicaSet set) {
+    return Objects.requireNonNullElseGet(set.getStatus(), ReplicaSetStatus::new);
+  }
+
+  private static int sum(
+      List<ReplicaSet> sets, Function<ReplicaSetStatus, @Nullable Integer> count) {
+    return RolloutCalculator.clamp(
+        sets.stream().mapToLong(set -> orZero(count.apply(status(set)))).sum());
   }
 
   /**
-   * Returns null while a ReplicaSet still has the status from a controller that did not count them.
+   * Pods that are about to be deleted do not count as available here. Otherwise a client that waits
+   * for no unavailable pods would take the start of a rollout for its end.
    */
-  private static @Nullable Integer terminating(List<ReplicaSet> sets) {
-    int sum = 0;
-    for (ReplicaSet set : sets) {
-      ReplicaSetStatus status =
-          Objects.requireNonNullElseGet(set.getStatus(), ReplicaSetStatus::new);
-      if (status.getTerminatingReplicas() == null && status.getObservedGeneration() != null) {
-        return null;
-      }
-      sum += orZero(status.getTerminatingReplicas());
-    }
-    return sum;
+  private static int unavailable(Deployment deployment, List<ReplicaSet> sets) {
+    long available = sum(sets, ReplicaSetStatus::getAvailableReplicas);
+    long leaving =
+        sets.stream()
+            .filter(set ->
+                status(set).getConditions().stream()
+                    .noneMatch(one -> FAILURE.equals(one.getType())))
+            .mapToLong(set ->
+                Math.max(0, RolloutCalculator.available(set) - RolloutCalculator.replicas(set)))
+            .sum();
+    int wanted =
+        Math.max(
+            RolloutCalculator.total(sets),
+            leaving > 0 ? RolloutCalculator.of(deployment).desired() : 0);
+    return RolloutCalculator.clamp(wanted - (available - leaving));
   }
 
-  /** Returns the status with the conditions set by other clients preserved. */
-  static DeploymentStatus withForeignConditions(DeploymentStatus status, Deployment deployment) {
-    List<DeploymentCondition> conditions = new ArrayList<>(status.getConditions());
-    conditions.removeIf(each -> !OWNED_CONDITIONS.contains(each.getType()));
-    if (deployment.getStatus() != null) {
-      deployment.getStatus().getConditions().stream()
-          .filter(each -> !OWNED_CONDITIONS.contains(each.getType()))
-          .forEach(conditions::add);
-    }
-    return new DeploymentStatusBuilder(status).withConditions(conditions).build();
+  /** Returns null while a ReplicaSet has the status from a controller that did not count them. */
+  private static @Nullable Integer terminating(List<ReplicaSet> sets) {
+    return sets.stream()
+            .map(DeploymentStatusCalculator::status)
+            .anyMatch(
+                one -> one.getTerminatingReplicas() == null && one.getObservedGeneration() != null)
+        ? null
+        : sum(sets, ReplicaSetStatus::getTerminatingReplicas);
   }
 
   /** Returns whether the Deployment's current status shows a complete rollout. */
   static boolean isComplete(Deployment deployment) {
-    return deployment.getStatus() != null && isComplete(deployment, deployment.getStatus());
+    return isComplete(deployment, status(deployment));
   }
 
   private static boolean isComplete(Deployment deployment, DeploymentStatus status) {
@@ -112,166 +126,66 @@ final class DeploymentStatusCalculator {
         && Objects.equals(status.getObservedGeneration(), deployment.getMetadata().getGeneration());
   }
 
-  private static DeploymentCondition availability(
-      Deployment deployment, int available, Instant now) {
-    RolloutCalculator rollout = RolloutCalculator.of(deployment);
-    boolean enough = available >= rollout.desired() - rollout.unavailable();
-    return condition(
-        find(deployment, AVAILABLE),
-        AVAILABLE,
-        enough,
-        enough ? "MinimumReplicasAvailable" : "MinimumReplicasUnavailable",
-        enough
-            ? "Deployment has minimum availability."
-            : "Deployment does not have minimum availability.",
-        now);
-  }
-
-  private static Optional<DeploymentCondition> progress(
-      Deployment deployment, DeploymentStatus status, Optional<ReplicaSet> newest, Instant now) {
-    Optional<DeploymentCondition> before = find(deployment, PROGRESSING);
-    Integer deadline = deployment.getSpec().getProgressDeadlineSeconds();
-    if (deadline == null || deadline == Integer.MAX_VALUE) {
-      return Optional.empty();
+  private static void setProgress(
+      DeploymentConditions conditions,
+      Deployment deployment,
+      DeploymentStatus status,
+      Optional<ReplicaSet> newest,
+      Instant now) {
+    if (!conditions.hasDeadline()) {
+      conditions.remove(PROGRESSING);
+      return;
     }
-    if (Boolean.TRUE.equals(deployment.getSpec().getPaused())) {
-      return Optional.of(
-          condition(before, PROGRESSING, null, "DeploymentPaused", "Deployment is paused", now));
+    if (conditions.progress().equals(COMPLETE) && oldReplicas(status) == 0) {
+      return;
     }
     String subject =
         newest
             .map(set -> "ReplicaSet \"" + set.getMetadata().getName() + "\"")
             .orElse("Deployment \"" + deployment.getMetadata().getName() + "\"");
-    boolean wasDone =
-        before.filter(c -> NEW_REPLICA_SET_AVAILABLE.equals(c.getReason())).isPresent();
-    boolean noneOld = orZero(status.getReplicas()) == orZero(status.getUpdatedReplicas());
-    boolean sameSet =
-        before.filter(c -> c.getMessage() != null && c.getMessage().contains(subject)).isPresent();
-    if (wasDone && noneOld && sameSet) {
-      return before;
-    }
     if (isComplete(deployment, status)) {
-      return Optional.of(
-          condition(
-              before,
-              PROGRESSING,
-              true,
-              NEW_REPLICA_SET_AVAILABLE,
-              subject + " has successfully progressed.",
-              now));
+      conditions.setProgress("True", COMPLETE, subject + " has successfully progressed.");
+    } else if (hasProgressed(status(deployment), status)) {
+      conditions.refresh(PROGRESSING, "True", "ReplicaSetUpdated", subject + " is progressing.");
+    } else if (deadline(deployment, conditions).filter(now::isAfter).isPresent()) {
+      conditions.setProgress("False", TIMED_OUT, subject + " has timed out progressing.");
     }
-    if (before.isEmpty() || !sameSet || wasDone || hasProgressed(deployment, status)) {
-      return Optional.of(refreshed(before, "ReplicaSetUpdated", subject + " is progressing.", now));
-    }
-    boolean timedOut =
-        Timestamps.parse(before.get().getLastUpdateTime())
-            .filter(t -> t.plus(Duration.ofSeconds(deadline)).isBefore(now))
-            .isPresent();
-    if (!timedOut) {
-      return before;
-    }
-    return Optional.of(
-        condition(
-            before,
-            PROGRESSING,
-            false,
-            "ProgressDeadlineExceeded",
-            subject + " has timed out progressing.",
-            now));
   }
 
-  /** Returns whether the new counts show progress over the previous status. */
-  private static boolean hasProgressed(Deployment deployment, DeploymentStatus status) {
-    DeploymentStatus old = deployment.getStatus();
-    if (old == null) {
-      return true;
-    }
-    int previousOldReplicas = orZero(old.getReplicas()) - orZero(old.getUpdatedReplicas());
-    int currentOldReplicas = orZero(status.getReplicas()) - orZero(status.getUpdatedReplicas());
-    return orZero(status.getUpdatedReplicas()) > orZero(old.getUpdatedReplicas())
-        || currentOldReplicas < previousOldReplicas
-        || orZero(status.getReadyReplicas()) > orZero(old.getReadyReplicas())
-        || orZero(status.getAvailableReplicas()) > orZero(old.getAvailableReplicas());
+  private static int oldReplicas(DeploymentStatus status) {
+    return orZero(status.getReplicas()) - orZero(status.getUpdatedReplicas());
+  }
+
+  private static boolean hasProgressed(DeploymentStatus before, DeploymentStatus after) {
+    return orZero(after.getUpdatedReplicas()) > orZero(before.getUpdatedReplicas())
+        || oldReplicas(after) < oldReplicas(before)
+        || orZero(after.getReadyReplicas()) > orZero(before.getReadyReplicas())
+        || orZero(after.getAvailableReplicas()) > orZero(before.getAvailableReplicas());
+  }
+
+  private static Optional<Instant> deadline(
+      Deployment deployment, DeploymentConditions conditions) {
+    return conditions
+        .find(PROGRESSING)
+        .filter(one -> conditions.hasDeadline() && !COMPLETE.equals(one.getReason()))
+        .flatMap(one -> Timestamps.parse(one.getLastUpdateTime()))
+        .map(time -> time.plusSeconds(deployment.getSpec().getProgressDeadlineSeconds()));
   }
 
   /** Returns the time until the progress deadline; empty if the rollout cannot time out. */
   static Optional<Duration> untilTimeout(Deployment deployment, Instant now) {
-    Integer deadline = deployment.getSpec().getProgressDeadlineSeconds();
-    if (deadline == null || isComplete(deployment)) {
-      return Optional.empty();
-    }
-    return find(deployment, PROGRESSING)
-        .filter(c -> "True".equals(c.getStatus()))
-        .flatMap(c -> Timestamps.parse(c.getLastUpdateTime()))
-        .map(t -> Duration.between(now, t.plusSeconds(deadline + 1L)))
+    return deadline(deployment, new DeploymentConditions(deployment, now))
+        .map(time -> Duration.between(now, time).plusSeconds(1))
         .filter(Duration::isPositive);
   }
 
-  private static Optional<DeploymentCondition> failure(
-      Deployment deployment, List<ReplicaSet> sets, Optional<ReplicaSet> newest, Instant now) {
-    List<ReplicaSet> order = new ArrayList<>();
-    newest.ifPresent(order::add);
-    order.addAll(sets);
-    for (ReplicaSet set : order) {
-      List<ReplicaSetCondition> conditions =
-          set.getStatus() == null ? List.of() : set.getStatus().getConditions();
-      for (ReplicaSetCondition c : conditions) {
-        if (FAILURE.equals(c.getType()) && "True".equals(c.getStatus())) {
-          return Optional.of(
-              condition(
-                  find(deployment, FAILURE), FAILURE, true, c.getReason(), c.getMessage(), now));
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static Optional<DeploymentCondition> find(Deployment deployment, String type) {
-    if (deployment.getStatus() == null || deployment.getStatus().getConditions() == null) {
-      return Optional.empty();
-    }
-    return deployment.getStatus().getConditions().stream()
-        .filter(c -> type.equals(c.getType()))
-        .findFirst();
-  }
-
-  /** Returns a Progressing condition whose update time is now, even if nothing else changed. */
-  private static DeploymentCondition refreshed(
-      Optional<DeploymentCondition> before, String reason, String message, Instant now) {
-    DeploymentCondition updated = condition(before, PROGRESSING, true, reason, message, now);
-    return new DeploymentConditionBuilder(updated)
-        .withLastUpdateTime(Timestamps.format(now))
-        .build();
-  }
-
-  private static DeploymentCondition condition(
-      Optional<DeploymentCondition> before,
-      String type,
-      @Nullable Boolean isTrue,
-      String reason,
-      String message,
-      Instant now) {
-    String status = isTrue == null ? "Unknown" : isTrue ? "True" : "False";
-    boolean same =
-        before
-            .filter(c -> status.equals(c.getStatus()) && reason.equals(c.getReason()))
-            .filter(c -> message.equals(c.getMessage()))
-            .isPresent();
-    if (same) {
-      return before.orElseThrow();
-    }
-    String since =
-        before
-            .filter(c -> status.equals(c.getStatus()))
-            .map(DeploymentCondition::getLastTransitionTime)
-            .orElse(Timestamps.format(now));
-    return new DeploymentConditionBuilder()
-        .withType(type)
-        .withStatus(status)
-        .withReason(reason)
-        .withMessage(message)
-        .withLastTransitionTime(since)
-        .withLastUpdateTime(Timestamps.format(now))
-        .build();
+  private static void setFailure(DeploymentConditions conditions, List<ReplicaSet> sets) {
+    sets.stream()
+        .flatMap(set -> status(set).getConditions().stream())
+        .filter(one -> FAILURE.equals(one.getType()))
+        .findFirst()
+        .ifPresentOrElse(
+            one -> conditions.set(FAILURE, one.getStatus(), one.getReason(), one.getMessage()),
+            () -> conditions.remove(FAILURE));
   }
 }

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +18,8 @@ import kontiki.orchestrator.controllers.pod.CanonicalTemplates;
 /** Compares and hashes a Deployment's pod templates, and builds ReplicaSets from them. Pure. */
 final class DeploymentTemplates {
   static final String HASH = "pod-template-hash";
+
+  private static final int MAX_NAME = 253;
 
   private DeploymentTemplates() {}
 
@@ -33,9 +34,7 @@ final class DeploymentTemplates {
       List<ReplicaSet> sets, Predicate<PodTemplateSpec> matches) {
     return sets.stream()
         .filter(set -> matches.test(withoutHash(set.getSpec().getTemplate())))
-        .min(
-            Comparator.comparing((ReplicaSet s) -> s.getMetadata().getCreationTimestamp())
-                .thenComparing(s -> s.getMetadata().getName()));
+        .min(RolloutCalculator.OLDEST_FIRST);
   }
 
   static PodTemplateSpec withoutHash(PodTemplateSpec template) {
@@ -62,9 +61,11 @@ final class DeploymentTemplates {
         new LabelSelectorBuilder(deployment.getSpec().getSelector())
             .addToMatchLabels(HASH, hash)
             .build();
+    String name = deployment.getMetadata().getName();
     return new ReplicaSetBuilder()
         .withNewMetadata()
-        .withName(deployment.getMetadata().getName() + "-" + hash)
+        .withName(
+            name.substring(0, Math.min(name.length(), MAX_NAME - 1 - hash.length())) + "-" + hash)
         .withNamespace(deployment.getMetadata().getNamespace())
         .withLabels(labelled.getMetadata().getLabels())
         .withAnnotations(annotations)

@@ -25,12 +25,16 @@ import kontiki.orchestrator.client.IntOrPercent;
  * @param unavailable {@code maxUnavailable} as a number of pods
  */
 record RolloutCalculator(int desired, int surge, int unavailable) {
+  static final Comparator<ReplicaSet> OLDEST_FIRST =
+      Comparator.comparing((ReplicaSet set) -> set.getMetadata().getCreationTimestamp())
+          .thenComparing(set -> set.getMetadata().getName());
+
   private static final IntOrString DEFAULT_LIMIT = new IntOrString("25%");
 
   static RolloutCalculator of(Deployment deployment) {
     int desired = orDefault(deployment.getSpec().getReplicas(), 1);
     if (isRecreate(deployment)) {
-      return new RolloutCalculator(desired, 0, desired);
+      return new RolloutCalculator(desired, 0, 0);
     }
     var strategy = deployment.getSpec().getStrategy();
     RollingUpdateDeployment rolling = strategy == null ? null : strategy.getRollingUpdate();
@@ -94,13 +98,13 @@ record RolloutCalculator(int desired, int surge, int unavailable) {
             all.stream().mapToLong(RolloutCalculator::replicas).sum()
                 - minAvailable
                 - newUnavailable);
-    if (maxScaleDown <= 0) {
+    // Pods that are still to be deleted must not count as available.
+    if (maxScaleDown <= 0
+        || old.stream().anyMatch(set -> replicas(set) > 0 && available(set) > replicas(set))) {
       return out;
     }
     List<ReplicaSet> oldest = new ArrayList<>(old);
-    oldest.sort(
-        Comparator.comparing((ReplicaSet s) -> s.getMetadata().getCreationTimestamp())
-            .thenComparing(s -> s.getMetadata().getName()));
+    oldest.sort(OLDEST_FIRST);
     // Remove unavailable pods first, since that does not reduce availability.
     int removed = 0;
     for (ReplicaSet set : oldest) {
@@ -129,9 +133,7 @@ record RolloutCalculator(int desired, int surge, int unavailable) {
     int add = (desired > 0 ? maxReplicas() : 0) - total(active);
     List<ReplicaSet> ordered = new ArrayList<>(active);
     Comparator<ReplicaSet> bySize = Comparator.comparing(s -> -replicas(s));
-    Comparator<ReplicaSet> byAge =
-        Comparator.comparing(s -> s.getMetadata().getCreationTimestamp());
-    ordered.sort(bySize.thenComparing(add > 0 ? byAge.reversed() : byAge));
+    ordered.sort(bySize.thenComparing(add > 0 ? OLDEST_FIRST.reversed() : OLDEST_FIRST));
     int added = 0;
     for (ReplicaSet set : ordered) {
       int part = add == 0 ? 0 : proportion(set, add, added, statusReplicas);

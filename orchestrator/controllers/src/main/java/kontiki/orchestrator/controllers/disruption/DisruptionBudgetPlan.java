@@ -31,6 +31,7 @@ record DisruptionBudgetPlan(
   static final Duration DELETION_TIMEOUT = Duration.ofMinutes(2);
 
   private static final String CONDITION = "DisruptionAllowed";
+  private static final String SYNC_FAILED = "SyncFailed";
 
   /**
    * Computes the status.
@@ -41,7 +42,8 @@ record DisruptionBudgetPlan(
    */
   static DisruptionBudgetPlan decide(
       PodDisruptionBudget budget, List<Pod> pods, int scale, Instant now) {
-    int expected = needsScale(budget) ? scale : pods.size();
+    int expected =
+        needsScale(budget) ? scale : budget.getSpec().getMinAvailable() == null ? 0 : pods.size();
     int desired = desired(budget, expected);
     DisruptedPods disrupted = DisruptedPods.of(budget, pods, now);
     int healthy =
@@ -83,7 +85,7 @@ record DisruptionBudgetPlan(
             : new PodDisruptionBudgetStatusBuilder(budget.getStatus());
     return status
         .withDisruptionsAllowed(0)
-        .withConditions(conditions(budget, false, "SyncFailed", message, now))
+        .withConditions(conditions(budget, false, SYNC_FAILED, message, now))
         .build();
   }
 
@@ -118,7 +120,10 @@ record DisruptionBudgetPlan(
             .withStatus(value)
             .withReason(reason)
             .withMessage(message)
-            .withObservedGeneration(budget.getMetadata().getGeneration())
+            .withObservedGeneration(
+                reason.equals(SYNC_FAILED)
+                    ? observedGeneration(budget)
+                    : budget.getMetadata().getGeneration())
             .withLastTransitionTime(
                 existingCondition(budget)
                     .filter(old -> value.equals(old.getStatus()))
@@ -126,6 +131,10 @@ record DisruptionBudgetPlan(
                     .orElse(Timestamps.format(now)))
             .build());
     return conditions;
+  }
+
+  private static @Nullable Long observedGeneration(PodDisruptionBudget budget) {
+    return budget.getStatus() == null ? null : budget.getStatus().getObservedGeneration();
   }
 
   private static Optional<Condition> existingCondition(PodDisruptionBudget budget) {

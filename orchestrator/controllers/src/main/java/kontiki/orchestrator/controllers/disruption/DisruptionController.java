@@ -84,6 +84,15 @@ public final class DisruptionController extends Controller {
   }
 
   private void recordEvents(PodDisruptionBudget budget, List<Pod> selected) {
+    selected.stream()
+        .filter(pod -> Pods.isActive(pod) && budgetsOf(pod).size() > 1)
+        .findFirst()
+        .ifPresent(pod ->
+            events.warning(
+                pod,
+                "MultiplePodDisruptionBudgets",
+                "The pod matches several PodDisruptionBudgets, so it cannot be evicted. Change"
+                    + " their selectors."));
     if (selected.isEmpty()) {
       events.normal(budget, "NoPods", "No matching pods found");
     }
@@ -119,6 +128,8 @@ public final class DisruptionController extends Controller {
     for (PodCondition condition : updated.getStatus().getConditions()) {
       if (condition.getType().equals(DisruptionTargetCondition.TYPE)) {
         condition.setStatus("False");
+        condition.setReason(null);
+        condition.setMessage(null);
         condition.setLastTransitionTime(Timestamps.format(now));
       }
     }
@@ -146,12 +157,14 @@ public final class DisruptionController extends Controller {
     podChanged(pod);
   }
 
+  private List<PodDisruptionBudget> budgetsOf(Pod pod) {
+    return budgetStore.inNamespace(pod.getMetadata().getNamespace()).stream()
+        .filter(budget -> LabelSelectors.matches(budget.getSpec().getSelector(), pod))
+        .toList();
+  }
+
   private void podChanged(Pod pod) {
-    for (PodDisruptionBudget budget : budgetStore.inNamespace(pod.getMetadata().getNamespace())) {
-      if (LabelSelectors.matches(budget.getSpec().getSelector(), pod)) {
-        enqueue(budget);
-      }
-    }
+    budgetsOf(pod).forEach(this::enqueue);
     if (targetSince(pod).isPresent()) {
       staleTargetQueue.add(Store.key(pod));
     }

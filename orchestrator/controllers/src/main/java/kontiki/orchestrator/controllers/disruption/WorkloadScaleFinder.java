@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ReplicationController;
+import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -122,7 +123,23 @@ final class WorkloadScaleFinder {
                     "NotFound",
                     "no matches for kind \"%s\" in version \"%s\""
                         .formatted(owner.getKind(), owner.getApiVersion())));
-    JsonNode scale = Json.tree(client.get(kind.path(namespace, owner.getName(), "scale")));
+    JsonNode scale;
+    try {
+      scale = Json.tree(client.get(kind.path(namespace, owner.getName(), "scale")));
+    } catch (ApiException e) {
+      if (!e.isNotFound()) {
+        throw e;
+      }
+      // The response names the object only if the subresource exists.
+      if (Optional.ofNullable(e.status())
+          .map(Status::getDetails)
+          .filter(details -> owner.getName().equals(details.getName()))
+          .isPresent()) {
+        return Optional.empty();
+      }
+      throw new ApiException(
+          404, "NotFound", kind.qualifiedName() + " does not implement the scale subresource");
+    }
     String uid = scale.path("metadata").path("uid").asString("");
     return uid.equals(owner.getUid())
         ? Optional.of(new Scale(uid, scale.path("spec").path("replicas").asInt(0)))

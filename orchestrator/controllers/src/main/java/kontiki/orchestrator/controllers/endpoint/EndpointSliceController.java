@@ -8,11 +8,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
+import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.FailureEvents;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,12 +60,14 @@ public final class EndpointSliceController extends Controller {
     Optional<Service> found = services.get(key);
     if (found.isEmpty()) {
       slices.forget(key);
-      slices.forService(key).forEach(slices::delete);
+      // Slices that were orphaned on purpose stay.
+      slices.forService(key).stream()
+          .filter(slice -> Owners.controllerOf(slice).isPresent())
+          .forEach(slices::delete);
       return null;
     }
     Service service = found.get();
-    boolean skip = !slices.isUpToDate(key) || service.isMarkedForDeletion();
-    if (!EndpointPod.hasSelector(service) || skip) {
+    if (!EndpointPod.hasSelector(service) || !slices.isUpToDate(key)) {
       return null;
     }
     List<Pod> candidates = pods.inNamespace(Store.namespaceOf(key));
@@ -78,10 +83,24 @@ public final class EndpointSliceController extends Controller {
     EndpointSlicePlan plan =
         EndpointSlicePlan.decide(
             service, candidates, existing, nodes::get, () -> ZoneCpuDistribution.of(nodes.list()));
-    slices.apply(
-        key,
-        EndpointTriggerTimes.annotate(
-            plan, service, existing, name -> pods.get(Store.namespaceOf(key) + "/" + name)));
+    if (TopologyHints.areMissing(service, plan)) {
+      events.warning(
+          service,
+          "TopologyAwareHintsDisabled",
+          "Traffic goes to all zones: a node or endpoint has no zone, or the endpoints cannot be"
+              + " divided evenly enough.");
+    }
+    try {
+      slices.apply(
+          key,
+          EndpointTriggerTimes.annotate(
+              plan, service, existing, name -> pods.get(Store.namespaceOf(key) + "/" + name)));
+    } catch (ApiException e) {
+      String message =
+          "Error updating Endpoint Slices for Service %s: %s".formatted(key, e.getMessage());
+      FailureEvents.warn(events, service, "FailedToUpdateEndpointSlices", message, e);
+      throw e;
+    }
     return null;
   }
 }

@@ -5,6 +5,8 @@ import static kontiki.orchestrator.controllers.OptionalFields.annotations;
 import io.fabric8.kubernetes.api.model.Endpoints;
 import io.fabric8.kubernetes.api.model.Service;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.LabelSelectors;
@@ -37,7 +39,11 @@ public final class EndpointSliceMirroringController extends Controller {
 
   private @Nullable Duration reconcile(String key) {
     boolean selectorless =
-        services.get(key).filter(service -> !EndpointPod.hasSelector(service)).isPresent();
+        services
+            .get(key)
+            .filter(service ->
+                Objects.requireNonNullElse(service.getSpec().getSelector(), Map.of()).isEmpty())
+            .isPresent();
     if (endpoints.unreadable(key).isPresent()) {
       return null;
     }
@@ -54,6 +60,16 @@ public final class EndpointSliceMirroringController extends Controller {
             "Only the first "
                 + EndpointSliceMirroringPlan.MAX_SUBSETS
                 + " subsets get traffic. Use EndpointSlices instead.");
+      }
+      int max = EndpointSliceMirroringPlan.MAX_ADDRESSES_PER_SUBSET;
+      if (source.get().getSubsets().stream()
+          .anyMatch(one -> one.getAddresses().size() + one.getNotReadyAddresses().size() > max)) {
+        events.warning(
+            source.get(),
+            "TooManyAddressesToMirror",
+            "Only the first "
+                + max
+                + " addresses of a subset get traffic. Use EndpointSlices instead.");
       }
       slices.apply(key, EndpointSliceMirroringPlan.decide(source.get(), slices.forService(key)));
     }

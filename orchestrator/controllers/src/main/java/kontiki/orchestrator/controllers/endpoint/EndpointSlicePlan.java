@@ -2,6 +2,7 @@ package kontiki.orchestrator.controllers.endpoint;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
@@ -71,12 +72,49 @@ record EndpointSlicePlan(
         List<EndpointSlice> matching =
             delete.stream()
                 .filter(s -> family.equals(s.getAddressType()) && ports.equals(s.getPorts()))
+                .filter(s -> Owners.isControlledBy(s, service))
                 .toList();
         delete.removeAll(matching);
         fill(new Group(service, family, ports), endpoints, matching, create, update, delete);
       });
     }
-    return new EndpointSlicePlan(create, update, delete);
+    EndpointSlicePlan plan = new EndpointSlicePlan(create, update, delete);
+    if (!service.isMarkedForDeletion()) {
+      return plan;
+    }
+    // A finalizer may keep a Service for long, but the garbage collector would delete a new slice.
+    plan = plan.reusingSlices();
+    return new EndpointSlicePlan(
+        List.of(),
+        plan.update,
+        plan.delete.stream().filter(slice -> Owners.isControlledBy(slice, service)).toList());
+  }
+
+  /** Updates a slice that would be deleted instead of creating another, which saves a write. */
+  EndpointSlicePlan reusingSlices() {
+    EndpointSlicePlan plan =
+        new EndpointSlicePlan(new ArrayList<>(), new ArrayList<>(update), new ArrayList<>(delete));
+    for (EndpointSlice slice : create) {
+      Optional<EndpointSlice> spare =
+          plan.delete.stream()
+              .filter(old -> old.getAddressType().equals(slice.getAddressType()))
+              .filter(old -> Owners.controllerOf(old).equals(Owners.controllerOf(slice)))
+              .findFirst();
+      if (spare.isEmpty()) {
+        plan.create.add(slice);
+        continue;
+      }
+      plan.delete.remove(spare.get());
+      ObjectMeta old = spare.get().getMetadata();
+      plan.update.add(
+          new EndpointSliceBuilder(slice)
+              .editMetadata()
+              .withName(old.getName())
+              .withResourceVersion(old.getResourceVersion())
+              .endMetadata()
+              .build());
+    }
+    return plan;
   }
 
   private record Group(Service service, String family, List<EndpointPort> ports) {}

@@ -60,6 +60,9 @@ final class EndpointSliceReconciler {
 
     @Override
     public void updated(EndpointSlice old, EndpointSlice slice) {
+      if (slice.isMarkedForDeletion()) {
+        deleted(slice);
+      }
       if (isManaged(old) || isManaged(slice)) {
         queue.add(serviceOf(old));
         queue.add(serviceOf(slice));
@@ -75,9 +78,11 @@ final class EndpointSliceReconciler {
     }
   }
 
-  /** Returns the cached slices of a Service. */
+  /** Returns the cached slices of a Service, without those that a finalizer keeps. */
   List<EndpointSlice> forService(String service) {
-    return store.byIndex(BY_SERVICE, service).stream().filter(this::isManaged).toList();
+    return store.byIndex(BY_SERVICE, service).stream()
+        .filter(slice -> isManaged(slice) && !slice.isMarkedForDeletion())
+        .toList();
   }
 
   /** Returns whether the cache reflects all creations and deletions for a Service. */
@@ -89,7 +94,8 @@ final class EndpointSliceReconciler {
     expectations.forget(service);
   }
 
-  void apply(String service, EndpointSlicePlan plan) {
+  void apply(String service, EndpointSlicePlan decided) {
+    EndpointSlicePlan plan = decided.reusingSlices();
     expectations.expect(
         service, plan.create().size(), plan.delete().stream().map(Store::key).toList());
     for (EndpointSlice slice : plan.create()) {

@@ -9,13 +9,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.FailureEvents;
 import org.jspecify.annotations.Nullable;
 
 /** Maintains the Endpoints of each Service with a selector. Level-triggered by Service key. */
@@ -25,9 +29,20 @@ public final class EndpointsController extends Controller {
   private final Store<Service> services = cluster.services.store();
   private final Store<Pod> pods = cluster.pods.store();
 
+  /** The UIDs of the Endpoints that existed when their Service was deleted, by key. */
+  private final Map<String, String> leftovers = new ConcurrentHashMap<>();
+
+  private final Events events = eventRecorder("endpoint-controller");
+
   public EndpointsController(ControllerContext context) {
     super("endpoint", context);
     addLoop(cluster.services, this::reconcile);
+    cluster.services.handler(
+        ResourceHandler.onDelete(service ->
+            endpointStore
+                .get(Store.key(service))
+                .ifPresent(old -> leftovers.put(Store.key(old), old.getMetadata().getUid()))));
+    cluster.endpoints.handler(ResourceHandler.onDelete(old -> leftovers.remove(Store.key(old))));
     new ServiceEnqueuer(cluster, queue);
     enqueueChanges(cluster.endpoints);
   }
@@ -37,12 +52,12 @@ public final class EndpointsController extends Controller {
     Optional<Endpoints> existing = endpointStore.get(key);
     if (found.isEmpty()) {
       existing
-          .filter(EndpointsController::isManaged)
+          .filter(old -> isManaged(old) || old.getMetadata().getUid().equals(leftovers.get(key)))
           .ifPresent(old -> ApiCalls.delete(endpoints, old));
       return null;
     }
     Service service = found.get();
-    if (!EndpointPod.hasSelector(service) || service.isMarkedForDeletion()) {
+    if (!EndpointPod.hasSelector(service)) {
       return null;
     }
     List<EndpointSubset> subsets =
@@ -81,9 +96,26 @@ public final class EndpointsController extends Controller {
       }
     } catch (ApiException e) {
       // AlreadyExists means that the cache is stale. The watch event will requeue the key.
-      if (!e.isNamespaceTerminating() && !e.isAlreadyExists()) {
-        throw e;
+      if (e.isNamespaceTerminating() || e.isAlreadyExists()) {
+        return;
       }
+      if (existing.isPresent()) {
+        FailureEvents.warn(
+            events,
+            desired,
+            "FailedToUpdateEndpoint",
+            "Failed to update endpoint %s: %s".formatted(Store.key(service), e.getMessage()),
+            e);
+      } else {
+        FailureEvents.warn(
+            events,
+            desired,
+            "FailedToCreateEndpoint",
+            "Failed to create endpoint for service %s: %s"
+                .formatted(Store.key(service), e.getMessage()),
+            e);
+      }
+      throw e;
     }
   }
 

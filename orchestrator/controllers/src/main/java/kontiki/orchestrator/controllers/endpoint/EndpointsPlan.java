@@ -5,13 +5,16 @@ import io.fabric8.kubernetes.api.model.EndpointAddressBuilder;
 import io.fabric8.kubernetes.api.model.EndpointPort;
 import io.fabric8.kubernetes.api.model.EndpointPortBuilder;
 import io.fabric8.kubernetes.api.model.EndpointSubset;
-import io.fabric8.kubernetes.api.model.EndpointSubsetBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.orchestrator.client.Pods;
 
 /** Computes the content of a Service's legacy Endpoints object. Pure. */
@@ -27,31 +30,55 @@ final class EndpointsPlan {
     return labels;
   }
 
-  /** Returns the addresses, grouped by their pods' ports. */
+  /** Returns a subset for each set of pods that have ports in common, as Kubernetes does. */
   static List<EndpointSubset> subsets(Service service, List<Pod> pods) {
     boolean publishAll = Boolean.TRUE.equals(service.getSpec().getPublishNotReadyAddresses());
-    Map<List<EndpointPod.Port>, EndpointSubsetBuilder> groups = new LinkedHashMap<>();
     // A headless Service without ports still lists its pods, for DNS.
     boolean isPortless =
         service.getSpec().getPorts().isEmpty() && "None".equals(service.getSpec().getClusterIP());
-    int count = 0;
-    for (EndpointPod backend :
-        EndpointPod.of(service, pods, EndpointPod.families(service).get(0))) {
-      boolean included = publishAll || !backend.terminating();
-      if (!included || (backend.ports().isEmpty() && !isPortless) || count == MAX_ADDRESSES) {
-        continue;
-      }
-      count++;
-      EndpointSubsetBuilder group =
-          groups.computeIfAbsent(
-              backend.ports(), ports -> new EndpointSubsetBuilder().withPorts(ports(ports)));
-      if (backend.ready()) {
-        group.addToAddresses(address(service, backend));
-      } else {
-        group.addToNotReadyAddresses(address(service, backend));
+    List<EndpointPod> backends =
+        EndpointPod.of(service, pods, EndpointPod.families(service).get(0)).stream()
+            .filter(
+                one -> (publishAll || !one.terminating()) && (isPortless || !one.ports().isEmpty()))
+            .sorted(
+                Comparator.comparing(one -> !one.ready())) // The limit drops unready ones first.
+            .limit(MAX_ADDRESSES)
+            .toList();
+    if (isPortless && !backends.isEmpty()) {
+      return List.of(subset(service, backends.stream(), List.of()));
+    }
+    Map<EndpointPod.Port, BitSet> byPort = new LinkedHashMap<>();
+    for (int i = 0; i < backends.size(); i++) {
+      for (EndpointPod.Port port : backends.get(i).ports()) {
+        byPort.computeIfAbsent(port, _ -> new BitSet()).set(i);
       }
     }
-    return groups.values().stream().map(EndpointSubsetBuilder::build).toList();
+    Map<BitSet, List<EndpointPod.Port>> byPods = new LinkedHashMap<>();
+    byPort.forEach(
+        (port, members) -> byPods.computeIfAbsent(members, _ -> new ArrayList<>()).add(port));
+    List<EndpointSubset> subsets = new ArrayList<>();
+    int left = MAX_ADDRESSES;
+    for (var group : byPods.entrySet()) {
+      if (left > 0) {
+        subsets.add(
+            subset(
+                service,
+                group.getKey().stream().limit(left).mapToObj(backends::get),
+                group.getValue()));
+        left -= group.getKey().cardinality();
+      }
+    }
+    return subsets;
+  }
+
+  private static EndpointSubset subset(
+      Service service, Stream<EndpointPod> backends, List<EndpointPod.Port> ports) {
+    Map<Boolean, List<EndpointAddress>> byReadiness =
+        backends.collect(
+            Collectors.partitioningBy(
+                EndpointPod::ready,
+                Collectors.mapping(one -> address(service, one), Collectors.toList())));
+    return new EndpointSubset(byReadiness.get(true), byReadiness.get(false), ports(ports));
   }
 
   private static List<EndpointPort> ports(List<EndpointPod.Port> ports) {

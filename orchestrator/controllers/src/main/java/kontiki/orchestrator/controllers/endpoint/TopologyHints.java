@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Assigns zone and node hints to ready endpoints, based on the Service's {@code topology-mode}
@@ -22,6 +23,16 @@ final class TopologyHints {
 
   static boolean isEnabled(Service service) {
     return isAuto(service) || service.getSpec().getTrafficDistribution() != null;
+  }
+
+  /**
+   * Returns whether the plan writes a ready endpoint without the hint that the Service asks for.
+   */
+  static boolean areMissing(Service service, EndpointSlicePlan plan) {
+    return isAuto(service)
+        && Stream.concat(plan.create().stream(), plan.update().stream())
+            .flatMap(slice -> slice.getEndpoints().stream())
+            .anyMatch(endpoint -> isReady(endpoint) && endpoint.getHints() == null);
   }
 
   private static boolean isAuto(Service service) {

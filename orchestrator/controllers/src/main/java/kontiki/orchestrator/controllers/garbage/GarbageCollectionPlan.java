@@ -80,7 +80,8 @@ sealed interface GarbageCollectionPlan {
     List<OwnerGraph.Item> ownDependents = ownerWaiting ? dependents.get() : List.of();
     if (!ownDependents.isEmpty()) {
       boolean waiting = ownDependents.stream().anyMatch(OwnerGraph.Item::isForeground);
-      return waiting ? new UnblockOwners() : new Delete("Foreground");
+      boolean blocks = owners.stream().anyMatch(owner -> item.blocks(owner.reference().getUid()));
+      return waiting && blocks ? new UnblockOwners() : new Delete("Foreground");
     }
     return new Delete(ownPolicy(item));
   }

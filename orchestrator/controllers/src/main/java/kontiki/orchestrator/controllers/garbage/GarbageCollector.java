@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Discovery;
+import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
@@ -41,12 +43,15 @@ public final class GarbageCollector extends Controller {
   private static final String CRDS = "customresourcedefinitions.apiextensions.k8s.io";
   private static final Duration DISCOVERY_PERIOD = Duration.ofSeconds(30);
 
+  private static final Duration SYNC_RETRY = Duration.ofMillis(200);
+
   /**
    * The maximum number of owner lookups per object and sync. The remaining owners count as present
    * until the next sync.
    */
   static final int MAX_OWNER_LOOKUPS = 100;
 
+  private final Events events = eventRecorder("garbage-collector-controller");
   private final OwnerGraph graph = new OwnerGraph();
   private final WorkQueue<String> discovery = new WorkQueue<>(clock);
   private final MetadataInformers metadataInformers;
@@ -143,6 +148,9 @@ public final class GarbageCollector extends Controller {
       if (!item.isIdle()) {
         queue.add(item.uid());
       }
+      if (item.isForeground()) {
+        graph.dependentsOf(item.uid()).forEach(dependent -> queue.add(dependent.uid()));
+      }
       for (OwnerReference owner : item.owners()) {
         graph
             .get(owner.getUid())
@@ -158,6 +166,11 @@ public final class GarbageCollector extends Controller {
     if (cached.isEmpty() || cached.get().isIdle()) {
       return null;
     }
+    // A dependent that is not listed yet would not be orphaned, and then be deleted with its owner.
+    if ((cached.get().isOrphaning() || cached.get().isForeground())
+        && metadataInformers.areSyncing()) {
+      return SYNC_RETRY;
+    }
     List<ClassifiedOwner> known = owners(cached.get());
     Supplier<List<OwnerGraph.Item>> dependents = () -> graph.dependentsOf(uid);
     if (GarbageCollectionPlan.decide(cached.get(), dependents, known)
@@ -171,7 +184,9 @@ public final class GarbageCollector extends Controller {
     }
     OwnerGraph.Item item = OwnerGraph.Item.of(cached.get().ref(), live.get());
     GarbageCollectionPlan plan = GarbageCollectionPlan.decide(item, dependents, owners(item));
-    ApiCalls.ignoring(ApiException::isNotFound, () -> perform(item, live.get(), plan));
+    reportingFailuresOn(
+        item.asObject(),
+        () -> ApiCalls.ignoring(ApiException::isNotFound, () -> perform(item, live.get(), plan)));
     return null;
   }
 
@@ -199,12 +214,23 @@ public final class GarbageCollector extends Controller {
 
   private OwnerState state(OwnerGraph.Item item, OwnerReference reference) {
     Optional<OwnerGraph.Item> owner = graph.get(reference.getUid());
-    if (owner.isPresent()) {
-      return owner.get().isForeground() && item.blocks(reference.getUid())
-          ? OwnerState.WAITING_FOR_DEPENDENTS
-          : OwnerState.SOLID;
-    }
     ResourceRef ref = kinds.get(kindOf(reference));
+    String namespace = owner.map(OwnerGraph.Item::namespace).orElse(null);
+    if (namespace != null && !namespace.equals(item.namespace())) {
+      events.warning(
+          item.asObject(),
+          "OwnerRefInvalidNamespace",
+          "ownerRef [%s, namespace: %s, name: %s, uid: %s] does not exist in namespace \"%2$s\""
+              .formatted(
+                  kindOf(reference),
+                  Objects.toString(item.namespace(), ""),
+                  reference.getName(),
+                  reference.getUid()));
+      return OwnerState.SOLID;
+    }
+    if (owner.isPresent()) {
+      return owner.get().isForeground() ? OwnerState.WAITING_FOR_DEPENDENTS : OwnerState.SOLID;
+    }
     if (ref == null || (ref.namespaced() && item.namespace() == null)) {
       // An unknown kind may be discovered later, and a namespaced owner of a cluster-scoped object
       // cannot be looked up. Never delete in either case.
@@ -229,7 +255,12 @@ public final class GarbageCollector extends Controller {
       case GarbageCollectionPlan.Delete delete ->
           resource(item)
               .deleteIfPresent(
-                  item.name(), new DeleteOptions(null, item.uid(), null, delete.propagation()));
+                  item.name(),
+                  new DeleteOptions(
+                      null,
+                      item.uid(),
+                      live.getMetadata().getResourceVersion(),
+                      delete.propagation()));
       case GarbageCollectionPlan.RemoveOwnerReferences drop -> dropOwners(item, live, drop.uids());
       case GarbageCollectionPlan.UnblockOwners unblock -> {
         List<OwnerReference> owners =

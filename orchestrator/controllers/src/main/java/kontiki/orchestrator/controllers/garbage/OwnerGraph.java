@@ -1,7 +1,9 @@
 package kontiki.orchestrator.controllers.garbage;
 
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -45,6 +47,16 @@ final class OwnerGraph {
           meta.getOwnerReferences(),
           meta.getFinalizers(),
           meta.getDeletionTimestamp() != null);
+    }
+
+    /** Returns enough of the object to record an event for it. */
+    HasMetadata asObject() {
+      GenericKubernetesResource object = new GenericKubernetesResource();
+      object.setApiVersion(ref.apiVersion());
+      object.setKind(ref.kind());
+      object.setMetadata(
+          new ObjectMetaBuilder().withNamespace(namespace).withName(name).withUid(uid).build());
+      return object;
     }
 
     /** Returns whether the object is waiting for its dependents to be deleted. */

@@ -9,9 +9,13 @@ import java.util.OptionalInt;
 import kontiki.orchestrator.client.Pods;
 
 /** A Job's spec with Kubernetes defaults for unset fields. Pure. */
-record EffectiveJobSpec(JobSpec spec) {
+record EffectiveJobSpec(JobSpec spec, boolean isBeingDeleted) {
   private static final String THIS_CONTROLLER = "kubernetes.io/job-controller";
   private static final int DEFAULT_BACKOFF_LIMIT = 6;
+
+  EffectiveJobSpec(Job job) {
+    this(job.getSpec(), job.isMarkedForDeletion());
+  }
 
   /** Returns false if {@code managedBy} names another controller. */
   static boolean isManagedByThisController(Job job) {
@@ -57,11 +61,17 @@ record EffectiveJobSpec(JobSpec spec) {
     return spec.getPodFailurePolicy() != null || "Failed".equals(spec.getPodReplacementPolicy());
   }
 
-  /** Returns whether a pod counts as failed. A deleted pod may never reach the Failed phase. */
+  /**
+   * Returns whether a pod counts as failed. A deleted pod may never reach the Failed phase, but one
+   * that goes with its Job is no failure.
+   */
   boolean isFailed(Pod pod) {
     String phase = Pods.phase(pod);
     return phase.equals("Failed")
-        || (!replacesOnlyFailed() && Pods.isTerminating(pod) && !phase.equals("Succeeded"));
+        || (!replacesOnlyFailed()
+            && !isBeingDeleted
+            && Pods.isTerminating(pod)
+            && !phase.equals("Succeeded"));
   }
 
   /** Matches a failed pod against the pod failure policy. */

@@ -9,13 +9,19 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -48,6 +54,7 @@ public final class JobController extends Controller {
   private final Random random;
   private final WrittenVersionTracker writtenVersions = new WrittenVersionTracker();
   private final JobCacheSyncGate syncGate;
+  private final Map<String, JobBackoff> backoffsByUid = new ConcurrentHashMap<>();
 
   public JobController(ControllerContext context) {
     super("job", context);
@@ -64,6 +71,8 @@ public final class JobController extends Controller {
     OrphanedJobPodCleaner orphans = new OrphanedJobPodCleaner(context, podControl);
     this.syncGate = new JobCacheSyncGate(client, podStore);
     enqueueChanges(cluster.jobs);
+    cluster.jobs.handler(
+        ResourceHandler.onDelete(job -> backoffsByUid.remove(job.getMetadata().getUid())));
     cluster.pods.handler(
         new OwnedPodHandler<>(
             Job.class, jobStore, j -> j.getSpec().getSelector(), expectations, queue));
@@ -83,6 +92,7 @@ public final class JobController extends Controller {
       return null;
     }
     if (JobConditions.finishedCondition(job).isPresent()) {
+      backoffsByUid.remove(job.getMetadata().getUid());
       cleanUpFinished(job);
       return null;
     }
@@ -98,11 +108,18 @@ public final class JobController extends Controller {
     if (!claim.adopt().isEmpty()) {
       return ADOPTION_DELAY;
     }
-    JobPlan plan = JobPlan.decide(job, claim.owned(), expectationsSatisfied, clock.instant());
+    Instant now = clock.instant();
+    Duration backoff =
+        backoffsByUid
+            .computeIfAbsent(job.getMetadata().getUid(), _ -> new JobBackoff())
+            .update(job, claim.owned(), now);
+    JobPlan plan = JobPlan.decide(job, claim.owned(), expectationsSatisfied, backoff, now);
     podControl.warnIfLimited(job, job.getSpec(), claim.owned());
     updateStatus(job, plan.status());
-    plan.release().forEach(podControl::removeFinalizers);
-    throwIfPresent(syncPods(job, plan.scale()));
+    Map<String, ApiException> stillTracked = removeFinalizers(plan.release());
+    throwIfPresent(
+        syncPods(job, plan.scale(), stillTracked.keySet())
+            .or(() -> stillTracked.values().stream().findFirst()));
     // Always requeue, so that expectations that are never observed can expire.
     return plan.requeueAfter()
         .filter(d -> d.compareTo(MAX_REQUEUE_DELAY) < 0)
@@ -118,8 +135,30 @@ public final class JobController extends Controller {
   /** Removes the finalizers from a finished Job's pods and deletes those that are still active. */
   private void cleanUpFinished(Job job) {
     List<Pod> pods = podStore.ownedBy(job);
-    pods.forEach(podControl::removeFinalizers);
-    throwIfPresent(podControl.delete(job, pods.stream().filter(Pods::isActive).toList()));
+    Map<String, ApiException> stillTracked = removeFinalizers(pods);
+    throwIfPresent(
+        podControl
+            .delete(job, pods.stream().filter(Pods::isActive).toList())
+            .or(() -> stillTracked.values().stream().findFirst()));
+  }
+
+  /** Returns the failures by pod key. One pod must not hold up the others. */
+  private Map<String, ApiException> removeFinalizers(List<Pod> pods) {
+    Map<String, ApiException> failures = new LinkedHashMap<>();
+    for (Pod pod : pods) {
+      try {
+        podControl.removeFinalizers(pod);
+      } catch (ApiException e) {
+        failures.put(Store.key(pod), e);
+        if (e.isRetriable()) {
+          // The API server is in trouble, so the rest would only wait for their timeouts.
+          pods.subList(pods.indexOf(pod), pods.size())
+              .forEach(rest -> failures.put(Store.key(rest), e));
+          break;
+        }
+      }
+    }
+    return failures;
   }
 
   private void updateStatus(Job job, JobStatus status) {
@@ -157,10 +196,14 @@ public final class JobController extends Controller {
         condition -> events.warning(job, condition.getReason(), condition.getMessage()));
   }
 
-  private Optional<ApiException> syncPods(Job job, JobScalePlan scale) {
+  /** A surplus pod that is still tracked would count as failed, so it is not deleted yet. */
+  private Optional<ApiException> syncPods(Job job, JobScalePlan scale, Set<String> stillTracked) {
     List<Pod> create = scale.create().stream().map(this::withGeneratedName).toList();
     return podControl
-        .createAndDelete(job, create, scale.delete())
+        .createAndDelete(
+            job,
+            create,
+            scale.delete().stream().filter(pod -> !stillTracked.contains(Store.key(pod))).toList())
         .filter(e -> !e.isNamespaceTerminating());
   }
 

@@ -30,12 +30,14 @@ record JobPlan(
    *
    * @param pods the pods that the Job owns
    * @param expectationsSatisfied whether the pod cache reflects all earlier writes
+   * @param backoff how long failed pods must not be replaced, unless each index has its own limit
    */
-  static JobPlan decide(Job job, List<Pod> pods, boolean expectationsSatisfied, Instant now) {
+  static JobPlan decide(
+      Job job, List<Pod> pods, boolean expectationsSatisfied, Duration backoff, Instant now) {
     JobState state = new JobState(job, pods);
     Optional<JobOutcome> outcome = JobOutcome.decide(state, expectationsSatisfied, now);
     JobPodAccounting tracking = JobPodAccounting.of(state, outcome);
-    JobScalePlan scale = scale(state, outcome, expectationsSatisfied, now);
+    JobScalePlan scale = scale(state, outcome, expectationsSatisfied, backoff, now);
     List<Pod> release = new ArrayList<>(tracking.release());
     if (outcome.isEmpty()) {
       // Surplus pods count as neither succeeded nor failed.
@@ -48,7 +50,9 @@ record JobPlan(
             && tracking.release().size() < JobPodAccounting.MAX_UNCOUNTED;
     JobStatus status = status(state, tracking.status(), now);
     if (outcome.isPresent()) {
-      status = withOutcome(status, outcome.get(), allPodsFinished, now);
+      status =
+          withOutcome(
+              status, outcome.get(), allPodsFinished, state.rules.completions().orElse(1) > 0, now);
     } else if (expectationsSatisfied && !state.isBeingDeleted()) {
       status = withSuspendedCondition(state, status, now);
     }
@@ -64,13 +68,17 @@ record JobPlan(
   }
 
   private static JobScalePlan scale(
-      JobState state, Optional<JobOutcome> outcome, boolean expectationsSatisfied, Instant now) {
+      JobState state,
+      Optional<JobOutcome> outcome,
+      boolean expectationsSatisfied,
+      Duration backoff,
+      Instant now) {
     if (!expectationsSatisfied || (outcome.isEmpty() && state.isBeingDeleted())) {
       return JobScalePlan.NONE;
     }
     return outcome.isPresent()
         ? JobScalePlan.delete(state.active)
-        : JobScalePlan.decide(state, now);
+        : JobScalePlan.decide(state, backoff, now);
   }
 
   private static JobStatus status(JobState state, JobStatus counted, Instant now) {
@@ -85,7 +93,11 @@ record JobPlan(
 
   /** Adds the interim condition that stops the Job, and the terminal one once no pods remain. */
   private static JobStatus withOutcome(
-      JobStatus status, JobOutcome outcome, boolean allPodsFinished, Instant now) {
+      JobStatus status,
+      JobOutcome outcome,
+      boolean allPodsFinished,
+      boolean needsStartTime,
+      Instant now) {
     String interimType =
         outcome.success() ? JobConditions.SUCCESS_MET : JobConditions.FAILURE_TARGET;
     String terminalType = outcome.success() ? JobConditions.COMPLETE : JobConditions.FAILED;
@@ -104,10 +116,14 @@ record JobPlan(
     }
     JobCondition done =
         JobConditions.build(terminalType, true, outcome.reason(), outcome.message(), now);
-    String start = status.getStartTime();
+
+    String start =
+        status.getStartTime() == null && needsStartTime
+            ? Timestamps.format(now)
+            : status.getStartTime();
     return new JobStatusBuilder(status)
         .withConditions(JobConditions.with(conditions, done))
-        .withStartTime(start == null ? Timestamps.format(now) : start)
+        .withStartTime(start)
         .withCompletionTime(outcome.success() ? Timestamps.format(now) : null)
         .build();
   }

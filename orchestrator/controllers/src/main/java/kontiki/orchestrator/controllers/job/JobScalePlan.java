@@ -34,7 +34,7 @@ record JobScalePlan(List<Pod> create, List<Pod> delete, Optional<Duration> reque
         Optional.empty());
   }
 
-  static JobScalePlan decide(JobState state, Instant now) {
+  static JobScalePlan decide(JobState state, Duration backoff, Instant now) {
     if (state.rules.isSuspended()) {
       return delete(state.active);
     }
@@ -54,9 +54,8 @@ record JobScalePlan(List<Pod> create, List<Pod> delete, Optional<Duration> reque
     if (state.rules.hasLimitPerIndex()) {
       return withBackoffPerIndex(state, missing, now);
     }
-    Duration wait = JobBackoff.remaining(state.pods, now);
-    if (wait.isPositive()) {
-      return new JobScalePlan(List.of(), List.of(), Optional.of(wait));
+    if (backoff.isPositive()) {
+      return new JobScalePlan(List.of(), List.of(), Optional.of(backoff));
     }
     List<Pod> create =
         state.rules.isIndexed()

@@ -42,7 +42,7 @@ final class JobState {
 
   JobState(Job job, List<Pod> pods) {
     this.job = job;
-    this.rules = new EffectiveJobSpec(job.getSpec());
+    this.rules = new EffectiveJobSpec(job);
     this.status = job.getStatus() == null ? new JobStatus() : job.getStatus();
     this.pods = List.copyOf(pods);
     this.active = pods.stream().filter(Pods::isActive).toList();

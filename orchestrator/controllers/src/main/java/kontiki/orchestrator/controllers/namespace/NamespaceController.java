@@ -45,8 +45,13 @@ public final class NamespaceController extends Controller {
   }
 
   private @Nullable Duration reconcile(String name) {
-    Optional<Namespace> found = store.get(name);
-    if (found.isEmpty() || !found.get().isMarkedForDeletion()) {
+    // The cached namespace may be gone, and a new one of its name may have content already.
+    Optional<Namespace> found =
+        store
+            .get(name)
+            .filter(Namespace::isMarkedForDeletion)
+            .flatMap(cached -> ApiCalls.findLive(namespaces, cached));
+    if (found.isEmpty()) {
       return null;
     }
     Namespace namespace = found.get();
@@ -69,8 +74,8 @@ public final class NamespaceController extends Controller {
       throw e;
     }
     List<Discovery.Served> kinds =
-        served.stream()
-            .filter(kind -> kind.ref().namespaced() && kind.preferred())
+        Discovery.distinct(served).stream()
+            .filter(kind -> kind.ref().namespaced())
             .filter(kind -> kind.verbs().contains("list"))
             .toList();
     kinds.stream()
@@ -83,7 +88,13 @@ public final class NamespaceController extends Controller {
           .forEach(kind -> deleteContent(kind, name, remaining, finalizers, failures));
     }
     if (remaining.isEmpty() && failures.isEmpty()) {
-      finalizeNamespace(namespace);
+      // Another finalizer keeps the namespace, whose conditions must not name content that is gone.
+      boolean stays =
+          namespace.getSpec().getFinalizers().size() + namespace.getFinalizers().size() > 1;
+      finalizeNamespace(
+          stays
+              ? updateConditions(namespace, remaining, finalizers, failures, Optional.empty())
+              : namespace);
       return null;
     }
     updateConditions(namespace, remaining, finalizers, failures, Optional.empty());
@@ -157,7 +168,7 @@ public final class NamespaceController extends Controller {
         ApiException::isNotFound, () -> namespaces.subresource("PUT", name, "finalize", done));
   }
 
-  private void updateConditions(
+  private Namespace updateConditions(
       Namespace namespace,
       Map<String, Integer> remaining,
       Map<String, Integer> finalizers,
@@ -171,7 +182,8 @@ public final class NamespaceController extends Controller {
     if (!desired.equals(old)) {
       NamespaceStatus status =
           new NamespaceStatusBuilder().withPhase("Terminating").withConditions(desired).build();
-      namespaces.updateStatus(new NamespaceBuilder(namespace).withStatus(status).build());
+      return namespaces.updateStatus(new NamespaceBuilder(namespace).withStatus(status).build());
     }
+    return namespace;
   }
 }

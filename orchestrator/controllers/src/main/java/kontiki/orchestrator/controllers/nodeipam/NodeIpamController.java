@@ -59,11 +59,11 @@ public final class NodeIpamController extends Controller {
       try {
         exhausted |= !assignCidrs(node, taken);
       } catch (ApiException e) {
+        events.warning(node, "CIDRAssignmentFailed", "cannot set the pod CIDR: " + e.getMessage());
         if (e.isRetriable()) {
           // The write may have succeeded, so no other node may get these CIDRs in this sync.
           throw e;
         }
-        events.warning(node, "CIDRAssignmentFailed", "cannot set the pod CIDR: " + e.getMessage());
         failure = e;
       }
     }

@@ -2,6 +2,7 @@ package kontiki.orchestrator.controllers.nodeipam;
 
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -69,14 +70,24 @@ public record PodCidrSet(Cidr cluster, int nodePrefix) {
     return cluster.addressAt(step) + "/" + nodePrefix;
   }
 
-  /** Returns the first free node CIDR; empty if all are taken. */
+  /** Returns the first node CIDR that overlaps none of these, which may have other sizes. */
   public Optional<String> next(Set<String> taken) {
-    for (int i = 0; i < size(); i++) {
-      String range = cidrAt(i);
-      if (!taken.contains(range)) {
-        return Optional.of(range);
-      }
-    }
-    return Optional.empty();
+    BitSet used = new BitSet();
+    taken.stream()
+        .flatMap(text -> Cidr.parse(text).stream())
+        .filter(cluster::overlaps)
+        .forEach(cidr ->
+            used.set(
+                indexOf(cidr.first().max(cluster.first())),
+                indexOf(cidr.last().min(cluster.last())) + 1));
+    int free = used.nextClearBit(0);
+    return free < size() ? Optional.of(cidrAt(free)) : Optional.empty();
+  }
+
+  private int indexOf(BigInteger address) {
+    return address
+        .subtract(cluster.first())
+        .shiftRight(family().bits() - nodePrefix)
+        .intValueExact();
   }
 }

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import kontiki.orchestrator.client.LabelSelectors;
 
@@ -18,6 +20,7 @@ final class NodeEvictionRateLimiter {
   /** The minimum interval between node counts. */
   private static final Duration RECOUNT_INTERVAL = Duration.ofSeconds(1);
 
+  private static final String EXCLUDE_LABEL = "node.kubernetes.io/exclude-disruption";
   private static final String REGION_LABEL = "topology.kubernetes.io/region";
   private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
 
@@ -93,13 +96,19 @@ final class NodeEvictionRateLimiter {
       zone.nodes = 0;
       zone.unhealthy = 0;
     }
+    Set<String> present = new HashSet<>();
     for (Node node : nodes.get()) {
+      present.add(zoneOf(node));
       Zone zone = zones.computeIfAbsent(zoneOf(node), key -> new Zone());
-      zone.nodes++;
-      zone.unhealthy += NodeHealth.readyStatus(node).equals("True") ? 0 : 1;
+      if (!LabelSelectors.labels(node).containsKey(EXCLUDE_LABEL)) {
+        zone.nodes++;
+        zone.unhealthy += NodeHealth.readyStatus(node).equals("True") ? 0 : 1;
+      }
     }
-    zones.values().removeIf(zone -> zone.nodes == 0);
-    boolean fullDisruption = zones.values().stream().allMatch(zone -> zone.unhealthy == zone.nodes);
+    zones.keySet().retainAll(present);
+    boolean fullDisruption =
+        zones.values().stream().anyMatch(zone -> zone.nodes > 0)
+            && zones.values().stream().allMatch(zone -> zone.unhealthy == zone.nodes);
     if (allUnhealthy && !fullDisruption) {
       recoveredAt = now;
     }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +87,14 @@ public final class NodeHealth {
       String key = ready.equals("Unknown") && known ? UNREACHABLE : NOT_READY;
       out.add(existingOrNewTaint(node, key, NO_SCHEDULE, now));
       if (evict) {
-        out.add(existingOrNewTaint(node, key, NO_EXECUTE, now));
+        // The tolerated time goes on when a node changes between not ready and unreachable.
+        Instant since =
+            taints(node).stream()
+                .filter(NodeHealth::isEvictionTaint)
+                .flatMap(taint -> Timestamps.parse(taint.getTimeAdded()).stream())
+                .findFirst()
+                .orElse(now);
+        out.add(existingOrNewTaint(node, key, NO_EXECUTE, since));
       }
     }
     CONDITION_TAINTS.forEach((type, key) -> {
@@ -102,18 +110,20 @@ public final class NodeHealth {
 
   /** Returns whether the node has the not-ready or unreachable NoExecute taint. */
   static boolean hasEvictionTaint(Node node) {
-    return taints(node).stream()
-        .anyMatch(taint ->
-            NO_EXECUTE.equals(taint.getEffect())
-                && (taint.getKey().equals(NOT_READY) || taint.getKey().equals(UNREACHABLE)));
+    return taints(node).stream().anyMatch(NodeHealth::isEvictionTaint);
+  }
+
+  private static boolean isEvictionTaint(Taint taint) {
+    return NO_EXECUTE.equals(taint.getEffect())
+        && (taint.getKey().equals(NOT_READY) || taint.getKey().equals(UNREACHABLE));
   }
 
   private static boolean isManagedTaint(Taint taint) {
     String key = taint.getKey();
-    return key.equals(NOT_READY)
-        || key.equals(UNREACHABLE)
-        || key.equals(UNSCHEDULABLE)
-        || CONDITION_TAINTS.containsValue(key);
+    return isEvictionTaint(taint)
+        || (NO_SCHEDULE.equals(taint.getEffect())
+            && (Set.of(NOT_READY, UNREACHABLE, UNSCHEDULABLE).contains(key)
+                || CONDITION_TAINTS.containsValue(key)));
   }
 
   private static Taint existingOrNewTaint(Node node, String key, String effect, Instant now) {

@@ -28,6 +28,7 @@ import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.FailureEvents;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,16 +86,21 @@ public final class NodeLifecycleController extends Controller {
     }
     Instant now = clock.instant();
     boolean unreachable = isUnreachable(node, monotonic.instant());
-    if (unreachable && !NodeHealth.readyStatus(node).equals("Unknown")) {
+    if (unreachable && NodeHealth.isReady(node)) {
       events.normal(node, "NodeNotReady", "Node " + name + " status is now: NodeNotReady");
     }
     if (unreachable && !allUnknown(node)) {
       nodes.mergePatchStatus(
-          name, Map.of("status", Map.of("conditions", NodeHealth.unknownConditions(node, now))));
+          name,
+          Map.of(
+              "metadata",
+              Map.of("resourceVersion", node.getMetadata().getResourceVersion()),
+              "status",
+              Map.of("conditions", NodeHealth.unknownConditions(node, now))));
       return MONITOR_PERIOD;
     }
     syncTaints(node, now);
-    if (!NodeHealth.readyStatus(node).equals("True")) {
+    if (NodeHealth.readyStatus(node).equals("Unknown")) {
       markPodsNotReady(name, now);
     }
     return MONITOR_PERIOD;
@@ -146,8 +152,8 @@ public final class NodeLifecycleController extends Controller {
   }
 
   /**
-   * Marks the pods of a NotReady node as not ready, so that they get no traffic whatever the node
-   * last reported.
+   * Marks the pods of an unreachable node as not ready, so that they get no traffic. A node that
+   * reports that it is not ready also reports on its pods.
    */
   private void markPodsNotReady(String node, Instant now) {
     for (Pod pod : podStore.byIndex(Indexes.NODE, node)) {
@@ -170,7 +176,9 @@ public final class NodeLifecycleController extends Controller {
         pods.inNamespace(meta.getNamespace()).mergePatchStatus(meta.getName(), patch);
         events.warning(pod, "NodeNotReady", "Node is not ready");
       } catch (ApiException e) {
-        if (!e.isNotFound() && !e.isConflict()) {
+        // The next check tries again. Unless the API server is in trouble, the other pods go on.
+        FailureEvents.warnIfUnreported(events, pod, name(), e);
+        if (e.isRetriable() && e.code() != 500) {
           throw e;
         }
       }

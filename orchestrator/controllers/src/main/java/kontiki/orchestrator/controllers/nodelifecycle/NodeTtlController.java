@@ -37,7 +37,7 @@ public final class NodeTtlController extends Controller {
 
   public NodeTtlController(ControllerContext context) {
     super("ttl", context);
-    addLoop(this::reconcile);
+    addLoop(cluster.nodes, this::reconcile);
     enqueueChanges(cluster.nodes);
   }
 

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.client.Tolerations;
 
@@ -23,24 +24,30 @@ final class TaintEvictionDeadline {
       if (!NodeHealth.NO_EXECUTE.equals(taint.getEffect())) {
         continue;
       }
-      List<Toleration> matching =
+      Optional<Toleration> first =
           pod.getSpec().getTolerations().stream()
               .filter(t -> Tolerations.tolerates(t, taint))
-              .toList();
-      if (matching.isEmpty()) {
+              .findFirst();
+      if (first.isEmpty()) {
         return Optional.of(now);
       }
-      Optional<Long> seconds =
-          matching.stream()
-              .map(Toleration::getTolerationSeconds)
-              .filter(s -> s != null)
-              .min(Long::compare);
+      Optional<Long> seconds = first.map(Toleration::getTolerationSeconds);
       if (seconds.isPresent()) {
-        Instant since = Timestamps.parse(taint.getTimeAdded()).orElse(now);
+        Instant tainted = Timestamps.parse(taint.getTimeAdded()).orElse(now);
+        Instant since = scheduledAt(pod).filter(tainted::isBefore).orElse(tainted);
         Instant until = Timestamps.plusSeconds(since, Math.max(0, seconds.get()));
         earliest = earliest == null || until.isBefore(earliest) ? until : earliest;
       }
     }
     return Optional.ofNullable(earliest);
+  }
+
+  /** A pod that comes to a tainted node has its whole time there. */
+  private static Optional<Instant> scheduledAt(Pod pod) {
+    return Pods.condition(pod, "PodScheduled")
+        .flatMap(condition -> Timestamps.parse(condition.getLastTransitionTime()))
+        .or(() ->
+            Optional.ofNullable(pod.getMetadata())
+                .flatMap(meta -> Timestamps.parse(meta.getCreationTimestamp())));
   }
 }

@@ -7,9 +7,11 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.time.Duration;
 import java.util.stream.Stream;
+import kontiki.orchestrator.client.Indexes;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
+import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.controllers.ApiCalls;
@@ -31,6 +33,10 @@ public final class EphemeralVolumeController extends Controller {
     super("ephemeral-volume", context);
     addLoop(cluster.pods, this::reconcile);
     enqueueChanges(cluster.pods, pod -> ephemeral(pod).findAny().isPresent());
+    // A new pod may have waited for the PVC of its predecessor to go.
+    cluster.volumeClaims.handler(
+        ResourceHandler.onDelete(
+            claim -> podStore.byIndex(Indexes.CLAIM, Store.key(claim)).forEach(this::enqueue)));
   }
 
   private static Stream<Volume> ephemeral(Pod pod) {

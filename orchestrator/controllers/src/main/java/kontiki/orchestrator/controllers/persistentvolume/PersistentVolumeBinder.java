@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
-import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,7 +70,7 @@ final class PersistentVolumeBinder {
 
   private void updateClaimStatus(PersistentVolumeClaim claim, PersistentVolume volume) {
     List<String> modes = volume.getSpec().getAccessModes();
-    Map<String, Quantity> capacity = volume.getSpec().getCapacity();
+
     var status = claim.getStatus();
     boolean same =
         status != null
@@ -79,15 +78,19 @@ final class PersistentVolumeBinder {
             && modes.equals(status.getAccessModes())
             && !Objects.requireNonNullElse(status.getCapacity(), Map.of()).isEmpty();
     if (!same) {
-      recordWrite(
-          claims.updateStatus(
-              new PersistentVolumeClaimBuilder(claim)
-                  .editOrNewStatus()
-                  .withPhase("Bound")
-                  .withAccessModes(modes)
-                  .withCapacity(capacity)
-                  .endStatus()
-                  .build()));
+      var changed =
+          new PersistentVolumeClaimBuilder(claim)
+              .editOrNewStatus()
+              .withPhase("Bound")
+              .withAccessModes(modes);
+      if (status == null
+          || !"Bound".equals(status.getPhase())
+          || Objects.requireNonNullElse(status.getCapacity(), Map.of()).isEmpty()) {
+        changed
+            .withCapacity(volume.getSpec().getCapacity())
+            .withCurrentVolumeAttributesClassName(volume.getSpec().getVolumeAttributesClassName());
+      }
+      recordWrite(claims.updateStatus(changed.endStatus().build()));
     }
   }
 

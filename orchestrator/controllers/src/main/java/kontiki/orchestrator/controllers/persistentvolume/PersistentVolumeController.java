@@ -60,6 +60,14 @@ public final class PersistentVolumeController extends Controller {
         context.loop("persistentvolume-volumes", cluster.volumes, volumeQueue, this::syncVolume));
     cluster.volumeClaims.handler(ResourceHandler.each(this::claimChanged));
     cluster.volumes.handler(ResourceHandler.each(this::volumeChanged));
+    cluster.pods.handler(
+        ResourceHandler.onChange(
+            (_, _) -> false,
+            pod ->
+                Indexes.claims(pod).stream()
+                    .flatMap(key -> claimStore.get(key).stream())
+                    .filter(claim -> !Claims.isBound(claim))
+                    .forEach(this::enqueue)));
     cluster.storageClasses.handler(
         ResourceHandler.each(found -> {
           enqueueUnboundClaims(found.getMetadata().getName());
@@ -80,8 +88,14 @@ public final class PersistentVolumeController extends Controller {
     ObjectReference claim = volume.getSpec().getClaimRef();
     if (claim != null) {
       queue.add(Store.key(claim.getNamespace(), claim.getName()));
-    } else if (VolumeMatch.phase(volume).equals("Available")) {
-      enqueueUnboundClaims(VolumeMatch.storageClass(volume));
+    } else {
+      // A PVC that names this PV may be bound to it, and gets it back.
+      claimStore.list().stream()
+          .filter(each -> Claims.volumeName(each).equals(Store.key(volume)))
+          .forEach(this::enqueue);
+      if (VolumeMatch.phase(volume).equals("Available")) {
+        enqueueUnboundClaims(VolumeMatch.storageClass(volume));
+      }
     }
   }
 
@@ -272,6 +286,14 @@ public final class PersistentVolumeController extends Controller {
   }
 
   private @Nullable Duration recycle(PersistentVolume volume) {
+    ObjectReference claim = volume.getSpec().getClaimRef();
+    String key = Store.key(claim.getNamespace(), claim.getName());
+    if (claimStore.get(key).isEmpty()
+        && cluster.pods.store().byIndex(Indexes.CLAIM, key).stream()
+            .anyMatch(pod -> !Pods.isFinished(pod) && !Pods.nodeName(pod).isEmpty())) {
+      events.normal(volume, "VolumeFailedRecycle", "The volume is still used by a pod");
+      return RESYNC_PERIOD;
+    }
     // If the cache lags behind, the volume may already hold the data of its next claim.
     if (!volumes
         .find(volume.getMetadata().getName())

@@ -22,9 +22,9 @@ public interface ControllerPodEventMessages {
       this.present = present;
     }
 
-    /** Returns the lowercase verb, such as {@code create}. */
+    /** Returns the verb, such as {@code Create}. */
     public String verb() {
-      return name().toLowerCase(Locale.ROOT);
+      return name().charAt(0) + name().substring(1).toLowerCase(Locale.ROOT);
     }
   }
 

@@ -24,6 +24,7 @@ import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.ControllerApiCallBatch;
 import kontiki.orchestrator.controllers.ControllerExpectations;
+import kontiki.orchestrator.controllers.FailureEvents;
 import kontiki.orchestrator.controllers.pod.ControllerPodEventMessages.Action;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -167,16 +168,15 @@ public final class PodControl {
       String name = created.getMetadata().getName();
       events.normal(owner, "SuccessfulCreate", messages.succeeded(Action.CREATE, owner, name));
     } catch (ApiException e) {
-      // AlreadyExists means that a pod of this name is not cached yet or is terminating.
-      if (!e.isNamespaceTerminating() && !e.isAlreadyExists()) {
-        String name = Objects.requireNonNullElse(pod.getMetadata().getName(), "");
-        events.warning(
-            owner,
-            "FailedCreate",
-            messages.failed(Action.CREATE, owner, name, String.valueOf(e.getMessage())));
-      }
+      String name = Objects.requireNonNullElse(pod.getMetadata().getName(), "");
+      warn(owner, Action.CREATE, name, e);
       throw e;
     }
+  }
+
+  private void warn(HasMetadata owner, Action action, String pod, ApiException failure) {
+    String message = messages.failed(action, owner, pod, String.valueOf(failure.getMessage()));
+    FailureEvents.warn(events, owner, "Failed" + action.verb(), message, failure);
   }
 
   /** Deletes pods and returns the first failure. A pod that is already gone is not a failure. */
@@ -198,10 +198,7 @@ public final class PodControl {
       return Optional.empty();
     } catch (ApiException e) {
       expectations.deletionObserved(key, Store.key(pod));
-      events.warning(
-          owner,
-          "FailedDelete",
-          messages.failed(Action.DELETE, owner, name, String.valueOf(e.getMessage())));
+      warn(owner, Action.DELETE, name, e);
       return Optional.of(e);
     }
   }
@@ -247,10 +244,7 @@ public final class PodControl {
       patch(pod, Map.of("labels", labels));
       events.normal(owner, "SuccessfulUpdate", messages.succeeded(Action.UPDATE, owner, name));
     } catch (ApiException e) {
-      events.warning(
-          owner,
-          "FailedUpdate",
-          messages.failed(Action.UPDATE, owner, name, String.valueOf(e.getMessage())));
+      warn(owner, Action.UPDATE, name, e);
       throw e;
     }
   }

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
@@ -19,18 +20,23 @@ public record PodOwnership(List<Pod> owned, List<Pod> adopt, List<Pod> release) 
     release = List.copyOf(release);
   }
 
+  /** Returns the pods that the owner has once it has adopted the orphans. */
+  public List<Pod> claimed() {
+    return Stream.concat(owned.stream(), adopt.stream()).toList();
+  }
+
   /** Classifies the pods in the owner's namespace. An owner being deleted adopts nothing. */
   public static PodOwnership of(
       HasMetadata owner, @Nullable LabelSelector selector, List<Pod> candidates) {
-    return of(owner, selector, candidates, Pods::isActive);
+    return of(owner, selector, candidates, _ -> true);
   }
 
-  /** Classifies pods with a filter that selects the orphans that may be adopted. */
+  /** Classifies pods with a filter that selects those that may be adopted or released. */
   public static PodOwnership of(
       HasMetadata owner,
       @Nullable LabelSelector selector,
       List<Pod> candidates,
-      Predicate<Pod> adoptable) {
+      Predicate<Pod> claimable) {
     List<Pod> owned = new ArrayList<>();
     List<Pod> adopt = new ArrayList<>();
     List<Pod> release = new ArrayList<>();
@@ -40,13 +46,14 @@ public record PodOwnership(List<Pod> owned, List<Pod> adopt, List<Pod> release) 
       if (Owners.isControlledBy(pod, owner)) {
         if (matches || deleting) {
           owned.add(pod);
-        } else {
+        } else if (claimable.test(pod)) {
           release.add(pod);
         }
       } else if (matches
           && !deleting
           && Owners.controllerOf(pod).isEmpty()
-          && adoptable.test(pod)) {
+          && !Pods.isTerminating(pod)
+          && claimable.test(pod)) {
         adopt.add(pod);
       }
     }

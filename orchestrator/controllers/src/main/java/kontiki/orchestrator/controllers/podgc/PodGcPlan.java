@@ -46,7 +46,9 @@ record PodGcPlan(
         finished.add(pod);
       }
     }
-    finished.sort(Comparator.comparing(pod -> pod.getMetadata().getCreationTimestamp()));
+    finished.sort(
+        Comparator.comparing((Pod pod) -> !"Evicted".equals(pod.getStatus().getReason()))
+            .thenComparing(pod -> pod.getMetadata().getCreationTimestamp()));
     int tooMany = Math.max(0, finished.size() - threshold);
     return new PodGcPlan(
         orphaned, unscheduled, outOfService, List.copyOf(finished.subList(0, tooMany)));

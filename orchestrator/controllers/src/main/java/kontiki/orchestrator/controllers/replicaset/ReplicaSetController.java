@@ -81,10 +81,9 @@ public final class ReplicaSetController<T extends HasMetadata> extends Controlle
     }
     podControl.warnIfLimited(owner, set.getSpec(), plan.claim().owned());
     Optional<ApiException> error = syncPods(owner, set, plan);
-    Optional<ReplicaSetStatusCalculator.Failure> failure =
-        error.map(e -> new ReplicaSetStatusCalculator.Failure(reason(plan), message(e)));
+    Optional<ReplicaSetStatusCalculator.Failure> failure = error.map(e -> failure(plan, e));
     ReplicaSetStatus status =
-        ReplicaSetStatusCalculator.of(set, plan.claim().owned(), failure, clock.instant());
+        ReplicaSetStatusCalculator.of(set, plan.claim().claimed(), failure, clock.instant());
     if (owner instanceof ReplicationController) {
       // That kind has no such field.
       status.setTerminatingReplicas(null);
@@ -110,12 +109,11 @@ public final class ReplicaSetController<T extends HasMetadata> extends Controlle
         .filter(e -> !e.isNamespaceTerminating());
   }
 
-  private static String reason(ReplicaSetPlan plan) {
-    return plan.create() > 0 ? "FailedCreate" : "FailedDelete";
-  }
-
-  private static String message(ApiException e) {
-    return String.valueOf(e.getMessage());
+  private static ReplicaSetStatusCalculator.Failure failure(ReplicaSetPlan plan, ApiException e) {
+    return plan.create() > 0
+        ? new ReplicaSetStatusCalculator.Failure("FailedCreate", String.valueOf(e.getMessage()))
+        : new ReplicaSetStatusCalculator.Failure(
+            "FailedDelete", "unable to delete pods: " + e.getMessage());
   }
 
   /** Returns the pods of all ReplicaSets with the same owner, such as one Deployment. */

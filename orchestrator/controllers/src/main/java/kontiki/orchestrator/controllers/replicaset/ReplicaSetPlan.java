@@ -34,13 +34,13 @@ record ReplicaSetPlan(PodOwnership claim, int create, List<Pod> delete) {
       List<Pod> related,
       boolean expectationsSatisfied,
       Instant now) {
-    PodOwnership claim = PodOwnership.of(set, set.getSpec().getSelector(), pods);
+    PodOwnership claim = PodOwnership.of(set, set.getSpec().getSelector(), pods, Pods::isActive);
     if (!expectationsSatisfied || set.isMarkedForDeletion()) {
       return new ReplicaSetPlan(claim, 0, List.of());
     }
-    List<Pod> active = active(claim.owned());
+    List<Pod> active = active(claim.claimed());
     int desired = orDefault(set.getSpec().getReplicas(), 1);
-    int current = active.size() + claim.adopt().size();
+    int current = active.size();
     if (current < desired) {
       return new ReplicaSetPlan(
           claim,

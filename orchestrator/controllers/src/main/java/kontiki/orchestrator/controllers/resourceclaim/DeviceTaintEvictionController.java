@@ -44,7 +44,7 @@ public final class DeviceTaintEvictionController extends Controller {
 
   public DeviceTaintEvictionController(ControllerContext context) {
     super("device-taint-eviction", context);
-    addLoop(this::reconcile);
+    addLoop(cluster.pods, this::reconcile);
     enqueueChanges(cluster.pods, pod -> !ResourceClaims.keysOf(pod).isEmpty());
     cluster
         .resourceClaims

@@ -17,6 +17,7 @@ import kontiki.orchestrator.controllers.OptionalFields;
 final class GeneratedClaims {
   private static final String ENTRY_ANNOTATION = "resource.kubernetes.io/pod-claim-name";
   private static final int MAX_PREFIX_LENGTH = 57;
+  private static final int SUFFIX_LENGTH = 5;
 
   private GeneratedClaims() {}
 
@@ -46,7 +47,7 @@ final class GeneratedClaims {
         Long.toUnsignedString(
             UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits(),
             Character.MAX_RADIX);
-    return prefix + hash.substring(hash.length() - 5);
+    return prefix + hash.substring(hash.length() - SUFFIX_LENGTH);
   }
 
   private static String shorten(String part, int totalLength) {
@@ -56,10 +57,12 @@ final class GeneratedClaims {
   static ResourceClaim build(Pod pod, PodResourceClaim entry, ResourceClaimTemplate template) {
     ObjectMeta source =
         Objects.requireNonNullElseGet(template.getSpec().getMetadata(), ObjectMeta::new);
+    String name = name(pod, entry);
     ResourceClaim claim = new ResourceClaim();
     claim.setMetadata(
         new ObjectMetaBuilder()
-            .withName(name(pod, entry))
+            .withName(name)
+            .withGenerateName(name.substring(0, name.length() - SUFFIX_LENGTH))
             .withNamespace(pod.getMetadata().getNamespace())
             .withLabels(source.getLabels())
             .withAnnotations(source.getAnnotations())

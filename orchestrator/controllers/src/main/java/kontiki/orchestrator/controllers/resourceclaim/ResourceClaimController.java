@@ -25,7 +25,6 @@ import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
-import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
 import kontiki.orchestrator.client.device.ResourceClaimWriter;
 import kontiki.orchestrator.client.device.ResourceClaims;
@@ -33,6 +32,7 @@ import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.ControllerSharedInformers;
+import kontiki.orchestrator.controllers.FailureEvents;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +64,7 @@ public final class ResourceClaimController extends Controller {
   public ResourceClaimController(ControllerContext context) {
     super("resourceclaim", context);
     addLoop(cluster.resourceClaims, this::reconcileClaim);
-    addLoop(new WorkLoop<>("resourceclaim-pods", podQueue, this::reconcilePod));
+    addLoop(context.loop("resourceclaim-pods", cluster.pods, podQueue, this::reconcilePod));
     cluster
         .pods
         .index(TEMPLATE_INDEX, ResourceClaimController::templateKeys)
@@ -162,10 +162,12 @@ public final class ResourceClaimController extends Controller {
                   GeneratedClaims.build(
                       pod, entry, template(namespace, entry.getResourceClaimTemplateName()))));
     } catch (ApiException e) {
-      events.warning(
+      FailureEvents.warn(
+          events,
           pod,
           "FailedResourceClaimCreation",
-          "PodResourceClaim " + entry.getName() + ": " + e.getMessage());
+          "PodResourceClaim " + entry.getName() + ": " + e.getMessage(),
+          e);
       throw e;
     }
   }

@@ -78,8 +78,8 @@ final class QuotaObjectLister {
       return known;
     }
     Map<String, ResourceRef> found = new HashMap<>();
-    for (Discovery.Served served : Discovery.all(client)) {
-      if (served.preferred() && served.verbs().contains("list")) {
+    for (Discovery.Served served : Discovery.distinct(Discovery.all(client))) {
+      if (served.verbs().contains("list")) {
         found.putIfAbsent(served.ref().qualifiedName(), served.ref());
       }
     }

@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the hard limits of ResourceQuotas into their status and recomputes their usage. Admission
- * charges a quota before the object is stored, so a count below the charged usage is trusted only
- * after the quota has been unchanged for {@link #SETTLE_TIME}. By then every charged object has
- * been stored or never will be. Keyed by namespace.
+ * charges a quota before the object is stored, so usage is lowered only {@link #SETTLE_TIME} after
+ * a lower count. By then every object that had been charged has been stored, or never will be.
+ * Keyed by namespace.
  */
 public final class ResourceQuotaController extends Controller {
-  /** How long a quota must be unchanged before its usage is lowered. */
+  /** How long after a lower count the usage is lowered. */
   static final Duration SETTLE_TIME = Duration.ofSeconds(2);
 
   /** The delay before recounting a charged quota, in case the object was never stored. */
@@ -46,8 +46,8 @@ public final class ResourceQuotaController extends Controller {
 
   private static final String QUOTAS = "resourcequotas";
 
-  /** The resource version of a quota whose usage is to be lowered, and when it was first seen. */
-  private record PendingDecrease(String version, Instant since) {}
+  /** When a quota's count was found to be below its usage, and the usage at that time. */
+  private record PendingDecrease(Amounts charged, Instant since) {}
 
   private final Resource<ResourceQuota> quotas = client.resource(ResourceQuota.class);
   private final Store<ResourceQuota> store = cluster.resourceQuotas.store();
@@ -111,6 +111,8 @@ public final class ResourceQuotaController extends Controller {
   private boolean reducesUsage(HasMetadata old, HasMetadata object) {
     if (old instanceof Pod before && object instanceof Pod pod) {
       return (!Pods.isFinished(before) && Pods.isFinished(pod))
+          || !Objects.equals(
+              before.getSpec().getActiveDeadlineSeconds(), pod.getSpec().getActiveDeadlineSeconds())
           || (!store.inNamespace(pod.getMetadata().getNamespace()).isEmpty()
               && isResized(before, pod));
     }
@@ -169,25 +171,40 @@ public final class ResourceQuotaController extends Controller {
     Map<String, QuotaUsageCalculator.Inventory> present = new HashMap<>();
     Map<String, PendingDecrease> before = pendingDecreases.getOrDefault(namespace, Map.of());
     Map<String, PendingDecrease> now = new HashMap<>();
+    ApiException failure = null;
     for (JsonObject quota : found) {
-      JsonObject spec = quota.ensureObject("spec");
-      Map<String, QuotaUsageCalculator.Inventory> ofQuota = new HashMap<>();
-      for (String resource : QuotaUsageCalculator.resources(Amounts.of(spec.object("hard")))) {
-        ofQuota.put(
-            resource, present.computeIfAbsent(resource, each -> lister.inventory(namespace, each)));
+      try {
+        reportingFailuresOn(
+            typed(quota),
+            () -> updateStatus(namespace, quota, count(namespace, quota, present), before, now));
+      } catch (ApiException e) {
+        failure = e; // The other quotas may count other resources.
       }
-      Amounts used = QuotaUsageCalculator.used(spec, ofQuota, clock.instant());
-      updateStatus(namespace, quota, used, before, now);
     }
-    if (now.isEmpty()) {
-      pendingDecreases.remove(namespace);
-      return RESYNC;
+    pendingDecreases.compute(namespace, (_, _) -> now.isEmpty() ? null : now);
+    if (failure != null) {
+      throw failure;
     }
-    pendingDecreases.put(namespace, now);
-    return SETTLE_TIME;
+    return now.isEmpty() ? RESYNC : SETTLE_TIME;
   }
 
-  /** Writes the counted usage, or the charged usage if higher until the quota has settled. */
+  /** Lists each resource once for all quotas, and keeps it in {@code present}. */
+  private Amounts count(
+      String namespace, JsonObject quota, Map<String, QuotaUsageCalculator.Inventory> present) {
+    JsonObject spec = quota.ensureObject("spec");
+    Map<String, QuotaUsageCalculator.Inventory> ofQuota = new HashMap<>();
+    for (String resource : QuotaUsageCalculator.resources(Amounts.of(spec.object("hard")))) {
+      ofQuota.put(
+          resource, present.computeIfAbsent(resource, each -> lister.inventory(namespace, each)));
+    }
+    return QuotaUsageCalculator.used(spec, ofQuota, clock.instant());
+  }
+
+  private static ResourceQuota typed(JsonObject quota) {
+    return Json.read(quota.toString().getBytes(StandardCharsets.UTF_8), ResourceQuota.class);
+  }
+
+  /** Writes the counted usage, plus the charges whose objects may still be on their way. */
   private void updateStatus(
       String namespace,
       JsonObject quota,
@@ -195,18 +212,19 @@ public final class ResourceQuotaController extends Controller {
       Map<String, PendingDecrease> before,
       Map<String, PendingDecrease> now) {
     String name = String.valueOf(quota.stringAt("metadata", "name"));
-    String version = String.valueOf(quota.stringAt("metadata", "resourceVersion"));
     Amounts charged = Amounts.of(quota.objectAt("status", "used")).only(counted.names());
-    Amounts used = counted;
-    if (!charged.growthSince(counted).isEmpty()) {
-      PendingDecrease since = before.get(name);
+    Amounts used = counted.max(charged);
+    boolean settled = false;
+    if (!used.equals(counted)) {
       Instant instant = clock.instant();
-      if (since == null || !since.version().equals(version)) {
-        since = new PendingDecrease(version, instant);
-      }
-      if (instant.isBefore(since.since().plus(SETTLE_TIME))) {
-        now.put(name, since);
-        used = counted.max(charged);
+      PendingDecrease pending = before.getOrDefault(name, new PendingDecrease(charged, instant));
+      now.put(name, pending);
+      if (!instant.isBefore(pending.since().plus(SETTLE_TIME))) {
+        Amounts bound = counted.plus(charged.growthSince(pending.charged()));
+        for (String resource : used.growthSince(bound).names()) {
+          used = used.with(resource, Objects.requireNonNull(bound.get(resource)));
+        }
+        settled = true;
       }
     }
     JsonObject hard = quota.ensureObject("spec").ensureObject("hard");
@@ -216,8 +234,10 @@ public final class ResourceQuotaController extends Controller {
             && Amounts.of(status.object("used")).equals(used);
     if (!same) {
       quota.put("status", JsonObject.of("hard", hard, "used", used.toTree()));
-      byte[] json = quota.toString().getBytes(StandardCharsets.UTF_8);
-      quotas.inNamespace(namespace).updateStatus(Json.read(json, ResourceQuota.class));
+      quotas.inNamespace(namespace).updateStatus(typed(quota));
+    }
+    if (settled) {
+      now.put(name, new PendingDecrease(used, clock.instant()));
     }
   }
 }

@@ -49,7 +49,7 @@ public final class LegacyTokenCleaner extends Controller {
     super("legacy-serviceaccount-token-cleaner", context);
     this.pods = reader.resource(Pod.class);
     this.period = period;
-    addLoop(this::reconcile);
+    addLoop(cluster.tokenSecrets, this::reconcile);
     cluster.tokenSecrets.handler(
         ResourceHandler.<Secret>of(this::enqueue, (_, _) -> {}, this::enqueue));
   }

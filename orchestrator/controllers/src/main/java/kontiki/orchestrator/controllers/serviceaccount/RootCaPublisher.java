@@ -1,5 +1,7 @@
 package kontiki.orchestrator.controllers.serviceaccount;
 
+import static kontiki.orchestrator.controllers.OptionalFields.annotations;
+
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Namespace;
@@ -50,12 +52,20 @@ public final class RootCaPublisher extends Controller {
     }
     Map<String, String> data = Map.of("ca.crt", certificates.pem());
     Optional<ConfigMap> found = configMapStore.get(name, NAME);
-    if (found.filter(map -> data.equals(map.getData())).isPresent()) {
+    if (found
+        .filter(map -> data.equals(map.getData()) && annotations(map).containsKey(DESCRIPTION))
+        .isPresent()) {
       return null;
     }
     try {
       if (found.isPresent()) {
-        configMaps.update(new ConfigMapBuilder(found.get()).withData(data).build());
+        configMaps.update(
+            new ConfigMapBuilder(found.get())
+                .editMetadata()
+                .addToAnnotations(DESCRIPTION, DESCRIPTION_TEXT)
+                .endMetadata()
+                .withData(data)
+                .build());
       } else {
         configMaps.create(buildConfigMap(name, data));
       }

@@ -31,7 +31,7 @@ public final class ServiceCidrController extends Controller {
 
   public ServiceCidrController(ControllerContext context) {
     super("service-cidr", context);
-    addLoop(this::reconcile);
+    addLoop(cluster.serviceCidrs, this::reconcile);
     cluster.serviceCidrs.handler(
         ResourceHandler.each(serviceCidr -> {
           enqueue(serviceCidr);

@@ -84,13 +84,10 @@ public final class StatefulSetController extends Controller {
       return null;
     }
     StatefulSet set = found.get();
-    if (set.isMarkedForDeletion()) {
-      return null;
-    }
     if (history.adopt(sets, set, set.getSpec().getSelector())) {
       return RevisionHistory.CACHE_DELAY;
     }
-    RevisionPair revisions = resolveRevisions(set);
+
     // Check before reading the pods, which may lack a pod that is observed in between.
     boolean expectationsSatisfied = podControl.satisfiesExpectations(set);
     PodOwnership claim =
@@ -99,15 +96,25 @@ public final class StatefulSetController extends Controller {
             set.getSpec().getSelector(),
             podStore.inNamespace(set.getMetadata().getNamespace()).stream()
                 .filter(pod -> StatefulSetPods.ordinal(set, pod).isPresent())
-                .toList(),
-            pod -> !Pods.isTerminating(pod));
+                .toList());
     if (!podControl.claim(sets, set, claim)) {
       return null;
     }
-    List<Pod> pods = new ArrayList<>(claim.owned());
-    pods.addAll(claim.adopt());
-    podControl.warnIfLimited(set, set.getSpec(), pods);
+    List<Pod> pods = claim.claimed();
     Instant now = clock.instant();
+    if (set.isMarkedForDeletion()) {
+      // No revision is created for it any more, which the garbage collector would have to delete.
+      StatefulSetStatus old = set.getStatus();
+      if (old != null && old.getCurrentRevision() != null && old.getUpdateRevision() != null) {
+        updateStatus(
+            set,
+            StatefulSetStatusCalculator.of(
+                set, pods, old.getCurrentRevision(), old.getUpdateRevision(), now));
+      }
+      return null;
+    }
+    RevisionPair revisions = resolveRevisions(set);
+    podControl.warnIfLimited(set, set.getSpec(), pods);
     Optional<ApiException> failure =
         expectationsSatisfied
             ? execute(
@@ -116,18 +123,22 @@ public final class StatefulSetController extends Controller {
                 pods,
                 StatefulSetPlan.decide(set, pods, revisions.updateName(), now))
             : Optional.empty();
-    StatefulSetStatus status =
+    updateStatus(
+        set,
         StatefulSetStatusCalculator.of(
-            set, pods, revisions.currentName(), revisions.updateName(), now);
-    if (StatefulSetStatusCalculator.differs(set.getStatus(), status)) {
-      sets.updateStatus(new StatefulSetBuilder(set).withStatus(status).build());
-    }
+            set, pods, revisions.currentName(), revisions.updateName(), now));
     prune(set, revisions, pods);
     if (failure.isPresent()) {
       throw failure.get();
     }
     int minReady = orZero(set.getSpec().getMinReadySeconds());
     return Pods.untilAvailable(pods, minReady, now).orElse(null);
+  }
+
+  private void updateStatus(StatefulSet set, StatefulSetStatus status) {
+    if (StatefulSetStatusCalculator.differs(set.getStatus(), status)) {
+      sets.updateStatus(new StatefulSetBuilder(set).withStatus(status).build());
+    }
   }
 
   private RevisionPair resolveRevisions(StatefulSet set) {
@@ -151,17 +162,21 @@ public final class StatefulSetController extends Controller {
     List<Pod> create = new ArrayList<>();
     try {
       for (Pod pod : plan.pending()) {
-        pvcControl.ensureClaims(set, StatefulSetPods.ordinal(set, pod).orElseThrow());
+        pvcControl.ensureClaims(set, StatefulSetPods.ordinal(set, pod).orElseThrow(), true);
       }
       for (int ordinal : plan.create()) {
-        if (pvcControl.ensureClaims(set, ordinal)) {
+        if (pvcControl.ensureClaims(set, ordinal, false)) {
           create.add(buildPod(set, revisions, ordinal));
         }
       }
     } catch (ApiException e) {
       failure = Optional.of(e);
     }
-    Optional<ApiException> podFailure = podControl.createAndDelete(set, create, plan.delete());
+    // No running pod is deleted until the missing ones exist, since their creation may be refused.
+    boolean hasAllPods = create.isEmpty() && failure.isEmpty();
+    List<Pod> delete =
+        plan.delete().stream().filter(pod -> hasAllPods || Pods.isFinished(pod)).toList();
+    Optional<ApiException> podFailure = podControl.createAndDelete(set, create, delete);
     return failure.or(() -> podFailure).filter(e -> !e.isNamespaceTerminating());
   }
 

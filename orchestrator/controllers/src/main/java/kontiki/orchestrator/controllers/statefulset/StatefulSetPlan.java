@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import kontiki.orchestrator.client.IntOrPercent;
-import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.controllers.history.ControllerRevisions;
 import kontiki.orchestrator.controllers.pod.PodCreationLimit;
@@ -113,39 +112,52 @@ record StatefulSetPlan(List<Integer> create, List<Pod> delete, List<Pod> pending
       return false;
     }
 
-    /**
-     * Replaces outdated pods, highest ordinal first. Healthy pods are deleted only within {@code
-     * maxUnavailable}.
-     */
+    /** Replaces outdated pods, highest ordinal first. */
     void rollingUpdate() {
       if (!StatefulSetPods.isRollingUpdate(set)) {
         return;
       }
-      long healthy = replicasByOrdinal.values().stream().filter(this::isHealthy).count();
-      long unavailableBudget = maxUnavailable() - (StatefulSetPods.replicas(set) - healthy);
-      for (var entry : replicasByOrdinal.descendingMap().entrySet()) {
-        Pod pod = entry.getValue();
-        boolean old =
-            !updateRevision.equals(LabelSelectors.labels(pod).get(ControllerRevisions.HASH));
-        if (entry.getKey() < StatefulSetPods.partitionOrdinal(set) || !old || !Pods.isActive(pod)) {
-          continue;
+      var strategy = set.getSpec().getUpdateStrategy();
+      var rolling = strategy == null ? null : strategy.getRollingUpdate();
+      if (rolling == null || rolling.getMaxUnavailable() == null) {
+        replaceNext();
+      } else {
+        int replicas = StatefulSetPods.replicas(set);
+        replaceUpTo(Math.max(1, IntOrPercent.scaled(rolling.getMaxUnavailable(), replicas, false)));
+      }
+    }
+
+    /** Deletes the highest outdated pod, once all above it are updated and healthy. */
+    private void replaceNext() {
+      long last = (long) StatefulSetPods.startOrdinal(set) + StatefulSetPods.replicas(set) - 1;
+      for (long ordinal = last; ordinal >= StatefulSetPods.partitionOrdinal(set); ordinal--) {
+        Pod pod = replicasByOrdinal.get((int) ordinal);
+        if (pod != null && isOutdated(pod)) {
+          delete.add(pod);
+          return;
         }
-        if (!isHealthy(pod)) {
-          delete.add(pod);
-        } else if (unavailableBudget > 0) {
-          delete.add(pod);
-          unavailableBudget--;
+        if (pod == null || !isHealthy(pod)) {
+          return;
         }
       }
     }
 
-    private int maxUnavailable() {
-      var strategy = set.getSpec().getUpdateStrategy();
-      var rolling = strategy == null ? null : strategy.getRollingUpdate();
-      int replicas = StatefulSetPods.replicas(set);
-      return rolling == null || rolling.getMaxUnavailable() == null
-          ? 1
-          : Math.max(1, IntOrPercent.scaled(rolling.getMaxUnavailable(), replicas, false));
+    /** Deletes healthy pods only while fewer than this many are unavailable. */
+    private void replaceUpTo(int maxUnavailable) {
+      long healthy = replicasByOrdinal.values().stream().filter(this::isHealthy).count();
+      long budget = maxUnavailable - (StatefulSetPods.replicas(set) - healthy);
+      for (var entry : replicasByOrdinal.descendingMap().entrySet()) {
+        Pod pod = entry.getValue();
+        if (entry.getKey() >= StatefulSetPods.partitionOrdinal(set)
+            && isOutdated(pod)
+            && (!isHealthy(pod) || budget-- > 0)) {
+          delete.add(pod);
+        }
+      }
+    }
+
+    private boolean isOutdated(Pod pod) {
+      return Pods.isActive(pod) && !updateRevision.equals(ControllerRevisions.hashOf(pod));
     }
 
     private boolean isHealthy(Pod pod) {

@@ -12,6 +12,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.controllers.FailureEvents;
 import kontiki.orchestrator.controllers.pod.ControllerPodEventMessages;
 
 /** Creates the PVCs of a StatefulSet's pods and maintains their owner references. Thread-safe. */
@@ -32,7 +33,7 @@ final class StatefulSetPvcControl {
    *
    * @return whether a pod can use all of them; false while one is about to be deleted
    */
-  boolean ensureClaims(StatefulSet set, int ordinal) {
+  boolean ensureClaims(StatefulSet set, int ordinal, boolean podExists) {
     String pod = StatefulSetPods.name(set, ordinal);
     boolean usable = true;
     for (PersistentVolumeClaim wanted : StatefulSetPvcs.of(set, ordinal)) {
@@ -40,13 +41,21 @@ final class StatefulSetPvcControl {
       if (existing.isEmpty()) {
         create(set, pod, wanted);
       }
+      if (!podExists && existing.filter(PersistentVolumeClaim::isMarkedForDeletion).isPresent()) {
+        String error = "pvc " + wanted.getMetadata().getName() + " is being deleted";
+        events.warning(
+            set,
+            "FailedCreate",
+            new StatefulSetEventMessages()
+                .failed(ControllerPodEventMessages.Action.CREATE, set, pod, error));
+      }
       usable &= existing.filter(claim -> StatefulSetPvcs.isPendingDeletion(claim, pod)).isEmpty();
     }
     return usable;
   }
 
   private void create(StatefulSet set, String pod, PersistentVolumeClaim claim) {
-    String what = "create Claim " + claim.getMetadata().getName();
+    String what = "Create Claim " + claim.getMetadata().getName();
     String where = "Pod " + pod + " in StatefulSet " + set.getMetadata().getName();
     try {
       claims.create(claim);
@@ -55,10 +64,12 @@ final class StatefulSetPvcControl {
       if (e.isAlreadyExists()) {
         return;
       }
-      if (!e.isNamespaceTerminating()) {
-        events.warning(
-            set, "FailedCreate", what + " for " + where + " failed error: " + e.getMessage());
-      }
+      FailureEvents.warn(
+          events,
+          set,
+          "FailedCreate",
+          what + " for " + where + " failed error: " + e.getMessage(),
+          e);
       throw e;
     }
   }
@@ -76,12 +87,20 @@ final class StatefulSetPvcControl {
           .get(set.getMetadata().getNamespace(), name)
           // The pod is about to be deleted, so this is the last chance to make it the PVC's owner.
           .or(() -> wanted ? Optional.empty() : existing.find(name))
-          .ifPresent(claim ->
-              StatefulSetPvcs.desiredOwners(set, pod, wanted, claim)
-                  .ifPresent(owners -> {
-                    setOwners(claim, owners);
-                    changed.add(name);
-                  }));
+          .ifPresent(claim -> {
+            if (StatefulSetPvcs.hasOtherController(set, pod, claim)) {
+              events.warning(
+                  set,
+                  "ConflictingController",
+                  "PersistentVolumeClaim %s has a conflicting OwnerReference that acts as a managing controller, the retention policy is ignored for this claim"
+                      .formatted(name));
+            }
+            StatefulSetPvcs.desiredOwners(set, pod, wanted, claim)
+                .ifPresent(owners -> {
+                  setOwners(claim, owners);
+                  changed.add(name);
+                });
+          });
     }
     if (wanted && !changed.isEmpty()) {
       events.normal(

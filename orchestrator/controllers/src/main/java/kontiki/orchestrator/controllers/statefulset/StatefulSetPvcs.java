@@ -84,6 +84,14 @@ final class StatefulSetPvcs {
     return next.equals(now) ? Optional.empty() : Optional.of(next);
   }
 
+  /** Returns whether another controller of the PVC keeps a Delete policy from being applied. */
+  static boolean hasOtherController(StatefulSet set, Pod pod, PersistentVolumeClaim claim) {
+    return (deletesWithSet(set) || deletesOnScaleDown(set))
+        && Owners.controllerOf(claim)
+            .filter(ref -> !isNamed(ref, set) && !isNamed(ref, pod))
+            .isPresent();
+  }
+
   /** Returns whether a PVC is being deleted, or will be with its ordinal's previous pod. */
   static boolean isPendingDeletion(PersistentVolumeClaim claim, String pod) {
     return claim.isMarkedForDeletion()

@@ -19,6 +19,7 @@ class EndpointTriggerTimesTest {
       new ServiceBuilder()
           .withNewMetadata()
           .withName("web")
+          .withUid("web")
           .withNamespace("default")
           .withCreationTimestamp(CREATED)
           .endMetadata()

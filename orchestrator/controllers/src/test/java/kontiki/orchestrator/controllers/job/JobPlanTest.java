@@ -95,7 +95,8 @@ class JobPlanTest {
   }
 
   private static JobPlan decide(Job job, Pod... pods) {
-    return JobPlan.decide(job, List.of(pods), true, NOW);
+    return JobPlan.decide(
+        job, List.of(pods), true, new JobBackoff().update(job, List.of(pods), NOW), NOW);
   }
 
   private static List<String> conditions(JobPlan plan) {
@@ -129,7 +130,7 @@ class JobPlanTest {
     Pod done = pod("a", "Succeeded").build();
     Pod runs = pod("b", "Running").build();
     assertThat(decide(job, done, runs).scale().create()).hasSize(1);
-    assertThat(JobPlan.decide(job, List.of(done, runs), false, NOW).scale())
+    assertThat(JobPlan.decide(job, List.of(done, runs), false, Duration.ZERO, NOW).scale())
         .isEqualTo(JobScalePlan.NONE);
   }
 
@@ -162,7 +163,9 @@ class JobPlanTest {
             .withDeletionTimestamp(Timestamps.format(NOW))
             .endMetadata()
             .build();
-    JobPlan atOnce = decide(job(s -> s.withParallelism(1)), ending);
+    Job job = job(s -> s.withParallelism(1));
+    assertThat(decide(job, ending).requeueAfter()).contains(JobBackoff.INITIAL_DELAY);
+    JobPlan atOnce = JobPlan.decide(job, List.of(ending), true, Duration.ZERO, NOW);
     assertThat(atOnce.scale().create()).hasSize(1);
     assertThat(atOnce.status().getUncountedTerminatedPods().getFailed()).containsExactly("a");
     JobPlan later =
@@ -170,6 +173,22 @@ class JobPlanTest {
     assertThat(later.scale()).isEqualTo(JobScalePlan.NONE);
     assertThat(later.release()).isEmpty();
     assertThat(later.status().getTerminating()).isEqualTo(1);
+  }
+
+  @Test
+  void backoffGrowsWithPodsThatAreGone() {
+    Job job = job(s -> s.withParallelism(1));
+    JobBackoff backoff = new JobBackoff();
+    for (String name : List.of("a", "a", "b")) {
+      Pod evicted =
+          pod(name, "Running")
+              .editMetadata()
+              .withDeletionTimestamp(Timestamps.format(NOW))
+              .endMetadata()
+              .build();
+      backoff.update(job, List.of(evicted), NOW);
+    }
+    assertThat(backoff.update(job, List.of(), NOW)).hasSeconds(20);
   }
 
   @Test
@@ -231,7 +250,7 @@ class JobPlanTest {
     assertThat(waits.scale().create()).hasSize(1);
     assertThat(waits.scale().requeueAfter()).contains(Duration.ofSeconds(10));
     assertThat(waits.release()).isEmpty();
-    JobPlan plan = JobPlan.decide(job, List.of(lost), true, NOW.plusSeconds(10));
+    JobPlan plan = JobPlan.decide(job, List.of(lost), true, Duration.ZERO, NOW.plusSeconds(10));
     Pod second = plan.scale().create().get(1);
     assertThat(second.getSpec().getHostname()).isEqualTo("sum-1");
     assertThat(second.getMetadata().getGenerateName()).isEqualTo("sum-1-");

@@ -6,7 +6,9 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Taint;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests time-limited tolerations of taints without {@code timeAdded}. */
@@ -39,6 +41,21 @@ class TaintTimeTrackerTest {
     assertThat(deadline(tainted, 7)).isEqualTo(START.plusSeconds(10));
     assertThat(times.observe(free, START.plusSeconds(8))).isEmpty();
     assertThat(deadline(tainted, 9)).isEqualTo(START.plusSeconds(19));
+  }
+
+  @Test
+  void podThatComesToATaintedNodeHasItsWholeTime() {
+    Taint taint = new Taint("NoExecute", "test", START.toString(), null);
+    Instant later = START.plusSeconds(100);
+    Pod pod =
+        new PodBuilder(TOLERANT)
+            .editOrNewMetadata()
+            .withCreationTimestamp(later.toString())
+            .endMetadata()
+            .build();
+
+    assertThat(TaintEvictionDeadline.compute(pod, List.of(taint), later))
+        .contains(later.plusSeconds(10));
   }
 
   private Instant deadline(Node node, int seconds) {
