@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class KubeletDifferentialTest {
   private static final boolean GUEST = variable("GUEST", "0").equals("1");
   private static final int BATCH_SIZE = GUEST ? 20 : 50;
+  private static final int REPLAYS = 2;
   private static final List<List<String>> CRASHES =
       List.of(List.of("kubelet"), List.of("containerd"), List.of());
 
@@ -53,11 +54,14 @@ class KubeletDifferentialTest {
     int differing = 0;
 
     for (var group : playOnce(runner, stories).entrySet()) {
-      testbed.step(
-          "%d stories that differed play again, killing %s"
-              .formatted(group.getValue().size(), group.getKey()));
-      Map<Story, List<Difference>> repeated = runner.repeat(group.getValue(), group.getKey());
-      report("again: ", repeated);
+      Map<Story, List<Difference>> repeated = group.getValue();
+      for (int round = 0; round < REPLAYS && !repeated.isEmpty(); round++) {
+        testbed.step(
+            "%d stories that differed play again, killing %s"
+                .formatted(repeated.size(), group.getKey()));
+        repeated = runner.unexplained(repeated, group.getKey(), BATCH_SIZE);
+      }
+      report("never on Kubernetes: ", repeated);
       differing += repeated.size();
       repeated.forEach((story, differences) ->
           differences.forEach(
@@ -65,7 +69,7 @@ class KubeletDifferentialTest {
     }
 
     testbed.step(
-        "%d of %d stories differ twice, in %d ways"
+        "%d of %d stories did what Kubernetes never did, in %d ways"
             .formatted(differing, stories.size(), examples.size()));
     examples.values().stream()
         .limit(Integer.parseInt(variable("SHRINK", "0")))

@@ -99,6 +99,11 @@ final class Observation {
         .count();
   }
 
+  /** Returns "-" for a missing fact. */
+  String value(String key) {
+    return facts.getOrDefault(key, "-");
+  }
+
   boolean has(String key) {
     return facts.containsKey(key);
   }
@@ -114,8 +119,7 @@ final class Observation {
     keys.addAll(upstream.facts.keySet());
     List<Difference> differences = new ArrayList<>();
     for (String key : keys) {
-      var one =
-          new Difference(key, facts.getOrDefault(key, "-"), upstream.facts.getOrDefault(key, "-"));
+      var one = new Difference(key, value(key), upstream.value(key));
       if (!one.ours().equals(one.upstream()) && !one.isKnown(context)) {
         differences.add(one);
       }

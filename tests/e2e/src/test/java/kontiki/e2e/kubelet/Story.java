@@ -93,8 +93,8 @@ public record Story(int number, List<Part> parts) {
   }
 
   /** Returns the same story under an unused number, which selects the same options for logs. */
-  Story again() {
-    return new Story(number + 6000, parts);
+  Story again(int copy) {
+    return new Story(6000 + copy % 100 * 60 + number % 60, parts);
   }
 
   String name() {

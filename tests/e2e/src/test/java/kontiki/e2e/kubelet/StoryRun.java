@@ -3,10 +3,12 @@ package kontiki.e2e.kubelet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import kontiki.e2e.fixture.ApiProxy;
 import org.awaitility.Awaitility;
@@ -40,6 +42,9 @@ final class StoryRun {
   private final StoryPod upstream;
   private final List<Difference> differences = new ArrayList<>();
 
+  /** What Kubernetes' kubelet had done when each step was compared for the last time. */
+  private final Map<String, Observation> upstreamByStep = new HashMap<>();
+
   /** Whether the pods are in the same state, and will stay in it until the next step. */
   private boolean comparable;
 
@@ -58,6 +63,19 @@ final class StoryRun {
 
   List<Difference> differences() {
     return differences;
+  }
+
+  /** Returns whether, in this replay, Kubernetes did what Kontiki did in the original story. */
+  boolean explains(Story original, Difference difference) {
+    UnaryOperator<String> renumber =
+        text ->
+            text.replaceAll("\\b" + original.name() + "\\b", story.name())
+                .replaceAll("\\b" + original.hostPort() + "\\b", "" + story.hostPort());
+    String[] stepAndKey = renumber.apply(difference.key()).split(" ", 2);
+    Observation seen = upstreamByStep.get(stepAndKey[0]);
+    return seen != null
+        && stepAndKey.length == 2
+        && seen.value(stepAndKey[1]).equals(renumber.apply(difference.ours()));
   }
 
   /** Returns whether both pods should hold an address, or neither. A listed difference may not. */
@@ -164,6 +182,7 @@ final class StoryRun {
   }
 
   private List<Difference> compare(String step, Observation own, Observation theirs) {
+    upstreamByStep.put(step, theirs);
     if (own.has("events.incomplete") || theirs.has("events.incomplete")) {
       own.remove("events.");
       theirs.remove("events.");

@@ -14,9 +14,12 @@ import kontiki.e2e.fixture.Poll;
 
 /** Plays stories in batches, whose pods go through each step together. */
 public final class StoryRunner {
+  private static final int MAX_COPIES = 12;
+
   private final NodePair pair;
   private final List<Difference> nodeDifferences = new ArrayList<>();
   private int nextVariant = 12_000;
+  private int replays;
 
   public StoryRunner(NodePair pair) {
     this.pair = pair;
@@ -28,6 +31,13 @@ public final class StoryRunner {
    * @param crashes the components to kill once the pods have started
    */
   public Map<Story, List<Difference>> play(List<Story> stories, List<String> crashes) {
+    Map<Story, List<Difference>> differences = new LinkedHashMap<>();
+    run(stories, crashes).forEach((story, run) -> differences.put(story, run.differences()));
+    differences.values().removeIf(List::isEmpty);
+    return differences;
+  }
+
+  private Map<Story, StoryRun> run(List<Story> stories, List<String> crashes) {
     Map<Story, StoryRun> runs = new LinkedHashMap<>();
     stories.forEach(story -> runs.put(story, new StoryRun(pair, story)));
     inParallel(runs, StoryRun::start);
@@ -42,25 +52,30 @@ public final class StoryRunner {
       nodeDifferences.addAll(network(pair.ours).differences(network(pair.upstream), "node"));
     }
     inParallel(runs, StoryRun::delete);
-    Map<Story, List<Difference>> differences = new LinkedHashMap<>();
-    runs.forEach((story, run) -> differences.put(story, run.differences()));
-    differences.values().removeIf(List::isEmpty);
-    return differences;
+    return runs;
   }
 
-  /** Plays the stories again, and returns the differences that show both times. */
-  public Map<Story, List<Difference>> repeat(
-      Map<Story, List<Difference>> first, List<String> crashes) {
-    Map<Story, List<Difference>> second =
-        play(first.keySet().stream().map(Story::again).toList(), crashes);
-    Map<Story, List<Difference>> repeated = new LinkedHashMap<>();
-    first.forEach((story, differences) -> {
-      List<String> keys =
-          second.getOrDefault(story.again(), List.of()).stream().map(Difference::key).toList();
-      repeated.put(story, differences.stream().filter(one -> keys.contains(one.key())).toList());
-    });
-    repeated.values().removeIf(List::isEmpty);
-    return repeated;
+  /**
+   * Plays copies of the stories, and returns the differences that are no race of Kubernetes' own:
+   * in no copy did it do what Kontiki did at first.
+   */
+  public Map<Story, List<Difference>> unexplained(
+      Map<Story, List<Difference>> first, List<String> crashes, int batchSize) {
+    Map<Story, Story> originals = new LinkedHashMap<>();
+    for (Story story : first.keySet()) {
+      for (int i = 0; i < Math.clamp(batchSize / 2 / first.size(), 1, MAX_COPIES); i++) {
+        originals.put(story.again(++replays), story);
+      }
+    }
+    Map<Story, List<Difference>> left = new LinkedHashMap<>();
+    first.forEach((story, differences) -> left.put(story, new ArrayList<>(differences)));
+    run(List.copyOf(originals.keySet()), crashes)
+        .forEach((copy, run) -> {
+          Story story = originals.get(copy);
+          left.get(story).removeIf(one -> run.explains(story, one));
+        });
+    left.values().removeIf(List::isEmpty);
+    return left;
   }
 
   private static Observation network(Host node) {
