@@ -17,7 +17,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Runs a Kontiki command in a separate process and captures its log. */
-final class ComponentProcess implements AutoCloseable {
+public final class ComponentProcess implements AutoCloseable {
   /** Long because a busy host is slow. Waits return as soon as their condition holds. */
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

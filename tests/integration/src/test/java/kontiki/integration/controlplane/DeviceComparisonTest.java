@@ -37,7 +37,7 @@ class DeviceComparisonTest {
   @Test
   @Timeout(value = 15, unit = TimeUnit.MINUTES)
   void schedulersAgreeOnWhetherEachPodFits() throws Exception {
-    Map<String, String> expected = schedule(SchedulerTestCluster.requireKubernetes());
+    Map<String, String> expected = schedule(LoopbackControlPlane.requireKubernetes());
     Map<String, String> actual = schedule(Optional.empty());
     System.out.println(
         "first seed="
@@ -62,7 +62,7 @@ class DeviceComparisonTest {
 
   /** Returns the result for each pod. */
   private Map<String, String> schedule(Optional<Path> kubernetes) throws Exception {
-    try (SchedulerTestCluster cluster = new SchedulerTestCluster(directory, kubernetes);
+    try (LoopbackControlPlane cluster = new LoopbackControlPlane(directory, kubernetes);
         ExecutorService writers = Executors.newFixedThreadPool(8)) {
       cluster.startApiServer();
       boolean hasCounterSlices =

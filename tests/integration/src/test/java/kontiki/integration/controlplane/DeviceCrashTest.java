@@ -48,10 +48,10 @@ class DeviceCrashTest {
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void noDeviceIsAllocatedTwice(@TempDir Path directory) throws Exception {
-    try (SchedulerTestCluster cluster = new SchedulerTestCluster(directory, Optional.empty());
+    try (LoopbackControlPlane cluster = new LoopbackControlPlane(directory, Optional.empty());
         Informer<ResourceClaim> claims = Informer.of(cluster.resource(ResourceClaim.class))) {
       cluster.startApiServer();
-      cluster.startControllers();
+      cluster.startControllers(List.of("--controllers=*,-node-lifecycle"));
       claims
           .handler(ResourceHandler.each((ResourceClaim claim) -> check(claim, claims.store())))
           .start();
@@ -100,7 +100,7 @@ class DeviceCrashTest {
     }
   }
 
-  private static void createObjects(SchedulerTestCluster cluster) {
+  private static void createObjects(LoopbackControlPlane cluster) {
     cluster.node("a", "");
     cluster.create(
         DeviceClass.class, "{metadata: {name: gpu}, spec: {extendedResourceName: a.io/gpu}}");
@@ -119,11 +119,11 @@ class DeviceCrashTest {
     }
   }
 
-  private static List<Pod> boundPods(SchedulerTestCluster cluster) {
+  private static List<Pod> boundPods(LoopbackControlPlane cluster) {
     return cluster.list(Pod.class).stream().filter(pod -> !Pods.nodeName(pod).isEmpty()).toList();
   }
 
-  private static String explainPendingPod(SchedulerTestCluster cluster) throws IOException {
+  private static String explainPendingPod(LoopbackControlPlane cluster) throws IOException {
     Pod pod =
         cluster.list(Pod.class).stream()
             .filter(each -> Pods.nodeName(each).isEmpty())

@@ -49,12 +49,12 @@ final class DeviceScenario {
 
   private final Kind kind;
   private final Random random;
-  private final SchedulerTestCluster cluster;
+  private final LoopbackControlPlane cluster;
   private final boolean hasCounterSlices;
   private int nextSerial;
 
   /** Since Kubernetes 1.35, shared counters are in a slice of their own. */
-  DeviceScenario(long seed, SchedulerTestCluster cluster, boolean hasCounterSlices) {
+  DeviceScenario(long seed, LoopbackControlPlane cluster, boolean hasCounterSlices) {
     this.random = new Random(new SplittableRandom(seed).nextLong());
     this.name = "s" + seed;
     this.cluster = cluster;
@@ -63,7 +63,7 @@ final class DeviceScenario {
         List.of(Kind.PLAIN, Kind.PLAIN, Kind.PARTITIONED, Kind.SHARED).get(random.nextInt(4));
   }
 
-  static void createClasses(SchedulerTestCluster cluster) {
+  static void createClasses(LoopbackControlPlane cluster) {
     cluster.create(
         DeviceClass.class, "{metadata: {name: any}, spec: {extendedResourceName: a.io/any}}");
     cluster.create(
@@ -167,7 +167,7 @@ final class DeviceScenario {
               pool + "-used",
               "devices: {requests: [{name: r, exactly: {deviceClassName: any}}]}");
       description.append(status).append('\n');
-      used.setStatus(SchedulerTestCluster.parse(ResourceClaimStatus.class, status));
+      used.setStatus(LoopbackControlPlane.parse(ResourceClaimStatus.class, status));
       cluster.resource(ResourceClaim.class).updateStatus(used);
     }
   }

@@ -58,7 +58,7 @@ class ExtenderComparisonTest {
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void sendsTheSameRequestsAsKubernetes() throws Exception {
     Set<String> actual = run(Optional.empty());
-    Set<String> expected = run(SchedulerTestCluster.requireKubernetes());
+    Set<String> expected = run(LoopbackControlPlane.requireKubernetes());
     // kube-scheduler sends the prioritize calls concurrently. The other calls' nodes show their
     // order.
     assertThat(Sets.symmetricDifference(actual, expected))
@@ -70,7 +70,7 @@ class ExtenderComparisonTest {
   private Set<String> run(Optional<Path> kubernetes) throws Exception {
     Set<String> requests = ConcurrentHashMap.newKeySet();
     CertificateSet set = CertificateSet.API_SERVER;
-    try (SchedulerTestCluster cluster = new SchedulerTestCluster(directory, kubernetes);
+    try (LoopbackControlPlane cluster = new LoopbackControlPlane(directory, kubernetes);
         TlsServer server =
             TlsServer.builder()
                 .listen(new InetSocketAddress("127.0.0.1", 0))
@@ -121,7 +121,7 @@ class ExtenderComparisonTest {
     return requests;
   }
 
-  private static String schedule(SchedulerTestCluster cluster, String pod, String fields)
+  private static String schedule(LoopbackControlPlane cluster, String pod, String fields)
       throws InterruptedException {
     cluster.pod(pod, "cpu: '1'", "automountServiceAccountToken: false, " + fields);
     Supplier<String> node = () -> Pods.nodeName(cluster.resource(Pod.class).get(pod));
@@ -129,7 +129,7 @@ class ExtenderComparisonTest {
     return node.get();
   }
 
-  private void handle(HttpExchange exchange, SchedulerTestCluster cluster, Set<String> requests)
+  private void handle(HttpExchange exchange, LoopbackControlPlane cluster, Set<String> requests)
       throws IOException {
     JsonNode request = Json.tree(exchange.body().readAllBytes());
     requests.add(
@@ -170,7 +170,7 @@ class ExtenderComparisonTest {
                     "POST",
                     pod,
                     "binding",
-                    SchedulerTestCluster.parse(
+                    LoopbackControlPlane.parse(
                         Binding.class,
                         "{metadata: {name: %s, uid: %s}, target: {name: %s}}"
                             .formatted(pod, request.path("PodUID"), request.path("Node"))));

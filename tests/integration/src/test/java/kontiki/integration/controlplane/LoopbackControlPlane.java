@@ -27,23 +27,23 @@ import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * An API server on loopback, with a scheduler that a test starts and kills. Its nodes have no
- * kubelets.
+ * An API server on loopback, with controllers and a scheduler that a test starts and kills. Its
+ * nodes have no kubelets.
  */
-final class SchedulerTestCluster implements AutoCloseable {
+public final class LoopbackControlPlane implements AutoCloseable {
   /** The features that are on by default in 1.36, but not in 1.34. */
   private static final String FEATURE_GATES =
-      "--feature-gates=DRAPartitionableDevices=true,DRAConsumableCapacity=true,DRADeviceTaints=true,DRADeviceBindingConditions=true,DRAExtendedResource=true";
+      "--feature-gates=DRAPartitionableDevices=true,DRAConsumableCapacity=true,DRADeviceTaints=true,DRADeviceBindingConditions=true,DRAExtendedResource=true,DeploymentReplicaSetTerminatingReplicas=true,HPAConfigurableTolerance=true,PodTopologyLabelsAdmission=true,NominatedNodeNameForExpectation=true,ClearingNominatedNodeNameAfterBinding=true";
 
-  final PkiDirectory pki;
-  final ApiClient client;
+  public final PkiDirectory pki;
+  public final ApiClient client;
   private final Path directory;
   private final Optional<Path> kubernetes;
   private final int port = PeerProxyNetwork.freePort();
   private final List<ComponentProcess> processes = new ArrayList<>();
 
   /** With a directory of Kubernetes programs, it runs those instead of Kontiki's components. */
-  SchedulerTestCluster(Path root, Optional<Path> kubernetes) throws IOException {
+  public LoopbackControlPlane(Path root, Optional<Path> kubernetes) throws IOException {
     this.directory = Files.createTempDirectory(root, "cluster");
     this.kubernetes = kubernetes;
     ClusterPlan.Member member =
@@ -57,7 +57,7 @@ final class SchedulerTestCluster implements AutoCloseable {
   }
 
   /** Returns the directory in KUBERNETES_BIN, or skips the test. */
-  static Optional<Path> requireKubernetes() {
+  public static Optional<Path> requireKubernetes() {
     Optional<Path> programs = Optional.ofNullable(System.getenv("KUBERNETES_BIN")).map(Path::of);
     Assumptions.assumeTrue(programs.isPresent(), "KUBERNETES_BIN is not set");
     return programs;
@@ -76,7 +76,7 @@ final class SchedulerTestCluster implements AutoCloseable {
     return file;
   }
 
-  void startApiServer() throws IOException, InterruptedException {
+  public void startApiServer() throws IOException, InterruptedException {
     processes.add(
         ComponentProcess.start(
             directory, "info", SingleMemberFlags.flags(directory.resolve("store"), pki)));
@@ -105,18 +105,20 @@ final class SchedulerTestCluster implements AutoCloseable {
     create(ServiceAccount.class, "{metadata: {name: default}}");
   }
 
-  /** Starts Kontiki's controllers. */
-  void startControllers() throws IOException {
-    start(
-        List.of(
-            "controllers",
-            "--kubeconfig=" + kubeconfig("controllers"),
-            "--leader-elect=false",
-            "--controllers=*,-node-lifecycle"));
+  /** Starts the controllers, with flags for both implementations and for Kubernetes alone. */
+  public ComponentProcess startControllers(List<String> flags, String... kubernetesFlags)
+      throws IOException {
+    String command = kubernetes.isPresent() ? "controller-manager" : "controllers";
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(command, "--kubeconfig=" + kubeconfig("controllers"), "--leader-elect=false"));
+    arguments.addAll(flags);
+    return start(arguments, kubernetesFlags);
   }
 
   /** Starts a scheduler with more fields in its configuration file. */
-  ComponentProcess startScheduler(String fields, String... kubernetesFlags) throws IOException {
+  public ComponentProcess startScheduler(String fields, String... kubernetesFlags)
+      throws IOException {
     Path file =
         Files.writeString(
             Files.createTempFile(directory, "scheduler", ".yaml"),

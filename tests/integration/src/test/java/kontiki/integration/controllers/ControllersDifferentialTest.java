@@ -1,0 +1,103 @@
+package kontiki.integration.controllers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Gatherers;
+import kontiki.integration.controlplane.LoopbackControlPlane;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Plays the same generated stories on the control planes of Kontiki and of Kubernetes, and compares
+ * what a watching client sees. docs/development/testing-controllers.md describes its properties.
+ */
+@Tag("long")
+class ControllersDifferentialTest {
+  private static final int BATCH_SIZE = Integer.getInteger("batch", 170);
+  private static final int COPIES = 4;
+  private static final Path REPORT = Path.of("target/controller-differences.txt");
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  @Timeout(value = 3, unit = TimeUnit.HOURS)
+  void kontikiDoesNothingThatKubernetesNeverDoes() throws Exception {
+    List<Story> stories = stories();
+    Map<Story, List<Difference>> found = new LinkedHashMap<>();
+    for (StoryRun run : play(stories, false)) {
+      found.put(run.story, new ArrayList<>(run.differences()));
+    }
+    report(found, stories.size());
+
+    for (int round = 0; round < Integer.getInteger("replays", 3) && !found.isEmpty(); round++) {
+      List<Story> copies = new ArrayList<>();
+      int count = Math.clamp(BATCH_SIZE / 2 / found.size(), COPIES, 4 * COPIES);
+      found.forEach((story, differences) ->
+          copies.addAll(Collections.nCopies(count, story.until(differences.getLast().step()))));
+      for (StoryRun replay : play(copies, true)) {
+        found.forEach((story, differences) -> {
+          if (story.name().equals(replay.story.name())) {
+            differences.removeIf(replay::explains);
+          }
+        });
+      }
+      report(found, stories.size());
+    }
+
+    assertThat(
+            found.entrySet().stream()
+                .limit(20)
+                .map(one -> one.getKey().name() + ": " + one.getValue().getFirst()))
+        .as("differences, as KONTIKI | KUBERNETES; %s has all", REPORT.toAbsolutePath())
+        .isEmpty();
+  }
+
+  private List<StoryRun> play(List<Story> stories, boolean isReplay) throws Exception {
+    Path kubernetes = LoopbackControlPlane.requireKubernetes().orElseThrow();
+    List<StoryRun> runs = new ArrayList<>();
+    for (List<Story> batch : stories.stream().gather(Gatherers.windowFixed(BATCH_SIZE)).toList()) {
+      runs.addAll(Batch.play(directory, kubernetes, batch, isReplay));
+    }
+    return runs;
+  }
+
+  private static List<Story> stories() throws IOException {
+    String file = System.getProperty("story");
+    if (file != null) {
+      return List.of(Story.parse("story", Files.readString(Path.of(file))));
+    }
+    long seed = Long.getLong("stories.seed", 1);
+    System.out.println("stories.seed=" + seed);
+    int lastStep = Integer.getInteger("steps", StoryGenerator.STEPS) - 1;
+    return new StoryGenerator(seed)
+        .generate(Integer.getInteger("stories", 34), System.getProperty("subjects", ".*")).stream()
+            .map(story -> story.until(lastStep))
+            .toList();
+  }
+
+  /** Drops the stories without a difference, and writes the others to the report. */
+  private static void report(Map<Story, List<Difference>> found, int total) throws IOException {
+    found.values().removeIf(List::isEmpty);
+    System.out.printf("%d of %d stories differ%n", found.size(), total);
+    List<String> lines = new ArrayList<>();
+    found.forEach((story, differences) -> {
+      lines.add("== " + story.name());
+      lines.add(story.until(differences.getLast().step()).toString());
+      differences.forEach(one -> lines.add("  after step " + one.step() + ": " + one));
+    });
+    Files.write(REPORT, lines);
+  }
+}
