@@ -7,7 +7,10 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import kontiki.orchestrator.api.patch.MergePatch;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -59,7 +62,15 @@ final class SimulatedKubelets {
         .pollInterval(Duration.ofSeconds(8))
         .forever()
         .until(() -> {
-          liveNodes.forEach(node -> side.send("PATCH", LEASES + "/" + node, renewal()));
+          // One after the other, they would take longer than the grace period on a busy host.
+          try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            liveNodes.stream()
+                .map(node ->
+                    CompletableFuture.runAsync(
+                        () -> side.send("PATCH", LEASES + "/" + node, renewal()), threads))
+                .toList()
+                .forEach(CompletableFuture::join);
+          }
           return false;
         });
     return null;

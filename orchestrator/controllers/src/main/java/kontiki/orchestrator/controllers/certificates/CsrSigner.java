@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import kontiki.pki.ca.CertificateRequest;
 import kontiki.pki.ca.CertificateRequest.NameKind;
 
@@ -106,12 +107,12 @@ public enum CsrSigner {
   private static Optional<String> requireUsages(Set<String> usages, String... purposes) {
     Set<String> required = new HashSet<>(List.of(purposes));
     required.add(SIGNATURE);
-    Set<String> withEncipherment = new HashSet<>(required);
+    Set<String> withEncipherment = new TreeSet<>(required);
     withEncipherment.add(ENCIPHERMENT);
-    String purposeList = String.join(" ", purposes);
+
     return errorIf(
         !usages.equals(required) && !usages.equals(withEncipherment),
-        "usages did not match [" + SIGNATURE + " " + ENCIPHERMENT + " " + purposeList + "]");
+        "usages did not match [" + String.join(" ", withEncipherment) + "]");
   }
 
   private static Optional<String> errorIf(boolean invalid, String message) {
