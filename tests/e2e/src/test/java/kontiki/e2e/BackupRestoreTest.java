@@ -85,6 +85,8 @@ class BackupRestoreTest {
     testbed.step("a lost control plane is removed from another host");
     beta.kontiki("reset --lost alpha").fails("is still running: run");
     hosts.gamma.powerOff();
+    beta.kontiki("reset --lost gamma --dry-run").succeeds("delete-node +Delete the Node gamma");
+    beta.kontiki("init phase upload-certs --dry-run").succeeds("^Nothing was changed");
     beta.kontiki("reset --lost gamma").succeeds("Removed gamma from the cluster");
     beta.kontiki("status").succeeds("Datastore: 2 members.*It tolerates no member failure");
     cluster.kubectl("get node gamma").fails("NotFound");

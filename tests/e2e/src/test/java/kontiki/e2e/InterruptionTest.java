@@ -4,6 +4,7 @@ import static kontiki.e2e.fixture.Poll.within;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.GuestHost;
 import kontiki.e2e.fixture.Host;
@@ -41,6 +43,7 @@ class InterruptionTest {
   private static final String TOKEN = "abcdef.0123456789abcdef";
   private static final String DOWN = "down --grace-period 0";
   private static final String RESET = "reset --yes";
+  private static final String KUBECONFIG = " --kubeconfig " + Host.DATA_DIR + "/admin.kubeconfig";
 
   /** With this directory on its class path, a JVM takes itself for another release. */
   private static final String OTHER_RELEASE = "/var/lib/other-release";
@@ -119,6 +122,57 @@ class InterruptionTest {
     assertUnchanged();
   }
 
+  @Test
+  void migration() {
+    Host host = addHost("alpha");
+    writeKubeadmSnapshot(host);
+    original.put(host, contents(host));
+    String migrate = "migrate --snapshot /var/lib/snapshot.db";
+    while (interruptions < INTERRUPTIONS) {
+      // Most rounds end early, because starting the cluster takes far longer than migrating it.
+      for (int round = 0; round < 3; round++) {
+        host.kontiki(RESET).succeeds();
+        interruptOrUndo(host, "migrate", migrate, RESET);
+        // Only a complete migration leaves the spec without its temporary files.
+        if (!host.exists(Host.DATA_DIR + "/cluster.json")
+            || host.exists(Host.DATA_DIR + "/migration")) {
+          finish(host, "migrate", migrate);
+        }
+        host.kontiki(migrate).fails("start it with 'kontiki init'");
+      }
+      var _ = interrupt(host, "init after migrate", "init --yes");
+      finish(host, "init after migrate", "init --yes");
+      var _ = interrupt(host, "migrate node", "migrate node --yes");
+      finish(host, "migrate node", "migrate node --yes");
+      within(120, () -> host.kontiki("status --nodes").succeeds());
+      host.kontiki("ctl get secret kept -o jsonpath={.data.key}" + KUBECONFIG)
+          .succeeds("^dmFsdWU=$");
+      startPod(host, "alpha");
+      remove(host, "reset", RESET);
+    }
+    assertUnchanged();
+  }
+
+  private static void writeKubeadmSnapshot(Host host) {
+    LocalCommands.run(
+            LocalCommands.ROOT + "/.ci/installing/packages",
+            "etcd=etcd-server",
+            "etcdctl=etcd-client")
+        .succeeds();
+    Stream<String> programs =
+        Stream.of(
+            LocalCommands.condaProgram("kubernetes-server=1.34", "kubeadm"),
+            LocalCommands.condaProgram("kubernetes-server=1.34", "kube-apiserver"),
+            "/usr/bin/etcd",
+            "/usr/bin/etcdctl");
+    List<String> command = new ArrayList<>();
+    command.add(LocalCommands.resource("kubeadm-snapshot").toString());
+    command.add(host.address());
+    programs.map(Path::of).map(host::share).forEach(command::add);
+    command.addAll(host.kubectlCommand());
+    host.run(Duration.ofMinutes(15), "", command).succeeds();
+  }
+
   private Host addHost(String name) {
     Host host = testbed.addHost(name);
     if (host instanceof GuestHost guest) {
@@ -136,15 +190,20 @@ class InterruptionTest {
     testbed.step(interruptions + " interruptions, and the hosts are as they were");
   }
 
-  /** Runs a command that creates a cluster or a node. One in three interruptions is undone. */
+  /** Runs a command that creates a cluster or a node. */
   private void setUp(Host host, String name, String command, String undo) {
+    interruptOrUndo(host, name, command, undo);
+    finish(host, name, command);
+    within(120, () -> host.kontiki("status --nodes").succeeds());
+  }
+
+  /** One in three interruptions is undone, and followed by another. */
+  private void interruptOrUndo(Host host, String name, String command, String undo) {
     while (interrupt(host, name, command) && random.nextInt(3) == 0) {
       testbed.step("undo it");
       host.kontiki(undo).succeeds();
       within(20, () -> assertSame(contents(host), original.get(host), "after the undo"));
     }
-    finish(host, name, command);
-    within(120, () -> host.kontiki("status --nodes").succeeds());
   }
 
   /** Runs a command that needs a running cluster. */
@@ -237,7 +296,6 @@ class InterruptionTest {
   }
 
   private static void startPod(Host controlPlane, String node) {
-    String kubeconfig = " --kubeconfig " + Host.DATA_DIR + "/admin.kubeconfig";
     String pod =
         """
         {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "web"},
@@ -245,9 +303,9 @@ class InterruptionTest {
         """;
     controlPlane.write("/var/lib/pod.json", pod.formatted(node));
     within(
-        60, () -> controlPlane.kontiki("ctl apply -f /var/lib/pod.json" + kubeconfig).succeeds());
+        60, () -> controlPlane.kontiki("ctl apply -f /var/lib/pod.json" + KUBECONFIG).succeeds());
     controlPlane
-        .kontiki("ctl wait --for=condition=Ready --timeout=240s pod/web" + kubeconfig)
+        .kontiki("ctl wait --for=condition=Ready --timeout=240s pod/web" + KUBECONFIG)
         .succeeds();
   }
 

@@ -70,7 +70,6 @@ class DestructiveCommandsTest {
       up --name e --data-dir /var/lib/half             | was interrupted:
       reset --yes --data-dir /var/lib/half             | was interrupted:
       reset --data-dir /var/lib/node --dry-run         | Delete /var/lib/node, with all
-      reset --data-dir /var/lib/node --dry-run --lost b | cannot be combined
       down --data-dir /var/lib/node                    | reset' deletes its data
       up --name a --members 3                          | down --name a' deletes the cluster and all its data
       up --data-dir /var/lib/custom --members 3        | down --name c --data-dir /var/lib/custom' deletes

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.cli.Step;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
@@ -17,13 +18,9 @@ import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.pki.ca.PkiDirectory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Removes a control plane from a cluster that keeps running without it. */
 public final class ControlPlaneRemover {
-  private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneRemover.class);
-
   private final ClusterSpec spec;
 
   /** Creates a remover that runs on a control plane, given the spec of this host. */
@@ -68,14 +65,16 @@ public final class ControlPlaneRemover {
     return new KubeconfigGenerator(pki(), spec.network()).admin().withServers(others);
   }
 
+  /** A control plane whose host no longer responds. */
+  public record LostHost(String node, String peerUrl) {}
+
   /**
-   * Removes the etcd member and the Node of a control plane whose host is lost.
+   * Finds a control plane whose host is lost. Changes nothing.
    *
    * @param name the node name or the member name
-   * @return the node name
    * @throws IOException if the member still responds or does not exist
    */
-  public String remove(String name) throws IOException, InterruptedException {
+  public LostHost findLost(String name) throws IOException, InterruptedException {
     try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(spec));
         EtcdMembership members = EtcdMembership.connect(etcdEndpoints(), pki())) {
       List<Node> nodes = api.resource(Node.class).list(ListOptions.ALL).items();
@@ -87,11 +86,8 @@ public final class ControlPlaneRemover {
               .toList();
       if (lost.isEmpty()) {
         throw new IOException(
-            "there is no etcd member on "
-                + name
-                + ": run '"
-                + ProgramName.NAME
-                + " status' to list the members");
+            "there is no etcd member on %1$s: run '%2$s status' to list the members. If only its Node is left, run 'kubectl delete node %1$s'"
+                .formatted(name, ProgramName.NAME));
       }
       if (EtcdMembership.responds(lost.getFirst(), pki())) {
         throw new IOException(
@@ -100,12 +96,30 @@ public final class ControlPlaneRemover {
                 + ProgramName.NAME
                 + " reset' there instead, which also deletes its data; nothing was changed");
       }
-      members.leave(lost.getFirst().getPeerURLs(0));
-      String node = nodeName(lost.getFirst(), nodes, name).orElse(name);
-      boolean deleted = api.resource(Node.class).deleteIfPresent(node, DeleteOptions.DEFAULT);
-      LOG.debug("node={} deleted={}", node, deleted);
-      return node;
+      return new LostHost(
+          nodeName(lost.getFirst(), nodes, name).orElse(name), lost.getFirst().getPeerURLs(0));
     }
+  }
+
+  /** The member comes first, because only its Node tells its address from the node's name. */
+  public List<Step> removalSteps(LostHost host) {
+    return List.of(
+        new Step(
+            "remove-etcd-member",
+            "Remove the etcd member at %s.".formatted(host.peerUrl()),
+            () -> {
+              try (EtcdMembership members = EtcdMembership.connect(etcdEndpoints(), pki())) {
+                members.leave(host.peerUrl());
+              }
+            }),
+        new Step(
+            "delete-node",
+            "Delete the Node %s.".formatted(host.node()),
+            () -> {
+              try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(spec))) {
+                api.resource(Node.class).deleteIfPresent(host.node(), DeleteOptions.DEFAULT);
+              }
+            }));
   }
 
   /**

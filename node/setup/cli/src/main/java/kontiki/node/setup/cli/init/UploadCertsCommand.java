@@ -6,6 +6,8 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import kontiki.base.cli.DryRunFlag;
+import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
 import kontiki.node.setup.cli.HostCommand;
@@ -58,6 +60,7 @@ public final class UploadCertsCommand extends HostCommand {
   boolean upload;
 
   @Mixin private DataDirFlag dataDir = new DataDirFlag();
+  @Mixin private DryRunFlag dryRun = new DryRunFlag();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -73,6 +76,18 @@ public final class UploadCertsCommand extends HostCommand {
                         + ProgramName.NAME
                         + " init': run this command on one"));
     PrintWriter out = out();
+    Step step =
+        new Step(
+            "upload-certs",
+            "Write the ConfigMaps and roles for joining nodes, and upload the encrypted CAs for 2"
+                + " hours.",
+            () -> upload(cluster, out));
+    dryRun.runOrPrint(List.of(step), out);
+    return 0;
+  }
+
+  private void upload(ClusterSpec cluster, PrintWriter out)
+      throws IOException, InterruptedException {
     try (ApiClient api = ApiClient.connect(KubeconfigGenerator.hostKubeconfig(cluster))) {
       new NodeJoinResourceWriter(api)
           .write(cluster.network(), cluster.ingress(), PkiDirectory.open(cluster.layout().pki()));
@@ -81,7 +96,6 @@ public final class UploadCertsCommand extends HostCommand {
           "Certificate key for joining control planes (valid for 2 hours; keep it secret):");
       out.println(certificateKey);
     }
-    return 0;
   }
 
   /**

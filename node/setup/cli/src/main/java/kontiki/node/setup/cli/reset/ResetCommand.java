@@ -94,9 +94,7 @@ public final class ResetCommand extends HostCommand {
     if (lost != null && !selected.containsAll(CommandPhase.of(spec))) {
       throw usageError("--lost cannot be combined with phases");
     }
-    if (lost != null && dryRun.isSet()) {
-      throw usageError("--lost cannot be combined with --dry-run");
-    }
+
     if (lost != null && lost.isBlank()) {
       throw usageError("--lost is empty: name the node");
     }
@@ -217,13 +215,17 @@ public final class ResetCommand extends HostCommand {
     return steps;
   }
 
-  private static int removeLostNode(ClusterSpec cluster, String node, PrintWriter out)
+  private int removeLostNode(ClusterSpec cluster, String node, PrintWriter out)
       throws IOException, InterruptedException {
     if (!cluster.hasControlPlane() || node.equals(cluster.network().node())) {
       throw new IOException("--lost must be run on a control plane and name a different one");
     }
-    String removed = new ControlPlaneRemover(cluster).remove(node);
-    out.println("Removed " + removed + " from the cluster: its etcd member and its Node object.");
+    var remover = new ControlPlaneRemover(cluster);
+    ControlPlaneRemover.LostHost host = remover.findLost(node);
+    if (dryRun.runOrPrint(remover.removalSteps(host), out)) {
+      out.printf(
+          "Removed %s from the cluster: its etcd member and its Node object.%n", host.node());
+    }
     return 0;
   }
 
