@@ -126,7 +126,7 @@ class InterruptionTest {
   void migration() {
     Host host = addHost("alpha");
     writeKubeadmSnapshot(host);
-    original.put(host, contents(host));
+    recordContents(host);
     String migrate = "migrate --snapshot /var/lib/snapshot.db";
     while (interruptions < INTERRUPTIONS) {
       // Most rounds end early, because starting the cluster takes far longer than migrating it.
@@ -138,7 +138,7 @@ class InterruptionTest {
             || host.exists(Host.DATA_DIR + "/migration")) {
           finish(host, "migrate", migrate);
         }
-        host.kontiki(migrate).fails("start it with 'kontiki init'");
+        host.kontiki(migrate).fails("there is already a cluster");
       }
       var _ = interrupt(host, "init after migrate", "init --yes");
       finish(host, "init after migrate", "init --yes");
@@ -154,11 +154,6 @@ class InterruptionTest {
   }
 
   private static void writeKubeadmSnapshot(Host host) {
-    LocalCommands.run(
-            LocalCommands.ROOT + "/.ci/installing/packages",
-            "etcd=etcd-server",
-            "etcdctl=etcd-client")
-        .succeeds();
     Stream<String> programs =
         Stream.of(
             LocalCommands.condaProgram("kubernetes-server=1.34", "kubeadm"),
@@ -180,9 +175,13 @@ class InterruptionTest {
     }
     // Preflight checks load this module, which adds sysctls.
     host.shell("[ -e /proc/sys/net/bridge ] || modprobe br_netfilter; sync").succeeds();
+    recordContents(host);
+    return host;
+  }
+
+  private void recordContents(Host host) {
     original.put(host, contents(host));
     programs.put(host, contents(host, "/usr"));
-    return host;
   }
 
   private void assertUnchanged() {

@@ -41,6 +41,9 @@ record Kind(String name, String apiVersion, String plural, boolean isNamespaced)
           new Kind("ClusterRole", "rbac.authorization.k8s.io/v1", "clusterroles", false),
           new Kind("ResourceClaim", "resource.k8s.io/v1", "resourceclaims", true),
           new Kind("ResourceClaimTemplate", "resource.k8s.io/v1", "resourceclaimtemplates", true),
+          new Kind("ResourceSlice", "resource.k8s.io/v1", "resourceslices", false),
+          new Kind("DeviceClass", "resource.k8s.io/v1", "deviceclasses", false),
+          new Kind("ServiceCIDR", "networking.k8s.io/v1", "servicecidrs", false),
           new Kind("Widget", "example.com/v1", "widgets", true),
           new Kind("ExternalMetricValue", "external.metrics.k8s.io/v1beta1", "queue", true));
 

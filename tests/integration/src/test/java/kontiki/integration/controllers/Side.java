@@ -31,6 +31,7 @@ import kontiki.orchestrator.client.ApiRequest;
 import kontiki.orchestrator.client.ApiTransport;
 import kontiki.orchestrator.client.PatchType;
 import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.transport.TlsIdentity;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -47,12 +48,20 @@ final class Side implements AutoCloseable {
   private final Map<String, Observer> observers = new ConcurrentHashMap<>();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Future<?>> watches = new ArrayList<>();
+  private final MetricsAdapter metrics;
   private ComponentProcess controllers;
 
   Side(Path directory, Optional<Path> kubernetes) throws IOException {
     this.directory = directory;
     isKubernetes = kubernetes.isPresent();
     plane = new LoopbackControlPlane(directory, kubernetes);
+    metrics =
+        new MetricsAdapter(
+            TlsIdentity.load(
+                plane.pki.certificate(CertificateSet.API_SERVER, "apiserver"),
+                plane.pki.key(CertificateSet.API_SERVER, "apiserver"),
+                plane.pki.caCertificate(CertificateSet.API_SERVER)),
+            this::observer);
   }
 
   void start() throws IOException, InterruptedException {
@@ -61,7 +70,7 @@ final class Side implements AutoCloseable {
         Files.readString(StoryGenerator.RESOURCES.resolve("cluster.txt")).split("\n(?=/)", -1)) {
       if (action.startsWith("/")) {
         String[] parts = action.split("\\s", 2);
-        send("POST", parts[0], yaml(parts[1]));
+        send("POST", parts[0], yaml(parts[1].replace("METRICS_PORT", "" + metrics.port())));
       }
     }
     kubelets.register("shared", new JsonObject());
@@ -86,7 +95,9 @@ final class Side implements AutoCloseable {
                 "--service-account-private-key-file=" + plane.pki.serviceAccountKey(),
                 "--cluster-signing-cert-file=" + plane.pki.caCertificate(CertificateSet.API_SERVER),
                 "--cluster-signing-key-file=" + plane.pki.caKey(CertificateSet.API_SERVER),
-                "--controllers=*,-node-ipam-controller",
+                "--controllers=*,tokencleaner,bootstrapsigner",
+                "--allocate-node-cidrs",
+                "--cluster-cidr=10.128.0.0/13",
                 "--node-eviction-rate=1000",
                 "--secondary-node-eviction-rate=1000",
                 "--large-cluster-size-threshold=0",
@@ -174,5 +185,6 @@ final class Side implements AutoCloseable {
   public void close() {
     threads.shutdownNow();
     plane.close();
+    metrics.close();
   }
 }

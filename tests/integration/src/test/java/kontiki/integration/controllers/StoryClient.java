@@ -83,7 +83,7 @@ final class StoryClient {
     } else {
       side.send(
           "POST",
-          kind.path(namespace),
+          kind.path(object.objectOrEmpty("metadata").string("namespace", namespace)),
           object.put("kind", kind.name()).put("apiVersion", kind.apiVersion()));
     }
   }
@@ -147,6 +147,7 @@ final class StoryClient {
             });
     return CSR.matcher(text)
         .replaceAll(subject -> SigningRequests.of(subject.group(1)))
-        .replaceAll("\\bNS\\b", namespace);
+        .replaceAll("\\bNS\\b", namespace)
+        .replace("SUBNET", "10.200." + namespace.replaceAll("\\D", ""));
   }
 }

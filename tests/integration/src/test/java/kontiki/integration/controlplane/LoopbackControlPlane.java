@@ -91,6 +91,8 @@ public final class LoopbackControlPlane implements AutoCloseable {
             "--bind-address=127.0.0.1",
             "--secure-port=" + port,
             "--authorization-mode=Node,RBAC",
+            "--proxy-client-cert-file=" + pki.certificate(CertificateSet.API_SERVER, "front-proxy"),
+            "--proxy-client-key-file=" + pki.key(CertificateSet.API_SERVER, "front-proxy"),
             "--service-account-issuer=https://kubernetes.default.svc"));
     start(
         flags,

@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -86,7 +87,6 @@ public record BootstrapToken(
         || !TOKEN_PATTERN.matcher(id + "." + password).matches()) {
       return Optional.empty();
     }
-    String expiry = value(data, "expiration");
     return Optional.of(
         new BootstrapToken(
             id,
@@ -98,10 +98,15 @@ public record BootstrapToken(
             Arrays.stream(value(data, "auth-extra-groups").split(","))
                 .filter(group -> !group.isEmpty())
                 .toList(),
-            // An unparsable expiration counts as expired, as it does in the authenticator.
-            expiry.isEmpty()
-                ? Optional.empty()
-                : Timestamps.parse(expiry).or(() -> Optional.of(Instant.EPOCH))));
+            expirationOf(secret)));
+  }
+
+  /** An unparsable expiration counts as expired, as it does in the authenticator. */
+  static Optional<Instant> expirationOf(Secret secret) {
+    String expiry = value(Objects.requireNonNullElse(secret.getData(), Map.of()), "expiration");
+    return expiry.isEmpty()
+        ? Optional.empty()
+        : Timestamps.parse(expiry).or(() -> Optional.of(Instant.EPOCH));
   }
 
   private static String value(Map<String, String> data, String key) {

@@ -25,9 +25,7 @@ public final class TokenCleaner extends Controller {
   private @Nullable Duration reconcile(String key) {
     Secret secret = store.get(key).orElse(null);
     Optional<Instant> expiration =
-        secret == null
-            ? Optional.empty()
-            : BootstrapToken.of(secret).flatMap(BootstrapToken::expiration);
+        secret == null ? Optional.empty() : BootstrapToken.expirationOf(secret);
     if (secret == null || expiration.isEmpty()) {
       return null;
     }

@@ -77,6 +77,12 @@ record DaemonSetPlan(
     private final List<Pod> delete = new ArrayList<>();
     private final List<Pod> finished = new ArrayList<>();
 
+    /** Outdated pods that are not available, and so are deleted beyond any limit. */
+    private final List<Pod> broken = new ArrayList<>();
+
+    /** Nodes whose only pod is outdated and not available, and that get a new pod beside it. */
+    private final List<String> brokenNodes = new ArrayList<>();
+
     /** Available, outdated pods that a rolling update deletes as its limit allows. */
     private final List<Pod> replaceable = new ArrayList<>();
 
@@ -156,7 +162,7 @@ record DaemonSetPlan(
     private void planReplacement(Pod pod) {
       unavailableNodes += isAvailable(pod) ? 0 : 1;
       if (!isOnDelete && !isUpdated(pod)) {
-        (isAvailable(pod) ? replaceable : delete).add(pod);
+        (isAvailable(pod) ? replaceable : broken).add(pod);
       }
     }
 
@@ -180,14 +186,22 @@ record DaemonSetPlan(
           surging++;
         }
       } else if (shouldRun) {
-        (isAvailable(old.get()) ? surgeCandidates : create).add(node);
+        (isAvailable(old.get()) ? surgeCandidates : brokenNodes).add(node);
       } else {
-        (isAvailable(old.get()) ? replaceable : delete).add(old.get());
+        (isAvailable(old.get()) ? replaceable : broken).add(old.get());
       }
     }
 
-    /** Deletes old pods within maxUnavailable, or creates new ones beside them within maxSurge. */
+    /**
+     * Deletes old pods within maxUnavailable, or creates new ones beside them within maxSurge. This
+     * waits until no pod is missing or surplus, because the counts are wrong until then.
+     */
     void planRollingUpdate() {
+      if (!create.isEmpty() || !delete.isEmpty()) {
+        return;
+      }
+      create.addAll(brokenNodes);
+      delete.addAll(broken);
       int deletions;
       if (maxSurge(1) > 0) {
         create.addAll(

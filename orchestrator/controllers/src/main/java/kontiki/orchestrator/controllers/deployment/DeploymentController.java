@@ -97,9 +97,7 @@ public final class DeploymentController extends Controller {
     DeploymentPlan plan = DeploymentPlan.decide(deployment, owned, pods);
     Optional<ReplicaSet> newest = plan.newest();
     deployment = notePause(deployment);
-    for (DeploymentPlan.Update update : plan.updates()) {
-      recordScaleEvent(deployment, sets.update(update.set()), update.before());
-    }
+    applyUpdates(deployment, plan, owned);
     if (plan.create().isPresent()) {
       newest = create(deployment, plan.create().get());
       if (newest.isEmpty()) {
@@ -114,13 +112,40 @@ public final class DeploymentController extends Controller {
       deployment = noteFound(deployment, newest.get());
     }
     plan.delete().forEach(set -> ApiCalls.delete(sets, set));
-    DeploymentStatus status =
-        DeploymentStatusCalculator.of(
-            deployment, newest, plan.old(), plan.isRollingOut(), clock.instant());
-    if (differs(DeploymentStatusCalculator.status(deployment), status)) {
-      deployment = write(new DeploymentBuilder(deployment).withStatus(status).build());
-    }
+    deployment = updateStatus(deployment, newest, plan.old(), plan.isRollingOut());
     return DeploymentStatusCalculator.untilTimeout(deployment, clock.instant()).orElse(null);
+  }
+
+  /** A rolling update that may not scale down its old ReplicaSets still reports its progress. */
+  private void applyUpdates(Deployment deployment, DeploymentPlan plan, List<ReplicaSet> owned) {
+    for (DeploymentPlan.Update update : plan.updates()) {
+      try {
+        recordScaleEvent(deployment, sets.update(update.set()), update.before());
+      } catch (ApiException e) {
+        if (!e.isConflict()
+            && plan.isRollingOut()
+            && !RolloutCalculator.isRecreate(deployment)
+            && plan.old().contains(update.set())) {
+          Optional<ReplicaSet> newest = DeploymentTemplates.newest(deployment, owned);
+          List<ReplicaSet> old = new ArrayList<>(owned);
+          newest.ifPresent(old::remove);
+          updateStatus(deployment, newest, old, true);
+        }
+        throw e;
+      }
+    }
+  }
+
+  private Deployment updateStatus(
+      Deployment deployment,
+      Optional<ReplicaSet> newest,
+      List<ReplicaSet> old,
+      boolean isRollingOut) {
+    DeploymentStatus status =
+        DeploymentStatusCalculator.of(deployment, newest, old, isRollingOut, clock.instant());
+    return differs(DeploymentStatusCalculator.status(deployment), status)
+        ? write(new DeploymentBuilder(deployment).withStatus(status).build())
+        : deployment;
   }
 
   /** Adopts and releases ReplicaSets, and returns those that the Deployment controls. */

@@ -45,10 +45,10 @@ record DeploymentPlan(
 
   static DeploymentPlan decide(Deployment deployment, List<ReplicaSet> sets, List<Pod> pods) {
     Planner planner = new Planner(deployment, sets, pods);
+    planner.syncRevision();
     if (deployment.isMarkedForDeletion()) {
       return planner.plan(Optional.empty(), List.of(), false);
     }
-    planner.syncRevision();
     boolean isPaused = Boolean.TRUE.equals(deployment.getSpec().getPaused());
     if (isPaused || planner.isScalingEvent()) {
       planner.scale();

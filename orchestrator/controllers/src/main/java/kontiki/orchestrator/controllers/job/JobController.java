@@ -108,13 +108,15 @@ public final class JobController extends Controller {
     if (!claim.adopt().isEmpty()) {
       return ADOPTION_DELAY;
     }
+    // A Job that is being deleted releases no pod, so it must remove the finalizers of all.
+    List<Pod> pods = job.isMarkedForDeletion() ? podStore.ownedBy(job) : claim.owned();
     Instant now = clock.instant();
     Duration backoff =
         backoffsByUid
             .computeIfAbsent(job.getMetadata().getUid(), _ -> new JobBackoff())
-            .update(job, claim.owned(), now);
-    JobPlan plan = JobPlan.decide(job, claim.owned(), expectationsSatisfied, backoff, now);
-    podControl.warnIfLimited(job, job.getSpec(), claim.owned());
+            .update(job, pods, now);
+    JobPlan plan = JobPlan.decide(job, pods, expectationsSatisfied, backoff, now);
+    podControl.warnIfLimited(job, job.getSpec(), pods);
     updateStatus(job, plan.status());
     Map<String, ApiException> stillTracked = removeFinalizers(plan.release());
     throwIfPresent(

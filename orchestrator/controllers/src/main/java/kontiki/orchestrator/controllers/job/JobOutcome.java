@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.SuccessPolicyRule;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.Stream;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Timestamps;
@@ -134,13 +133,13 @@ record JobOutcome(boolean success, String reason, String message) {
     return !wanted.isEmpty() && met >= (count == null ? wanted.size() : count);
   }
 
+  /** Returns whether the Job succeeds as soon as it has no active pods. */
+  static boolean hasEnoughSuccesses(JobState state) {
+    return state.succeeded() >= state.rules.completions().orElse(1);
+  }
+
   private static Optional<JobOutcome> byCompletions(JobState state) {
-    OptionalInt completions = state.rules.completions();
-    boolean reached =
-        completions.isPresent()
-            ? state.succeeded() >= completions.getAsInt()
-            : state.succeeded() > 0;
-    return reached && state.active.isEmpty()
+    return hasEnoughSuccesses(state) && state.active.isEmpty()
         ? Optional.of(
             new JobOutcome(true, "CompletionsReached", "Reached expected number of succeeded pods"))
         : Optional.empty();

@@ -53,7 +53,9 @@ record JobPlan(
       status =
           withOutcome(
               status, outcome.get(), allPodsFinished, state.rules.completions().orElse(1) > 0, now);
-    } else if (expectationsSatisfied && !state.isBeingDeleted()) {
+    } else if (expectationsSatisfied
+        && !state.isBeingDeleted()
+        && !JobOutcome.hasEnoughSuccesses(state)) {
       status = withSuspendedCondition(state, status, now);
     }
     Optional<Duration> deadline =

@@ -121,6 +121,10 @@ public final class PersistentVolumeController extends Controller {
         if (writtenVersions.isOutdated(bind.volume())) {
           return STALE_CACHE_RETRY;
         }
+        if (bind.volume().isMarkedForDeletion() && bind.volume().getSpec().getClaimRef() == null) {
+          // Someone has cleared the reference so that the deletion can finish.
+          return RESYNC_PERIOD;
+        }
         binder.bind(claim, bind.volume());
         return null;
       }

@@ -25,7 +25,9 @@ public record PodOwnership(List<Pod> owned, List<Pod> adopt, List<Pod> release) 
     return Stream.concat(owned.stream(), adopt.stream()).toList();
   }
 
-  /** Classifies the pods in the owner's namespace. An owner being deleted adopts nothing. */
+  /**
+   * Classifies the pods in the owner's namespace. An owner being deleted adopts and releases none.
+   */
   public static PodOwnership of(
       HasMetadata owner, @Nullable LabelSelector selector, List<Pod> candidates) {
     return of(owner, selector, candidates, _ -> true);
@@ -44,9 +46,9 @@ public record PodOwnership(List<Pod> owned, List<Pod> adopt, List<Pod> release) 
     for (Pod pod : candidates) {
       boolean matches = LabelSelectors.matches(selector, pod);
       if (Owners.isControlledBy(pod, owner)) {
-        if (matches || deleting) {
+        if (matches) {
           owned.add(pod);
-        } else if (claimable.test(pod)) {
+        } else if (!deleting && claimable.test(pod)) {
           release.add(pod);
         }
       } else if (matches
