@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.certificates.v1.CertificateSigningRequest
 import java.io.ByteArrayInputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -41,12 +42,13 @@ class CsrSigningSimulationTest {
 
   @TempDir Path directory;
 
+  private PkiDirectory pki;
   private ControllerSimulation simulation;
   private Resource<CertificateSigningRequest> requests;
 
   @BeforeEach
   void start() {
-    PkiDirectory pki =
+    pki =
         PkiDirectory.create(
             directory,
             ClusterPlan.of(List.of(new ClusterPlan.Member("m1", List.of())), List.of(), List.of()),
@@ -137,6 +139,21 @@ class CsrSigningSimulationTest {
     assertThat(requests.find("r")).isPresent();
     simulation.clock.advance(Duration.ofMinutes(11));
     simulation.settle(() -> requests.find("r").isEmpty());
+  }
+
+  @Test
+  void retriesWhileCaCannotSign() throws Exception {
+    Path key = pki.caKey(CertificateSet.API_SERVER);
+    String valid = Files.readString(key);
+    Files.writeString(key, Files.readString(pki.caKey(CertificateSet.NODE)));
+    createCsr(CLIENT, "CN=eve", List.of("client auth"));
+    decide("Approved");
+    simulation.settle(() -> true);
+    assertThat(requests.get("r").getStatus().getConditions()).hasSize(1);
+    assertThat(simulation.events).anyMatch(each -> each.startsWith("ReconcileFailed"));
+
+    Files.writeString(key, valid);
+    simulation.settle(() -> !certificate().isEmpty());
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Signs approved CSRs. A CSR that fails its signer's validation gets a Failed condition with the
- * reason. Level-triggered by CSR name.
+ * reason. If the CA cannot sign, the CSR is retried. Level-triggered by CSR name.
  */
 public final class CsrSigningController extends Controller {
   /** A shorter duration would be useless, because certificates are backdated by a few minutes. */
@@ -60,22 +60,24 @@ public final class CsrSigningController extends Controller {
   /** Sets the certificate in the CSR's status, or a Failed condition. */
   private void sign(CertificateSigningRequest csr, CsrSigner signer, RequestSigner ca) {
     CertificateSigningRequestSpec spec = csr.getSpec();
+    CertificateRequest request;
     try {
       String pem =
           new String(Base64.getDecoder().decode(spec.getRequest()), StandardCharsets.UTF_8);
-      CertificateRequest request = CertificateRequest.parse(pem);
-      Optional<String> error = signer.validate(request, new HashSet<>(spec.getUsages()));
-      if (error.isPresent()) {
-        markFailed(csr, error.get());
-        return;
-      }
-      String certificate = ca.sign(request, spec.getUsages(), duration(spec), clock.instant());
-      csr.getStatus()
-          .setCertificate(
-              Base64.getEncoder().encodeToString(certificate.getBytes(StandardCharsets.UTF_8)));
+      request = CertificateRequest.parse(pem);
     } catch (PkiException e) {
       markFailed(csr, String.valueOf(e.getMessage()));
+      return;
     }
+    Optional<String> error = signer.validate(request, new HashSet<>(spec.getUsages()));
+    if (error.isPresent()) {
+      markFailed(csr, error.get());
+      return;
+    }
+    String certificate = ca.sign(request, spec.getUsages(), duration(spec), clock.instant());
+    csr.getStatus()
+        .setCertificate(
+            Base64.getEncoder().encodeToString(certificate.getBytes(StandardCharsets.UTF_8)));
   }
 
   private Duration duration(CertificateSigningRequestSpec spec) {
