@@ -39,12 +39,20 @@ import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.InformerSet;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.device.ResourceClaims;
+import kontiki.orchestrator.client.volume.Claims;
+import kontiki.orchestrator.client.volume.VolumeAttachments;
 import kontiki.orchestrator.controllers.bootstrap.BootstrapToken;
 
 /** The shared informers used by all controllers in a process, one per kind. */
 public final class ControllerSharedInformers {
-  /** Index of VolumeAttachments by PV name. */
+  /** Index of VolumeAttachments and PVCs by PV name. */
   public static final String VOLUME = "volume";
+
+  /** Index of the PVCs that name no PV, by storage class. */
+  public static final String UNBOUND_CLASS = "unbound-class";
+
+  /** Index of CSI PVs by their unique name in node status, which has the driver and the handle. */
+  public static final String CSI_VOLUME = "csi-volume";
 
   /** Index of pods by the keys of their ResourceClaims. */
   public static final String RESOURCE_CLAIM = "resource-claim";
@@ -119,8 +127,24 @@ public final class ControllerSharedInformers {
     controllerRevisions = all.add(ControllerRevision.class);
     leases = all.add(Lease.class);
     resourceQuotas = all.add(ResourceQuota.class);
-    volumeClaims = all.add(PersistentVolumeClaim.class);
-    volumes = all.add(PersistentVolume.class).index(Indexes.CLAIM, Indexes::claim);
+    volumeClaims =
+        all.add(PersistentVolumeClaim.class)
+            .index(
+                VOLUME,
+                claim ->
+                    Claims.volumeName(claim).isEmpty()
+                        ? List.of()
+                        : List.of(Claims.volumeName(claim)))
+            .index(
+                UNBOUND_CLASS,
+                claim ->
+                    Claims.volumeName(claim).isEmpty()
+                        ? List.of(Claims.storageClass(claim))
+                        : List.of());
+    volumes =
+        all.add(PersistentVolume.class)
+            .index(Indexes.CLAIM, Indexes::claim)
+            .index(CSI_VOLUME, ControllerSharedInformers::csiVolume);
     storageClasses = all.add(StorageClass.class);
     volumeAttachments =
         all.add(VolumeAttachment.class)
@@ -149,6 +173,13 @@ public final class ControllerSharedInformers {
   private static List<String> volume(VolumeAttachment attachment) {
     String name = attachment.getSpec().getSource().getPersistentVolumeName();
     return name == null ? List.of() : List.of(name);
+  }
+
+  private static List<String> csiVolume(PersistentVolume volume) {
+    var csi = volume.getSpec().getCsi();
+    return csi == null
+        ? List.of()
+        : List.of(VolumeAttachments.uniqueVolumeName(csi.getDriver(), csi.getVolumeHandle()));
   }
 
   /** Returns all informers, so that the caller can start, sync and close them. */
