@@ -3,6 +3,7 @@ package kontiki.orchestrator.controllers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.AttachedVolume;
+import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
@@ -22,6 +23,7 @@ import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AttachSimulationTest {
   private ControllerSimulation sim;
   private SimulatedStorage storage;
+  private String namespace = "default";
 
   private void start(long seed) {
     sim = new ControllerSimulation(seed);
@@ -40,6 +43,10 @@ class AttachSimulationTest {
   }
 
   private void volume(String name) {
+    volume(name, name);
+  }
+
+  private void volume(String name, String handle) {
     sim.client
         .resource(PersistentVolume.class)
         .create(
@@ -53,12 +60,12 @@ class AttachSimulationTest {
                 .withStorageClassName("")
                 .withPersistentVolumeReclaimPolicy("Retain")
                 .withNewClaimRef()
-                .withNamespace("default")
+                .withNamespace(namespace)
                 .withName(name)
                 .endClaimRef()
                 .withNewCsi()
                 .withDriver(SimulatedStorage.DRIVER)
-                .withVolumeHandle(name)
+                .withVolumeHandle(handle)
                 .endCsi()
                 .endSpec()
                 .build());
@@ -68,7 +75,7 @@ class AttachSimulationTest {
             new PersistentVolumeClaimBuilder()
                 .withNewMetadata()
                 .withName(name)
-                .withNamespace("default")
+                .withNamespace(namespace)
                 .endMetadata()
                 .withNewSpec()
                 .withAccessModes("ReadWriteOnce")
@@ -81,14 +88,20 @@ class AttachSimulationTest {
   }
 
   private void pod(String name, String claim) {
-    sim.pods()
+    pod(name, claim, null);
+  }
+
+  private void pod(String name, String claim, @Nullable String node) {
+    sim.client
+        .resource(Pod.class)
         .create(
             new PodBuilder()
                 .withNewMetadata()
                 .withName(name)
-                .withNamespace("default")
+                .withNamespace(namespace)
                 .endMetadata()
                 .withNewSpec()
+                .withNodeName(node)
                 .addNewContainer()
                 .withName("c")
                 .endContainer()
@@ -172,6 +185,86 @@ class AttachSimulationTest {
         isAttachedForPod("a4", "a") && isAttachedForPod("b4", "b") && attachments().size() == 2);
     sim.pods().delete("a4", DeleteOptions.DEFAULT);
     sim.settle(() -> attachments().size() == 1);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {921, 922, 923})
+  void volumesWithSameHandleAreAttachedToOneNode(long seed) {
+    start(seed);
+    sim.invariant(() -> attachments().size() <= 1);
+    volume("a", "disk");
+    volume("b", "disk");
+    pod("on-n1", "a", "n1");
+    pod("on-n2", "b", "n2");
+    sim.faults(true);
+    sim.run(500);
+    sim.settle(() -> attachments().size() == 1);
+    String first = "on-" + attachments().getFirst().getSpec().getNodeName();
+    assertThat(sim.events).anyMatch(each -> each.endsWith("is already used by pod(s) " + first));
+
+    sim.pods().delete(first, DeleteOptions.DEFAULT);
+    sim.settle(() -> isAttachedForPod(first.equals("on-n1") ? "on-n2" : "on-n1", "disk"));
+  }
+
+  @Test
+  void attachmentStaysWhileAnotherVolumeWithSameHandleNeedsIt() {
+    start(924);
+    volume("a", "disk");
+    pod("p", "a", "n1");
+    sim.settle(() -> isAttachedForPod("p", "disk"));
+    String uid = attachments().getFirst().getMetadata().getUid();
+    volume("b", "disk");
+    pod("q", "b", "n1");
+    sim.settle(() -> true);
+    sim.pods().delete("p", DeleteOptions.DEFAULT);
+    sim.in(PersistentVolumeClaim.class).delete("a", DeleteOptions.DEFAULT);
+    var volumes = sim.client.resource(PersistentVolume.class);
+    volumes.delete("a", DeleteOptions.DEFAULT);
+    sim.settle(() -> volumes.find("a").isEmpty());
+    assertThat(attachments()).extracting(each -> each.getMetadata().getUid()).containsExactly(uid);
+
+    sim.pods().delete("q", DeleteOptions.DEFAULT);
+    sim.settle(() -> attachments().isEmpty());
+  }
+
+  @Test
+  void multiAttachErrorDoesNotNamePodsOfOtherNamespaces() {
+    start(925);
+    volume("a", "disk");
+    pod("p", "a", "n1");
+    sim.settle(() -> isAttachedForPod("p", "disk"));
+    namespace = "team";
+    sim.client.resource(Namespace.class).create(ControllerSimulation.namespace(namespace));
+    volume("b", "disk");
+    pod("q", "b", "n2");
+    sim.settle(() -> true);
+    assertThat(sim.events)
+        .contains(
+            "FailedAttachVolume: Multi-Attach error for volume \"b\" Volume is already used by 1"
+                + " pod(s) in different namespaces");
+  }
+
+  @Test
+  void nodeStopsListingVolumeWhoseAttachmentWasDeleted() {
+    start(926);
+    String node = loseNode();
+    sim.client
+        .resource(VolumeAttachment.class)
+        .delete(attachments().getFirst().getMetadata().getName(), DeleteOptions.DEFAULT);
+    sim.settle(() -> attachments().isEmpty());
+    assertThat(isReportedAttached(sim.client.resource(Node.class).get(node))).isEmpty();
+  }
+
+  @Test
+  void recreatesDeletedAttachmentThatPodNeeds() {
+    start(927);
+    volume("v");
+    pod("p", "v");
+    sim.settle(() -> isAttachedForPod("p", "v"));
+    sim.client
+        .resource(VolumeAttachment.class)
+        .delete(attachments().getFirst().getMetadata().getName(), DeleteOptions.DEFAULT);
+    sim.settle(() -> isAttachedForPod("p", "v") && attachments().size() == 1 && invariantHolds());
   }
 
   /** Makes a pod's node unreachable and force-deletes the pod. */

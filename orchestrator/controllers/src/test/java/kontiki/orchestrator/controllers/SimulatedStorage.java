@@ -65,7 +65,9 @@ final class SimulatedStorage {
         for (PersistentVolume volume : all(PersistentVolume.class)) {
           var claim = volume.getSpec().getClaimRef();
           if (claim != null && Claims.of(pod).contains(claim.getName())) {
-            used.add(VolumeAttachments.uniqueVolumeName(DRIVER, volume.getMetadata().getName()));
+            used.add(
+                VolumeAttachments.uniqueVolumeName(
+                    DRIVER, volume.getSpec().getCsi().getVolumeHandle()));
           }
         }
       }

@@ -1,14 +1,11 @@
 package kontiki.orchestrator.controllers.attachdetach;
 
 import io.fabric8.kubernetes.api.model.AttachedVolume;
-import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachmentBuilder;
@@ -18,9 +15,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,13 +26,11 @@ import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Indexes;
 import kontiki.orchestrator.client.ListOptions;
-import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeAttachments;
-import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
@@ -44,18 +39,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Attaches CSI volumes to the nodes whose pods need them, and detaches them once the nodes have
- * unmounted them. Level-triggered by PV name: only one worker handles a volume at a time, so an
- * exclusive volume is never attached to two nodes.
+ * unmounted them. Level-triggered by PV name. PVs with the same driver and handle are one volume,
+ * and only one worker handles a volume at a time, so an exclusive volume is never attached to two
+ * nodes.
  */
 public final class AttachDetachController extends Controller {
   /** How often to recheck a volume attached to another node, in addition to watch events. */
   private static final Duration RESYNC_PERIOD = Duration.ofSeconds(15);
 
+  private static final Duration BUSY_RETRY = Duration.ofMillis(100);
+
   private final Resource<Node> nodes = client.resource(Node.class);
   private final Resource<VolumeAttachment> attachments = client.resource(VolumeAttachment.class);
   private final Resource<PersistentVolume> volumes = client.resource(PersistentVolume.class);
   private final Store<Node> nodeStore = cluster.nodes.store();
-  private final Store<Pod> podStore = cluster.pods.store();
   private final Store<PersistentVolume> volumeStore = cluster.volumes.store();
   private final Store<PersistentVolumeClaim> claimStore = cluster.volumeClaims.store();
   private final Store<VolumeAttachment> attachmentStore = cluster.volumeAttachments.store();
@@ -63,9 +60,13 @@ public final class AttachDetachController extends Controller {
   private final Events events = eventRecorder("attachdetach-controller");
   private final Map<String, Instant> idleSince = new ConcurrentHashMap<>();
 
+  /** The unique names of the volumes that workers are handling. */
+  private final Set<String> inProgress = ConcurrentHashMap.newKeySet();
+
   public AttachDetachController(ControllerContext context) {
     super("attachdetach", context);
     addLoop(cluster.volumes, this::reconcile);
+    addLoop(new AttachedVolumeVerifier(context).loop());
     enqueueChanges(cluster.volumes, volume -> volume.getSpec().getCsi() != null);
     cluster.volumeClaims.handler(ResourceHandler.each(this::enqueueVolumeOf));
     cluster.pods.handler(
@@ -96,36 +97,63 @@ public final class AttachDetachController extends Controller {
   }
 
   private @Nullable Duration reconcile(String name) {
-    List<VolumeAttachment> existing =
-        attachmentStore.byIndex(ControllerSharedInformers.VOLUME, name);
-    Optional<PersistentVolume> volume =
-        volumeStore
-            .get(name)
-            .or(() -> reconstructDeletedVolume(name, existing))
-            .filter(found -> found.getSpec().getCsi() != null);
-    if (volume.isEmpty()) {
+    Optional<PersistentVolume> cached = volumeStore.get(name);
+    PersistentVolume volume = cached.or(() -> reconstructDeletedVolume(name)).orElse(null);
+    if (volume == null || volume.getSpec().getCsi() == null) {
       return null;
     }
-    Map<String, List<Pod>> podsByNode =
-        isAttachable(volume.get()) ? podsByNode(volume.get()) : Map.of();
-    AttachPlan plan = plan(volume.get(), podsByNode.keySet(), existing);
-    Duration requeueAfter = null;
-    for (AttachStep step : plan.decide(MonotonicClock.of(clock).instant(), clock.instant())) {
-      Duration wait = execute(volume.get(), plan, step, podsByNode);
-      requeueAfter =
-          wait != null && (requeueAfter == null || wait.compareTo(requeueAfter) < 0)
-              ? wait
-              : requeueAfter;
+    String uniqueName = uniqueName(volume);
+    if (!inProgress.add(uniqueName)) {
+      return BUSY_RETRY;
     }
-    return requeueAfter;
+    try {
+      Stream<Duration> waits = sync(volume).stream();
+      // Changes of pods do not enqueue a deleted PV, whose attachment another PV may still need.
+      return (cached.isPresent() ? waits : Stream.concat(waits, Stream.of(RESYNC_PERIOD)))
+          .min(Duration::compareTo)
+          .orElse(null);
+    } finally {
+      inProgress.remove(uniqueName);
+    }
+  }
+
+  /** Handles all PVs with this one's driver and handle. Returns how long each step has to wait. */
+  private List<Duration> sync(PersistentVolume volume) {
+    var csi = volume.getSpec().getCsi();
+    List<PersistentVolume> sharing =
+        VolumeAttachments.isRequired(volume, driverStore.get(csi.getDriver()))
+            ? volumeStore.byIndex(ControllerSharedInformers.CSI_VOLUME, uniqueName(volume))
+            : List.of();
+    List<VolumeConsumer> consumers =
+        sharing.stream().flatMap(each -> VolumeConsumer.of(each, cluster)).toList();
+    AttachPlan plan = plan(volume, sharing, consumers);
+    List<Duration> waits = new ArrayList<>();
+    for (AttachStep step : plan.decide(MonotonicClock.of(clock).instant(), clock.instant())) {
+      Duration wait = execute(volume, plan, step, consumers);
+      if (wait != null) {
+        waits.add(wait);
+      }
+    }
+    return waits;
+  }
+
+  private static String uniqueName(PersistentVolume volume) {
+    var csi = volume.getSpec().getCsi();
+    return VolumeAttachments.uniqueVolumeName(csi.getDriver(), csi.getVolumeHandle());
+  }
+
+  private static String attachmentName(PersistentVolume volume, String node) {
+    var csi = volume.getSpec().getCsi();
+    return VolumeAttachments.name(csi.getDriver(), csi.getVolumeHandle(), node);
   }
 
   /**
    * Reconstructs a PV that was deleted while still attached, from its attachments and the status of
    * their nodes. Checks with the API server first because the PV cache may be stale.
    */
-  private Optional<PersistentVolume> reconstructDeletedVolume(
-      String name, List<VolumeAttachment> existing) {
+  private Optional<PersistentVolume> reconstructDeletedVolume(String name) {
+    List<VolumeAttachment> existing =
+        attachmentStore.byIndex(ControllerSharedInformers.VOLUME, name);
     return existing.isEmpty() || ApiCalls.findByList(volumes, name).isPresent()
         ? Optional.empty()
         : Optional.of(
@@ -162,45 +190,22 @@ public final class AttachDetachController extends Controller {
                 .equals(attachment.getMetadata().getName()));
   }
 
-  private boolean isAttachable(PersistentVolume volume) {
-    var csi = volume.getSpec().getCsi();
-    return csi != null && VolumeAttachments.isRequired(volume, driverStore.get(csi.getDriver()));
-  }
-
-  /** Returns the pods that need a volume, grouped by node name. */
-  private Map<String, List<Pod>> podsByNode(PersistentVolume volume) {
-    var reference = volume.getSpec().getClaimRef();
-    if (reference == null) {
-      return Map.of();
-    }
-    String key = Store.key(reference.getNamespace(), reference.getName());
-    boolean isBoundToClaim =
-        claimStore.get(key).filter(claim -> VolumeMatch.isFor(volume, claim)).isPresent();
-    return isBoundToClaim
-        ? podStore.byIndex(Indexes.CLAIM, key).stream()
-            .filter(pod -> !hasStopped(pod) && !Pods.nodeName(pod).isEmpty())
-            .collect(Collectors.groupingBy(Pods::nodeName))
-        : Map.of();
-  }
-
-  /** A terminating pod whose containers never started needs no volume any more. */
-  private static boolean hasStopped(Pod pod) {
-    PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
-    return Pods.isFinished(pod)
-        || (Pods.isTerminating(pod)
-            && Stream.of(
-                    status.getInitContainerStatuses(),
-                    status.getContainerStatuses(),
-                    status.getEphemeralContainerStatuses())
-                .flatMap(List::stream)
-                .map(ContainerStatus::getState)
-                .allMatch(state ->
-                    state != null
-                        && (state.getTerminated() != null || state.getWaiting() != null)));
-  }
-
   private AttachPlan plan(
-      PersistentVolume volume, Set<String> needed, List<VolumeAttachment> existing) {
+      PersistentVolume volume, List<PersistentVolume> sharing, List<VolumeConsumer> consumers) {
+    Set<String> needed = nodesOf(consumers.stream());
+    // An attachment names the PV that needed it first, which may have been deleted since.
+    List<VolumeAttachment> existing =
+        Stream.concat(
+                Stream.concat(Stream.of(volume), sharing.stream())
+                    .flatMap(each ->
+                        attachmentStore
+                            .byIndex(ControllerSharedInformers.VOLUME, Store.key(each))
+                            .stream())
+                    .map(Store::key),
+                needed.stream().map(node -> attachmentName(volume, node)))
+            .distinct()
+            .flatMap(name -> attachmentStore.get(name).stream())
+            .toList();
     Map<String, Node> attachedNodes = new HashMap<>();
     for (VolumeAttachment each : existing) {
       String node = each.getSpec().getNodeName();
@@ -211,45 +216,42 @@ public final class AttachDetachController extends Controller {
         idleSince.putIfAbsent(each.getMetadata().getName(), MonotonicClock.of(clock).instant());
       }
     }
-    var csi = volume.getSpec().getCsi();
-    List<String> modes = AttachPlan.orEmpty(volume.getSpec().getAccessModes());
+    Set<String> exclusive = nodesOf(consumers.stream().filter(VolumeConsumer::isExclusive));
     return new AttachPlan(
-        VolumeAttachments.uniqueVolumeName(csi.getDriver(), csi.getVolumeHandle()),
-        !modes.contains("ReadWriteMany") && !modes.contains("ReadOnlyMany"),
-        needed,
-        existing,
-        attachedNodes,
-        idleSince);
+        uniqueName(volume), exclusive, needed, existing, attachedNodes, idleSince);
+  }
+
+  private static Set<String> nodesOf(Stream<VolumeConsumer> consumers) {
+    return consumers.map(VolumeConsumer::node).collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static List<VolumeConsumer> onNode(List<VolumeConsumer> consumers, String node) {
+    return consumers.stream().filter(each -> each.node().equals(node)).toList();
   }
 
   private @Nullable Duration execute(
-      PersistentVolume volume,
-      AttachPlan plan,
-      AttachStep step,
-      Map<String, List<Pod>> podsByNode) {
-    String name = volume.getMetadata().getName();
+      PersistentVolume volume, AttachPlan plan, AttachStep step, List<VolumeConsumer> consumers) {
     switch (step) {
-      case AttachStep.Attach attach -> {
-        if (!plan.exclusive() || liveAttachments(name).findAny().isEmpty()) {
-          attach(volume, attach.node());
+      case AttachStep.Attach(String node) -> {
+        if (!plan.exclusive().contains(node) || liveAttachments(volume).findAny().isEmpty()) {
+          attach(onNode(consumers, node).getFirst().volume(), node);
           return null;
         }
       }
       case AttachStep.ReportAttached report -> {
         String node = report.node().getMetadata().getName();
-        if (liveAttachments(name)
+        if (liveAttachments(volume)
             .noneMatch(
                 each -> each.getSpec().getNodeName().equals(node) && !each.isMarkedForDeletion())) {
           return null;
         }
         updateVolumesAttached(report.node(), plan.volume(), true);
-        podsByNode
-            .getOrDefault(node, List.of())
-            .forEach(pod ->
-                events.normal(
-                    pod,
-                    "SuccessfulAttachVolume",
-                    "AttachVolume.Attach succeeded for volume \"" + name + "\""));
+        for (VolumeConsumer each : onNode(consumers, node)) {
+          events.normal(
+              each.pod(),
+              "SuccessfulAttachVolume",
+              "AttachVolume.Attach succeeded for volume \"" + each.volumeName() + "\"");
+        }
         return null;
       }
       case AttachStep.Detach detach -> {
@@ -260,24 +262,21 @@ public final class AttachDetachController extends Controller {
         return null;
       }
       case AttachStep.AttachError fail -> {
-        warn(
-            podsByNode.get(fail.node()),
-            "AttachVolume.Attach failed for volume \"" + name + "\" : " + fail.message());
+        warnAttachFailed(onNode(consumers, fail.node()), fail.message());
         return null;
       }
       case AttachStep.WaitForAttach wait -> {
         if (wait.remaining().isPositive()) {
           return wait.remaining();
         }
-        warn(
-            podsByNode.get(wait.node()),
-            "AttachVolume.Attach failed for volume \"%s\" : timed out waiting for the external-attacher of %s"
-                .formatted(name, volume.getSpec().getCsi().getDriver()));
+        warnAttachFailed(
+            onNode(consumers, wait.node()),
+            "timed out waiting for the external-attacher of "
+                + volume.getSpec().getCsi().getDriver());
       }
       case AttachStep.MultiAttachError conflict ->
-          warn(
-              podsByNode.get(conflict.node()),
-              multiAttachMessage(name, conflict.node(), podsByNode));
+          onNode(consumers, conflict.node())
+              .forEach(each -> warn(each, each.multiAttachMessage(consumers)));
       case AttachStep.WaitForUnmount wait -> {
         return wait.remaining();
       }
@@ -285,35 +284,25 @@ public final class AttachDetachController extends Controller {
     return RESYNC_PERIOD;
   }
 
-  /** All of the pods are in the namespace of the volume's PVC. */
-  private static String multiAttachMessage(
-      String volume, String node, Map<String, List<Pod>> podsByNode) {
-    String users =
-        podsByNode.values().stream()
-            .flatMap(List::stream)
-            .filter(pod -> !Pods.nodeName(pod).equals(node))
-            .map(pod -> pod.getMetadata().getName())
-            .sorted()
-            .collect(Collectors.joining(", "));
-    return "Multi-Attach error for volume \"%s\" Volume is already %s"
-        .formatted(
-            volume,
-            users.isEmpty()
-                ? "exclusively attached to one node and can't be attached to another"
-                : "used by pod(s) " + users);
+  private void warnAttachFailed(List<VolumeConsumer> consumers, String cause) {
+    for (VolumeConsumer each : consumers) {
+      warn(each, "AttachVolume.Attach failed for volume \"" + each.volumeName() + "\" : " + cause);
+    }
   }
 
-  private void warn(@Nullable List<Pod> pods, String message) {
-    AttachPlan.orEmpty(pods).forEach(pod -> events.warning(pod, "FailedAttachVolume", message));
+  private void warn(VolumeConsumer consumer, String message) {
+    events.warning(consumer.pod(), "FailedAttachVolume", message);
   }
 
   /**
    * Lists a volume's attachments from the API server. The cache may be stale, so it is not enough
    * when attaching an exclusive volume or reporting a volume as attached.
    */
-  private Stream<VolumeAttachment> liveAttachments(String volume) {
+  private Stream<VolumeAttachment> liveAttachments(PersistentVolume volume) {
     return attachments.listAll(ListOptions.ALL).items().stream()
-        .filter(each -> volume.equals(each.getSpec().getSource().getPersistentVolumeName()));
+        .filter(each ->
+            Store.key(volume).equals(each.getSpec().getSource().getPersistentVolumeName())
+                || Store.key(each).equals(attachmentName(volume, each.getSpec().getNodeName())));
   }
 
   private void attach(PersistentVolume volume, String node) {
@@ -322,7 +311,7 @@ public final class AttachDetachController extends Controller {
         attachments,
         new VolumeAttachmentBuilder()
             .withNewMetadata()
-            .withName(VolumeAttachments.name(csi.getDriver(), csi.getVolumeHandle(), node))
+            .withName(attachmentName(volume, node))
             .endMetadata()
             .withNewSpec()
             .withAttacher(csi.getDriver())

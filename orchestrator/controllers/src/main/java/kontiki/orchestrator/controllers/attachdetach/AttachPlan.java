@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * detached as soon as they have unmounted it. Pure.
  *
  * @param volume the volume's unique name in node status
- * @param exclusive whether the volume may be attached to only one node
+ * @param exclusive the needed nodes that cannot share the volume with another node
  * @param needed the nodes whose pods need the volume
  * @param attachments all attachments of the volume
  * @param nodes the nodes of those attachments, by name
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 record AttachPlan(
     String volume,
-    boolean exclusive,
+    Set<String> exclusive,
     Set<String> needed,
     List<VolumeAttachment> attachments,
     Map<String, Node> nodes,
@@ -69,7 +69,7 @@ record AttachPlan(
     }
     for (String node : new TreeSet<>(needed)) {
       if (!attachedNodes.contains(node)) {
-        boolean taken = exclusive && !attachedNodes.isEmpty();
+        boolean taken = exclusive.contains(node) && !attachedNodes.isEmpty();
         steps.add(taken ? new AttachStep.MultiAttachError(node) : new AttachStep.Attach(node));
         attachedNodes.add(node);
       }
