@@ -10,9 +10,12 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
@@ -264,6 +267,60 @@ class PvcSimulationTest {
             "PUT /api/v1/nodes/n1/proxy/disks/recycle", "PUT /api/v1/nodes/n2/proxy/disks/recycle");
     claim("next", "", "{'storageClassName':''}");
     assertThat(awaitBound("next")).isEqualTo("v");
+  }
+
+  @Test
+  void doesNotRecycleVolumeThatPodUses() {
+    volume("v", "{'persistentVolumeReclaimPolicy':'Recycle','hostPath':{'path':'/data'}}");
+    claim("data", "", "{'storageClassName':''}");
+    awaitBound("data");
+    sim.create(
+        Pod.class,
+        """
+        {'metadata':{'name':'p'},
+         'spec':{'nodeName':'n1','containers':[{'name':'c','image':'i'}],
+                 'volumes':[{'name':'v','persistentVolumeClaim':{'claimName':'data'}}]}}
+        """);
+    sim.settle(() -> Pods.isReady(sim.pods().get("p")));
+    claims.delete("data", DeleteOptions.DEFAULT);
+    claims.mergePatch("data", Map.of("metadata", Map.of("finalizers", List.of())));
+    sim.settle(() -> true);
+    assertThat(VolumeMatch.phase(volumes.get("v"))).isEqualTo("Released");
+    assertThat(sim.api.proxied()).isEmpty();
+
+    sim.pods().delete("p", DeleteOptions.DEFAULT);
+    sim.settle(() -> VolumeMatch.phase(volumes.get("v")).equals("Available"));
+  }
+
+  @Test
+  void reportsPreBoundVolumeWithAnotherVolumeMode() {
+    volume("v", "{'volumeMode':'Block'}");
+    claim("data", "", "{'storageClassName':''}");
+    volumes.mergePatch(
+        "v", Map.of("spec", Map.of("claimRef", VolumeMatch.reference(claims.get("data")))));
+    assertRejected("VolumeMismatch", "PersistentVolume \"v\"");
+    assertRejected("VolumeMismatch", "PersistentVolumeClaim \"data\"");
+  }
+
+  @Test
+  void newVolumesWakeWaitingClaimsBeforeTheirResync() {
+    claim("any", "", "{'storageClassName':'manual'}");
+    claim("named", "", "{'storageClassName':'','volumeName':'b'}");
+    sim.settle(() -> true);
+    Instant start = sim.clock.instant();
+    for (String volume : List.of("a:manual", "b:")) {
+      volumes.create(
+          read(
+              """
+              {'metadata':{'name':'%s'},
+               'spec':{'storageClassName':'%s','accessModes':['ReadWriteOnce'],'capacity':{'storage':'1Gi'}}}
+              """
+                  .formatted(volume.substring(0, 1), volume.substring(2)),
+              PersistentVolume.class));
+    }
+    assertThat(awaitBound("any")).isEqualTo("a");
+    assertThat(awaitBound("named")).isEqualTo("b");
+    assertThat(sim.clock.instant()).isBefore(start.plusSeconds(5));
   }
 
   @Test

@@ -14,7 +14,7 @@ import kontiki.orchestrator.client.volume.VolumeMatch;
  * Decides how to bind a PVC, with Kubernetes' order and messages: the PV that it names, a PV
  * reserved for it, an available PV, then dynamic provisioning. Pure.
  *
- * @param volumes all PVs in the cluster
+ * @param volumes all PVs in the cluster, or only the one that the PVC names
  */
 record ClaimBindingPlanner(Collection<PersistentVolume> volumes, Collection<StorageClass> classes) {
   private static final String DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";

@@ -21,6 +21,7 @@ import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.VolumeMatch;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.ControllerSharedInformers;
 import kontiki.orchestrator.controllers.PendingEvent;
 import kontiki.orchestrator.controllers.WrittenVersionTracker;
 import org.jspecify.annotations.Nullable;
@@ -90,8 +91,8 @@ public final class PersistentVolumeController extends Controller {
       queue.add(Store.key(claim.getNamespace(), claim.getName()));
     } else {
       // A PVC that names this PV may be bound to it, and gets it back.
-      claimStore.list().stream()
-          .filter(each -> Claims.volumeName(each).equals(Store.key(volume)))
+      claimStore
+          .byIndex(ControllerSharedInformers.VOLUME, Store.key(volume))
           .forEach(this::enqueue);
       if (VolumeMatch.phase(volume).equals("Available")) {
         enqueueUnboundClaims(VolumeMatch.storageClass(volume));
@@ -100,9 +101,8 @@ public final class PersistentVolumeController extends Controller {
   }
 
   private void enqueueUnboundClaims(String storageClass) {
-    claimStore.list().stream()
-        .filter(claim -> Claims.volumeName(claim).isEmpty())
-        .filter(claim -> Claims.storageClass(claim).equals(storageClass))
+    claimStore
+        .byIndex(ControllerSharedInformers.UNBOUND_CLASS, storageClass)
         .forEach(this::enqueue);
   }
 
@@ -116,7 +116,10 @@ public final class PersistentVolumeController extends Controller {
     if (writtenVersions.isOutdated(claim)) {
       return null;
     }
-    switch (new ClaimBindingPlanner(volumeStore.list(), classStore.list()).decide(claim)) {
+    String named = Claims.volumeName(claim);
+    List<PersistentVolume> candidates =
+        named.isEmpty() ? volumeStore.list() : volumeStore.get(named).stream().toList();
+    switch (new ClaimBindingPlanner(candidates, classStore.list()).decide(claim)) {
       case ClaimBindingStep.Bind bind -> {
         if (writtenVersions.isOutdated(bind.volume())) {
           return STALE_CACHE_RETRY;
@@ -228,6 +231,13 @@ public final class PersistentVolumeController extends Controller {
       binder.updatePhase(volume, "Bound", "");
     } else if (!Claims.volumeName(claim.get()).isEmpty()) {
       releaseOrUnbind(volume);
+    } else if (!VolumeMatch.sameMode(volume, claim.get())) {
+      String message =
+          "Cannot bind PersistentVolume \"%s\" to PersistentVolumeClaim \"%s\": incompatible volumeMode"
+              .formatted(name, reference.getName());
+      events.warning(volume, "VolumeMismatch", message);
+      events.warning(claim.get(), "VolumeMismatch", message);
+      return RESYNC_PERIOD;
     }
     // Otherwise the PVC is about to be bound, which requeues this PV.
     return null;
