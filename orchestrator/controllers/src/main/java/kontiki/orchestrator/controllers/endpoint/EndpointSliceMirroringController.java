@@ -61,15 +61,13 @@ public final class EndpointSliceMirroringController extends Controller {
                 + EndpointSliceMirroringPlan.MAX_SUBSETS
                 + " subsets get traffic. Use EndpointSlices instead.");
       }
-      int max = EndpointSliceMirroringPlan.MAX_ADDRESSES_PER_SUBSET;
-      if (source.get().getSubsets().stream()
-          .anyMatch(one -> one.getAddresses().size() + one.getNotReadyAddresses().size() > max)) {
+      if (EndpointSliceMirroringPlan.hasTooManyAddresses(source.get())) {
         events.warning(
             source.get(),
             "TooManyAddressesToMirror",
             "Only the first "
-                + max
-                + " addresses of a subset get traffic. Use EndpointSlices instead.");
+                + EndpointSliceMirroringPlan.MAX_ADDRESSES_PER_SUBSET
+                + " addresses with the same ports get traffic. Use EndpointSlices instead.");
       }
       slices.apply(key, EndpointSliceMirroringPlan.decide(source.get(), slices.forService(key)));
     }

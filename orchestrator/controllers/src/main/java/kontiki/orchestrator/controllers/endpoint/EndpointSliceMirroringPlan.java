@@ -20,7 +20,7 @@ import kontiki.orchestrator.client.LabelSelectors;
 
 /** Computes the EndpointSlices that mirror a user-managed Endpoints object. Pure. */
 final class EndpointSliceMirroringPlan {
-  /** The maximum number of addresses per subset; the rest are dropped. */
+  /** The maximum number of addresses in all subsets with the same ports; the rest are dropped. */
   static final int MAX_ADDRESSES_PER_SUBSET = 1000;
 
   /** The maximum number of mirrored subsets; each needs its own slices. */
@@ -37,12 +37,11 @@ final class EndpointSliceMirroringPlan {
 
   static EndpointSlicePlan decide(Endpoints endpoints, List<EndpointSlice> existing) {
     Map<Group, List<Endpoint>> groups = new LinkedHashMap<>();
-    for (EndpointSubset subset : endpoints.getSubsets().stream().limit(MAX_SUBSETS).toList()) {
-      List<EndpointPort> ports = ports(subset);
-      int remaining = MAX_ADDRESSES_PER_SUBSET;
-      remaining = add(groups, ports, subset.getAddresses(), true, remaining);
-      add(groups, ports, subset.getNotReadyAddresses(), false, remaining);
-    }
+    byPorts(endpoints)
+        .forEach((ports, subset) -> {
+          int remaining = add(groups, ports, subset.getAddresses(), true, MAX_ADDRESSES_PER_SUBSET);
+          add(groups, ports, subset.getNotReadyAddresses(), false, remaining);
+        });
     List<EndpointSlice> create = new ArrayList<>();
     List<EndpointSlice> update = new ArrayList<>();
     List<EndpointSlice> delete = new ArrayList<>(existing);
@@ -62,6 +61,24 @@ final class EndpointSliceMirroringPlan {
           () -> create.add(slice));
     });
     return new EndpointSlicePlan(create, update, delete);
+  }
+
+  static boolean hasTooManyAddresses(Endpoints endpoints) {
+    return byPorts(endpoints).values().stream()
+        .anyMatch(one ->
+            one.getAddresses().size() + one.getNotReadyAddresses().size()
+                > MAX_ADDRESSES_PER_SUBSET);
+  }
+
+  /** Merges the subsets that have the same ports, because they share a slice. */
+  private static Map<List<EndpointPort>, EndpointSubset> byPorts(Endpoints endpoints) {
+    Map<List<EndpointPort>, EndpointSubset> merged = new LinkedHashMap<>();
+    for (EndpointSubset subset : endpoints.getSubsets().stream().limit(MAX_SUBSETS).toList()) {
+      EndpointSubset all = merged.computeIfAbsent(ports(subset), _ -> new EndpointSubset());
+      all.getAddresses().addAll(subset.getAddresses());
+      all.getNotReadyAddresses().addAll(subset.getNotReadyAddresses());
+    }
+    return merged;
   }
 
   private static int add(

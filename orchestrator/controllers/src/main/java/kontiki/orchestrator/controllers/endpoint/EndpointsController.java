@@ -20,6 +20,7 @@ import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
 import kontiki.orchestrator.controllers.FailureEvents;
+import kontiki.orchestrator.controllers.OptionalFields;
 import org.jspecify.annotations.Nullable;
 
 /** Maintains the Endpoints of each Service with a selector. Level-triggered by Service key. */
@@ -60,15 +61,18 @@ public final class EndpointsController extends Controller {
     if (!EndpointPod.hasSelector(service)) {
       return null;
     }
-    List<EndpointSubset> subsets =
-        EndpointsPlan.subsets(service, pods.inNamespace(Store.namespaceOf(key)));
+    EndpointsPlan plan = EndpointsPlan.of(service, pods.inNamespace(Store.namespaceOf(key)));
     Map<String, String> labels = EndpointsPlan.labels(service);
+    Map<String, String> annotations =
+        plan.annotations(existing.map(OptionalFields::annotations).orElse(Map.of()));
     boolean same =
         existing
-            .filter(e -> subsets.equals(e.getSubsets()) && labels.equals(LabelSelectors.labels(e)))
+            .filter(e ->
+                plan.subsets().equals(e.getSubsets()) && labels.equals(LabelSelectors.labels(e)))
+            .filter(e -> annotations.equals(OptionalFields.annotations(e)))
             .isPresent();
     if (!same) {
-      write(service, existing, labels, subsets);
+      write(service, existing, labels, annotations, plan.subsets());
     }
     return null;
   }
@@ -77,6 +81,7 @@ public final class EndpointsController extends Controller {
       Service service,
       Optional<Endpoints> existing,
       Map<String, String> labels,
+      Map<String, String> annotations,
       List<EndpointSubset> subsets) {
     EndpointsBuilder builder = existing.map(EndpointsBuilder::new).orElseGet(EndpointsBuilder::new);
     Endpoints desired =
@@ -85,6 +90,7 @@ public final class EndpointsController extends Controller {
             .withName(service.getMetadata().getName())
             .withNamespace(service.getMetadata().getNamespace())
             .withLabels(labels)
+            .withAnnotations(annotations)
             .endMetadata()
             .withSubsets(subsets)
             .build();
