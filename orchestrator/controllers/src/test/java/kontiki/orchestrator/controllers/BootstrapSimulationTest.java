@@ -77,6 +77,22 @@ class BootstrapSimulationTest {
   }
 
   @Test
+  void reportsRefusedWriteOfClusterInfo() {
+    token("aaaaaa", Duration.ofHours(1), BootstrapToken.SIGNING);
+    maps.create(
+        new ConfigMapBuilder()
+            .withNewMetadata()
+            .withName(ClusterInfo.NAME)
+            .endMetadata()
+            .addToData(ClusterInfo.KUBECONFIG, "content")
+            .build());
+    simulation.forbid(path -> path.endsWith("/" + ClusterInfo.NAME));
+    simulation.settle(() -> true);
+    assertThat(simulation.events)
+        .anyMatch(each -> each.startsWith("ReconcileFailed: The bootstrap-signer controller"));
+  }
+
+  @Test
   void tokenRoundTripsThroughSecret() {
     BootstrapToken token =
         new BootstrapToken(

@@ -38,7 +38,8 @@ public final class BootstrapSigner extends Controller {
         tokens.list().stream().flatMap(secret -> BootstrapToken.of(secret).stream()).toList();
     Map<String, String> signed = ClusterInfo.signed(data, all, clock.instant());
     if (!signed.equals(data)) {
-      configMaps.update(new ConfigMapBuilder(map).withData(signed).build());
+      reportingFailuresOn(
+          map, () -> configMaps.update(new ConfigMapBuilder(map).withData(signed).build()));
     }
     return null;
   }

@@ -38,7 +38,13 @@ public final class DnsServiceController extends Controller {
 
   private @Nullable Duration reconcile(String name) {
     if (store.get(NAMESPACE, name).isEmpty()) {
-      ApiCalls.createIfAbsent(services, buildService());
+      Runnable create = () -> ApiCalls.createIfAbsent(services, buildService());
+      // There is no Service to carry the event, so its namespace does.
+      cluster
+          .namespaces
+          .store()
+          .get(NAMESPACE)
+          .ifPresentOrElse(namespace -> reportingFailuresOn(namespace, create), create);
     }
     return null;
   }
