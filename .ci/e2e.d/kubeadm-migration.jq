@@ -12,7 +12,8 @@ def stable:
   elif .kind == "Deployment" or .kind == "ReplicaSet" then del(bookkeeping, (.status.terminatingReplicas | select(. == 0)))
   elif .kind == "Endpoints" then del(bookkeeping) | .subsets[]?.addresses |= sort_by(.ip)
   elif id == "EndpointSlice default/kubernetes" then del(bookkeeping, .metadata.generation)
-  elif id | test("^ConfigMap kube-.*/(cluster-info|kubeadm-config|extension-apiserver-authentication)$") then del(bookkeeping, .data)
+  elif id | test("^ConfigMap kube-.*/(cluster-info|kubeadm-config|extension-apiserver-authentication)$") then
+    del(bookkeeping, .data, .metadata.annotations["kontiki.io/published-entries"]) | del(.metadata.annotations | select(length == 0))
   elif id | test("^ClusterRole /(system:.*|admin|edit|view)$") then del(bookkeeping, .rules)
   elif id | test("Role.*/kubeadm:") then del(bookkeeping)
   else . end;
