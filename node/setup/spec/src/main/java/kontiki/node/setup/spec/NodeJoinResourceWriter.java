@@ -162,16 +162,12 @@ public final class NodeJoinResourceWriter {
 
   /** Allows all nodes to read one ConfigMap in kube-system, which need not exist yet. */
   public void allowNodesToReadConfigMap(String name) {
-    allowConfigMapRead(
-        KubeadmConfigMap.NAMESPACE, "kontiki:" + name, name, List.of(group(NODES_GROUP)));
+    new NodeReadRoleReconciler(api).allow("configmaps", name);
   }
 
   /** Allows all nodes to read one Secret in kube-system, which need not exist yet. */
   public void allowNodesToReadSecret(String name) {
-    String namespace = KubeadmConfigMap.NAMESPACE;
-    String role = "kontiki:" + name;
-    applyRole("Role", namespace, role, rule("", "secrets", name, "get"));
-    applyBinding("RoleBinding", namespace, role, "Role", role, List.of(group(NODES_GROUP)));
+    new NodeReadRoleReconciler(api).allow("secrets", name);
   }
 
   /** Returns a kubeconfig that has the API server's address and CA, but no user. */
