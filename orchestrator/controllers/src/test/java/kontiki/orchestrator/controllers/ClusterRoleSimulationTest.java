@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBuilder;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRuleBuilder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -73,6 +74,19 @@ class ClusterRoleSimulationTest {
     simulation.run(1_000);
     simulation.settle(() -> resources(simulation, "admin").equals(List.of("pods")));
     assertThat(resources(simulation, "view")).containsExactly("pods");
+  }
+
+  /** GitOps tools are configured to ignore the fields of this manager. */
+  @Test
+  void writesRulesWithFieldManagerOfKubernetes() {
+    ControllerSimulation simulation = new ControllerSimulation(6);
+    roles(simulation).create(aggregatedRole("view"));
+    roles(simulation).create(role("a", "view").addToRules(reads("pods")).build());
+    List<String> paths = new ArrayList<>();
+    simulation.forbid(path -> !paths.add(path));
+    simulation.settle(() -> resources(simulation, "view").equals(List.of("pods")));
+    assertThat(paths)
+        .anyMatch(path -> path.endsWith("/view?fieldManager=clusterrole-aggregation-controller"));
   }
 
   @Test

@@ -7,6 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.orchestrator.client.ApiRequest;
+import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.PatchType;
 import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * (https://kubernetes.io/docs/reference/access-authn-authz/rbac/#aggregated-clusterroles).
  */
 public final class ClusterRoleAggregationController extends Controller {
+  /** The name that Kubernetes uses, by which tools know to ignore the aggregated rules. */
+  private static final String FIELD_MANAGER = "clusterrole-aggregation-controller";
+
   private final Resource<ClusterRole> roles = client.resource(ClusterRole.class);
   private final Store<ClusterRole> store = cluster.clusterRoles.store();
 
@@ -43,7 +49,8 @@ public final class ClusterRoleAggregationController extends Controller {
       Map<String, @Nullable Object> patch = new LinkedHashMap<>();
       patch.put("metadata", Map.of("resourceVersion", version));
       patch.put("rules", rules.get().isEmpty() ? null : rules.get());
-      roles.mergePatch(name, patch);
+      String path = roles.ref().path(null, name, null) + "?fieldManager=" + FIELD_MANAGER;
+      client.send(ApiRequest.of("PATCH", path, PatchType.MERGE.contentType(), Json.write(patch)));
     }
     return null;
   }
