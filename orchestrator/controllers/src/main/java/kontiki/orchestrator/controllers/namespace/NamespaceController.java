@@ -139,21 +139,34 @@ public final class NamespaceController extends Controller {
       }
     } catch (ApiException e) {
       // A kind may have been removed or may not support deletion. Neither is a failure.
-      if (!e.isNotFound() && e.code() != 405) {
+      if (!isUnsupported(e)) {
         failures.add(served.ref().qualifiedName() + ": " + e.getMessage());
       }
     }
   }
 
+  private static boolean isUnsupported(ApiException failure) {
+    return failure.isNotFound() || failure.code() == 405;
+  }
+
   private static void deleteAll(Discovery.Served served, Resource<PartialObjectMetadata> resource) {
     DeleteOptions options = DeleteOptions.DEFAULT.propagating("Background");
     if (served.verbs().contains("deletecollection")) {
-      resource.deleteCollection(options, ListOptions.ALL);
-      return;
+      try {
+        resource.deleteCollection(options, ListOptions.ALL);
+        return;
+      } catch (ApiException e) {
+        // An aggregated API may list the verb in discovery without serving it.
+        if (!isUnsupported(e)) {
+          throw e;
+        }
+      }
     }
     for (PartialObjectMetadata item : resource.listAll(ListOptions.ALL).items()) {
       if (!item.isMarkedForDeletion()) {
-        resource.deleteIfPresent(item.getMetadata().getName(), options);
+        ApiCalls.ignoring(
+            NamespaceController::isUnsupported,
+            () -> resource.delete(item.getMetadata().getName(), options));
       }
     }
   }
