@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricSpec;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricStatusBuilder;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricTarget;
+import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricTargetBuilder;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricValueStatus;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.MetricValueStatusBuilder;
 import io.fabric8.kubernetes.api.model.autoscaling.v2.ObjectMetricSource;
@@ -39,10 +40,11 @@ final class SingleValueReplicaCalculator {
   private MetricResult object(ObjectMetricSource source, MetricReading reading, String namespace) {
     MetricIdentifier metric = source.getMetric();
     CrossVersionObjectReference describedObject = source.getDescribedObject();
-    boolean total = isValueTarget(source.getTarget());
+    MetricTarget target = valueOfType(source.getTarget());
+    boolean total = isValueTarget(target);
     String errorPrefix = "failed to get object metric value: ";
     try {
-      Estimate estimate = estimate(source.getTarget(), reading, "object");
+      Estimate estimate = estimate(target, reading, "object");
       MetricStatus status =
           new MetricStatusBuilder()
               .withType("Object")
@@ -107,6 +109,14 @@ final class SingleValueReplicaCalculator {
   private static String external(MetricIdentifier metric) {
     return "external metric %s(%s)"
         .formatted(metric.getName(), GoSelectorFormatter.of(metric.getSelector()));
+  }
+
+  /** Keeps only the value that the target's type names. External metrics ignore the type. */
+  private static MetricTarget valueOfType(MetricTarget target) {
+    return new MetricTargetBuilder()
+        .withValue("Value".equals(target.getType()) ? target.getValue() : null)
+        .withAverageValue("AverageValue".equals(target.getType()) ? target.getAverageValue() : null)
+        .build();
   }
 
   private static boolean isValueTarget(MetricTarget target) {

@@ -250,6 +250,23 @@ class AutoscalerPlannerTest {
         .endsWith(cause);
   }
 
+  @ParameterizedTest
+  @CsvSource({"Value, 4", "AverageValue, 3"})
+  void targetTypeChoosesBetweenValuesOfObjectMetric(String type, int replicas) {
+    MetricSpec metric = metric("Object");
+    metric.getObject().setTarget(new MetricTarget(null, new Quantity("80"), type, ALL.getValue()));
+    Rescale resize = (Rescale) plan(autoscaler(metric), "1 1", new MetricReading.Total(200_000));
+    assertThat(resize.to()).isEqualTo(replicas);
+  }
+
+  @Test
+  void objectMetricNeedsValueOfItsTargetType() {
+    MetricSpec metric = metric("Object");
+    metric.getObject().setTarget(new MetricTarget(null, null, "AverageValue", ALL.getValue()));
+    NoChange rest = (NoChange) plan(autoscaler(metric), "1 1", new MetricReading.Total(200_000));
+    assertThat(condition(rest.outcome(), "ScalingActive")).contains("invalid object metric source");
+  }
+
   @Test
   void usesHighestProposalAndSkipsScaleDownOnInvalidMetric() {
     HorizontalPodAutoscaler two = autoscaler(CPU, metric("Pods"));
