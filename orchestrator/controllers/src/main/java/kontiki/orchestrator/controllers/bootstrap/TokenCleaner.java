@@ -23,7 +23,11 @@ public final class TokenCleaner extends Controller {
   }
 
   private @Nullable Duration reconcile(String key) {
-    Secret secret = store.get(key).orElse(null);
+    Secret secret =
+        store
+            .get(key)
+            .filter(one -> BootstrapToken.NAMESPACE.equals(one.getMetadata().getNamespace()))
+            .orElse(null);
     Optional<Instant> expiration =
         secret == null ? Optional.empty() : BootstrapToken.expirationOf(secret);
     if (secret == null || expiration.isEmpty()) {
