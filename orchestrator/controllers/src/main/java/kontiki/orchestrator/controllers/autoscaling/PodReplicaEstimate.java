@@ -27,7 +27,8 @@ record PodReplicaEstimate(int replicas, PodMetricTarget.Usage usage) {
       }
     });
     if (counted.isEmpty()) {
-      throw new InvalidMetricException("did not receive metrics for any ready pods");
+      throw new InvalidMetricException(
+          "did not receive metrics for targeted pods (pods might be unready)");
     }
     PodMetricTarget.Usage usage = target.measure(counted);
     double ratio = usage.ratio();

@@ -66,7 +66,7 @@ class PodReplicaEstimateTest {
     PodMetricsFixture pods = PodMetricsFixture.of("90! p 80x");
     assertThatThrownBy(() -> estimate(3, pods, new PodMetricTarget.Average(40)))
         .isInstanceOf(InvalidMetricException.class)
-        .hasMessage("did not receive metrics for any ready pods");
+        .hasMessage("did not receive metrics for targeted pods (pods might be unready)");
   }
 
   @Test
