@@ -112,7 +112,7 @@ final class RegistryComponents {
         new ResourceRegistry(
             configuration.served(),
             resources,
-            new ObjectReader(storage, feed),
+            new ObjectReader(storage, feed, access.resourceNamed("namespaces").cache(), authorizer),
             new ObjectWriter(storage, admission, HeapGuard.ofThisProcess(), clock, random),
             new ObjectDeleter(storage, admission, clock));
     EventArchiveSettings archive = configuration.eventArchive();

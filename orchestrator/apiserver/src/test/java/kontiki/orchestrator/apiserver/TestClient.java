@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -162,10 +163,7 @@ public final class TestClient implements AutoCloseable {
             .header("accept", accept)
             .method(method, HttpRequest.BodyPublishers.ofString(body));
     headers.forEach(request::header);
-    if (!user.isEmpty()) {
-      request.header("impersonate-user", user);
-      groups.forEach(group -> request.header("impersonate-group", group));
-    }
+    impersonate(request);
     HttpResponse<String> response =
         https.send(request.build(), HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
     return new Response(
@@ -174,6 +172,24 @@ public final class TestClient implements AutoCloseable {
             ? Json.parseObject(response.body().getBytes(StandardCharsets.UTF_8), JsonLimits.TRUSTED)
             : new JsonObject(),
         String.join("\n", response.headers().allValues("warning")));
+  }
+
+  private void impersonate(HttpRequest.Builder request) {
+    if (!user.isEmpty()) {
+      request.header("impersonate-user", user);
+      groups.forEach(group -> request.header("impersonate-group", group));
+    }
+  }
+
+  /** Starts a watch as this client's user, and returns its events. Close the stream to stop it. */
+  Stream<JsonObject> openWatch(String path) throws IOException, InterruptedException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(URI.create(url + path + "&timeoutSeconds=" + WATCH_SECONDS));
+    impersonate(request);
+    HttpResponse<Stream<String>> response =
+        https.send(request.build(), HttpResponse.BodyHandlers.ofLines());
+    assertThat(response.statusCode()).as(path).isEqualTo(200);
+    return response.body().map(Json::parseObject);
   }
 
   /** Returns a non-JSON response, such as that of /metrics. */

@@ -45,6 +45,7 @@ public final class CachedObject {
 
   private final String key;
   private final long revision;
+  private final long createRevision;
   private final int size;
   private final int bodyOffset;
   private final String apiVersion;
@@ -57,9 +58,15 @@ public final class CachedObject {
   private record SelectorAttributes(JsonObject labels, Map<String, String> fields) {}
 
   private CachedObject(
-      String key, long revision, byte[] json, int bodyOffset, SelectorFieldExtractor index) {
+      String key,
+      long revision,
+      long createRevision,
+      byte[] json,
+      int bodyOffset,
+      SelectorFieldExtractor index) {
     this.key = key;
     this.revision = revision;
+    this.createRevision = createRevision;
     this.size = json.length;
     this.jsonSource = () -> json;
     this.bodyOffset = bodyOffset;
@@ -84,7 +91,8 @@ public final class CachedObject {
     int at = metadata + METADATA.length;
     byte[] version = ascii("\"resourceVersion\":\"" + entry.revision() + "\",");
     byte[] json = splice(stored, at, at, version);
-    return new CachedObject(entry.key(), entry.revision(), json, metadata, index);
+    return new CachedObject(
+        entry.key(), entry.revision(), entry.createRevision(), json, metadata, index);
   }
 
   /** Returns the stored form: the same bytes without the resource version. */
@@ -92,7 +100,7 @@ public final class CachedObject {
     byte[] json = json();
     int from = bodyOffset + METADATA.length;
     int to = closingQuote(json, from + VERSION.length) + 2; // skip the closing quote and the comma
-    return new Storage.Entry(key, splice(json, from, to, new byte[0]), revision);
+    return new Storage.Entry(key, splice(json, from, to, new byte[0]), revision, createRevision);
   }
 
   /** Returns the object's last state with the revision of its deletion. */
@@ -101,7 +109,8 @@ public final class CachedObject {
     int from = bodyOffset + METADATA.length + VERSION.length;
     byte[] updated =
         splice(json, from, closingQuote(json, from), ascii(Long.toString(deletionRevision)));
-    CachedObject deleted = new CachedObject(key, deletionRevision, updated, bodyOffset, index);
+    CachedObject deleted =
+        new CachedObject(key, deletionRevision, createRevision, updated, bodyOffset, index);
     deleted.selectorAttributes = selectorAttributes;
     return deleted;
   }
@@ -132,6 +141,11 @@ public final class CachedObject {
 
   public long revision() {
     return revision;
+  }
+
+  /** Returns the revision that created the object. It differs between objects of one name. */
+  public long createRevision() {
+    return createRevision;
   }
 
   /** Returns the whole object as JSON. The array must not be modified. */

@@ -122,7 +122,8 @@ public final class WatchCache {
     for (Storage.Event event : events) {
       byte[] value = event.value();
       if (value != null) {
-        parsed.add(CachedObject.of(new Storage.Entry(event.key(), value, event.revision()), index));
+        var entry = new Storage.Entry(event.key(), value, event.revision(), event.createRevision());
+        parsed.add(CachedObject.of(entry, index));
       }
     }
     List<CachedObject> outdated = new ArrayList<>();

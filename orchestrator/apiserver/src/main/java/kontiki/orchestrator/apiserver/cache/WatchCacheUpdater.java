@@ -1,6 +1,7 @@
 package kontiki.orchestrator.apiserver.cache;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +29,14 @@ import org.slf4j.LoggerFactory;
  * <p>A dedicated thread populates the caches, and the watch's thread updates them. After a
  * disconnect, the watch resumes from the last revision seen. If that revision has been compacted,
  * the caches are reloaded and watchers must relist.
+ *
+ * <p>The cache of namespaces is updated first, so it is never behind a RoleBinding or a watch event
+ * that a request has seen.
  */
 public final class WatchCacheUpdater implements AutoCloseable {
   public static final String ROOT = "/registry/";
+
+  private static final String NAMESPACES = ROOT + "core/namespaces/";
 
   static final long RETRY_MILLIS_MIN = 50;
   static final long RETRY_MILLIS_MAX = 2_000;
@@ -207,7 +213,11 @@ public final class WatchCacheUpdater implements AutoCloseable {
   }
 
   private void listAll() {
-    List<WatchCache> caches = cachesByPrefix.values().stream().flatMap(List::stream).toList();
+    List<WatchCache> caches =
+        cachesByPrefix.values().stream()
+            .flatMap(List::stream)
+            .sorted(Comparator.comparing(cache -> !cache.prefix().equals(NAMESPACES)))
+            .toList();
     Map<WatchCache, List<CachedObject>> states = new HashMap<>();
     long at =
         storage.scan(
@@ -326,6 +336,12 @@ public final class WatchCacheUpdater implements AutoCloseable {
     for (Storage.Event event : events) {
       for (WatchCache cache : cachesOf(event.key())) {
         byCache.computeIfAbsent(cache, each -> new ArrayList<>()).add(event);
+      }
+    }
+    for (WatchCache namespaces : cachesByPrefix.getOrDefault(NAMESPACES, List.of())) {
+      List<Storage.Event> changes = byCache.remove(namespaces);
+      if (changes != null) {
+        historyBudget.apply(namespaces, changes, upTo);
       }
     }
     byCache.forEach((cache, changes) -> historyBudget.apply(cache, changes, upTo));

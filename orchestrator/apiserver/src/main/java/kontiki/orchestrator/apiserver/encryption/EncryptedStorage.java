@@ -49,7 +49,11 @@ public final class EncryptedStorage implements Storage {
   private @Nullable Entry decrypt(@Nullable Entry entry) {
     return entry == null
         ? null
-        : new Entry(entry.key(), decrypt(entry.key(), entry.value()), entry.revision());
+        : new Entry(
+            entry.key(),
+            decrypt(entry.key(), entry.value()),
+            entry.revision(),
+            entry.createRevision());
   }
 
   private WriteResult decrypt(WriteResult result) {
@@ -143,7 +147,11 @@ public final class EncryptedStorage implements Storage {
           decrypted.add(
               value == null
                   ? event
-                  : new Event(event.key(), decrypt(event.key(), value), event.revision()));
+                  : new Event(
+                      event.key(),
+                      decrypt(event.key(), value),
+                      event.revision(),
+                      event.createRevision()));
         }
       } catch (StorageException e) {
         failed = true;

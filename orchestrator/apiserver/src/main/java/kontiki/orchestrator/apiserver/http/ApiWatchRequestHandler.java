@@ -14,6 +14,7 @@ import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCache.PollResult;
 import kontiki.orchestrator.apiserver.cache.WatchCacheEvent;
+import kontiki.orchestrator.apiserver.registry.HistoryScope;
 import kontiki.orchestrator.apiserver.registry.ObjectConverter;
 import kontiki.orchestrator.apiserver.registry.ObjectReader;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
@@ -46,6 +47,7 @@ final class ApiWatchRequestHandler {
   private final ResponseFormat format;
   private final TableConverter tables;
   private final ObjectReader reader;
+  private final HistoryScope scope;
   private final boolean bookmarks;
   private long lastSent;
   private boolean columnsSent;
@@ -61,6 +63,7 @@ final class ApiWatchRequestHandler {
     this.filter = filter;
     this.tables = tables;
     this.reader = reader;
+    this.scope = reader.watchScope(call, request.info().name());
     this.format = ResponseWriter.format(request, call.type());
     this.bookmarks = request.query().isTrue("allowWatchBookmarks");
   }
@@ -169,7 +172,17 @@ final class ApiWatchRequestHandler {
         case PollResult.Expired behind -> throw tooOld(lastSent, behind.oldestRevision());
         case PollResult.Changes changes -> {
           for (WatchCacheEvent change : changes.changes()) {
-            send(out, change);
+            switch (scope.classify(change)) {
+              case VISIBLE -> send(out, change);
+              case UNRELATED -> {}
+              // Skipping it would leave the client with stale objects.
+              case BEFORE_CREATION -> throw tooOld(lastSent, change.revision());
+              // The client watches again, and is authorized for the new namespace.
+              case AFTER_DELETION -> {
+                out.flush();
+                return;
+              }
+            }
           }
           lastSent = changes.revision();
           if (bookmarks && System.nanoTime() >= nextBookmark) {
@@ -189,17 +202,15 @@ final class ApiWatchRequestHandler {
     }
   }
 
-  private static StatusException tooOld(long requested, long oldest) {
-    return ApiErrors.expired("too old resource version: " + requested + " (" + oldest + ")");
+  private StatusException tooOld(long requested, long oldest) {
+    return ApiErrors.expired(
+        "too old resource version: " + requested + " (" + scope.firstReadableFrom(oldest) + ")");
   }
 
   /** Sends a change. An object that stops matching the watcher's selector is sent as deleted. */
   private void send(WatchEventSink out, WatchCacheEvent change) throws IOException {
     CachedObject object = change.object();
     CachedObject previous = change.previous();
-    if (!inScope(object)) {
-      return;
-    }
     boolean now = change.type() != WatchCacheEvent.Type.DELETED && filter.test(object);
     if (previous != null && !filter.test(previous)) {
       previous = null;
@@ -210,10 +221,6 @@ final class ApiWatchRequestHandler {
       boolean deleted = change.type() == WatchCacheEvent.Type.DELETED;
       send(out, "DELETED", deleted ? object : previous.deletedAt(object.revision()));
     }
-  }
-
-  private boolean inScope(CachedObject object) {
-    return call.namespace().isEmpty() || call.namespace().equals(object.namespace());
   }
 
   private void send(WatchEventSink out, String type, CachedObject object) throws IOException {

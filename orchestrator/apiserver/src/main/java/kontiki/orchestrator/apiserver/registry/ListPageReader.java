@@ -51,7 +51,8 @@ final class ListPageReader {
     }
   }
 
-  ObjectList read(Predicate<CachedObject> filter) {
+  ObjectList read(Predicate<CachedObject> filter, HistoryScope scope) {
+    scope.checkList(revision);
     String start = start();
     boolean hasMore;
     try {

@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.registry;
 
 import java.util.List;
 import java.util.function.Predicate;
+import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
 import kontiki.orchestrator.apiserver.cache.WatchCache;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Reads objects with the consistency that the request's resource version requires
  * (https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-versions): unset means
  * most recent, 0 means any, and N means not older than N. Most recent lists are also served from
- * the caches, after fetching the datastore's revision and waiting for the caches to reach it.
- * Thread-safe.
+ * the caches, after fetching the datastore's revision and waiting for the caches to reach it. Past
+ * revisions are limited by {@link HistoryScope}. Thread-safe.
  */
 public final class ObjectReader {
   /** How long a request waits for the caches to reach a revision. */
@@ -30,8 +31,13 @@ public final class ObjectReader {
 
   private final Storage storage;
   private final WatchCacheUpdater feed;
+  private final WatchCache namespaces;
+  private final Authorizer authorizer;
 
-  public ObjectReader(Storage storage, WatchCacheUpdater feed) {
+  public ObjectReader(
+      Storage storage, WatchCacheUpdater feed, WatchCache namespaces, Authorizer authorizer) {
+    this.namespaces = namespaces;
+    this.authorizer = authorizer;
     this.storage = storage;
     this.feed = feed;
   }
@@ -89,12 +95,26 @@ public final class ObjectReader {
     }
   }
 
+  /**
+   * Returns the changes that a watch may send. Call it before the watch reads anything.
+   *
+   * @param name the only name that the watch selects; empty for any
+   */
+  public HistoryScope watchScope(ResourceCall call, String name) {
+    return new HistoryScope(namespaces, authorizer, call, "watch", name);
+  }
+
+  private HistoryScope listScope(ResourceCall call, ListOptions options) {
+    return new HistoryScope(namespaces, authorizer, call, "list", options.name());
+  }
+
   public ObjectList list(ResourceCall call, ListOptions options, Predicate<CachedObject> filter)
       throws InterruptedException {
     options.validate();
     if (!options.continueToken().isEmpty()) {
       String prefix = call.resource().prefix() + namespacePrefix(call);
-      return new ListPageReader(storage, call.resource(), prefix, options).read(filter);
+      return new ListPageReader(storage, call.resource(), prefix, options)
+          .read(filter, listScope(call, options));
     }
     WatchCache.Snapshot snapshot = snapshot(call, options);
     List<CachedObject> matching = matching(snapshot.objects(), filter, options);
@@ -134,6 +154,7 @@ public final class ObjectReader {
     boolean exact =
         options.isExact() || (options.limit() > 0 && options.match().isEmpty() && requested > 0);
     if (exact) {
+      listScope(call, options).checkList(requested);
       return readAtRevision(call, options.name(), requested);
     }
     awaitRevision(requested);

@@ -169,6 +169,16 @@ public final class ApiErrors {
     return new StatusException(410, "Expired", message);
   }
 
+  /** A list asks for a revision that is older than its namespace. */
+  public static StatusException beforeNamespace(String namespace) {
+    String message =
+        "The resourceVersion for the provided list is too old: the namespace \"%s\" did not exist yet."
+            .formatted(namespace);
+    JsonObject cause = JsonObject.of("reason", "BeforeNamespaceCreation", "message", message);
+    return new StatusException(
+        410, "Expired", message, JsonObject.of("causes", JsonArray.of(cause)));
+  }
+
   /** The continue token has expired. The error carries a fresh one for a newer revision. */
   public static StatusException expiredContinue(String freshToken) {
     return new StatusException(

@@ -292,7 +292,10 @@ public final class EtcdStorage implements Storage {
 
   private static Entry entry(KeyValue each) {
     return new Entry(
-        each.getKey().toStringUtf8(), each.getValue().toByteArray(), each.getModRevision());
+        each.getKey().toStringUtf8(),
+        each.getValue().toByteArray(),
+        each.getModRevision(),
+        each.getCreateRevision());
   }
 
   private record WatchAdapter(String prefix, Storage.Listener listener) implements WatchListener {
@@ -302,7 +305,9 @@ public final class EtcdStorage implements Storage {
       for (var event : events) {
         KeyValue kv = event.getKv();
         byte[] value = event.getType() == EventType.DELETE ? null : kv.getValue().toByteArray();
-        changes.add(new Event(kv.getKey().toStringUtf8(), value, kv.getModRevision()));
+        changes.add(
+            new Event(
+                kv.getKey().toStringUtf8(), value, kv.getModRevision(), kv.getCreateRevision()));
       }
       // The header revision may be ahead of the events that were sent.
       listener.changed(changes, changes.getLast().revision());

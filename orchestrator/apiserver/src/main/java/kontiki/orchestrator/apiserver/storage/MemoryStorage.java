@@ -62,9 +62,10 @@ public final class MemoryStorage implements Storage {
       return new WriteResult.Conflict(current);
     }
     revision++;
-    Event event = new Event(key, value, revision);
+    long created = current == null ? revision : current.createRevision();
+    Event event = new Event(key, value, revision, created);
     log.put(revision, new Write(event, current));
-    latest.compute(key, (_, _) -> value == null ? null : new Entry(key, value, revision));
+    latest.compute(key, (_, _) -> value == null ? null : new Entry(key, value, revision, created));
     List.copyOf(watches).forEach(watch -> watch.deliver(event));
     return new WriteResult.Written(revision);
   }

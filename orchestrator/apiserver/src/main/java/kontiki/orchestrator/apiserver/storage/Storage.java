@@ -21,8 +21,13 @@ public interface Storage extends AutoCloseable {
   /** The page size that {@link #scan} uses when it reads in pages. */
   int SCAN_PAGE = 2_000;
 
-  /** One stored value and the revision of its last write. */
-  record Entry(String key, byte[] value, long revision) {
+  /** One stored value, the revision of its last write, and the revision that created its key. */
+  record Entry(String key, byte[] value, long revision, long createRevision) {
+    /** Creates the first version of a key. */
+    public Entry(String key, byte[] value, long revision) {
+      this(key, value, revision, revision);
+    }
+
     public boolean hasRevisionOf(@Nullable Entry other) {
       return other != null && other.revision == revision;
     }
@@ -48,8 +53,13 @@ public interface Storage extends AutoCloseable {
     record Conflict(@Nullable Entry current) implements WriteResult {}
   }
 
-  /** A change to one key. A deletion has no value. */
-  record Event(String key, byte @Nullable [] value, long revision) {
+  /** A change to one key. A deletion has no value, and its createRevision has no meaning. */
+  record Event(String key, byte @Nullable [] value, long revision, long createRevision) {
+    /** Creates the event of a creation or deletion. */
+    public Event(String key, byte @Nullable [] value, long revision) {
+      this(key, value, revision, revision);
+    }
+
     public boolean isDeletion() {
       return value == null;
     }

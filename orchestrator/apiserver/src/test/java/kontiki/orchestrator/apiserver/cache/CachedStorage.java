@@ -54,11 +54,13 @@ final class CachedStorage implements Storage {
   }
 
   private static Entry entry(CachedObject object) {
-    return new Entry(object.key(), unwrap(object.json()), object.revision());
+    return new Entry(
+        object.key(), unwrap(object.json()), object.revision(), object.createRevision());
   }
 
   private static Entry unwrap(Entry stored) {
-    return new Entry(stored.key(), unwrap(stored.value()), stored.revision());
+    return new Entry(
+        stored.key(), unwrap(stored.value()), stored.revision(), stored.createRevision());
   }
 
   private static WriteResult unwrap(WriteResult result) {
@@ -154,7 +156,7 @@ final class CachedStorage implements Storage {
     CachedObject now = change.object();
     byte @Nullable [] value =
         change.type() == WatchCacheEvent.Type.DELETED ? null : unwrap(now.json());
-    return Stream.of(new Event(now.key(), value, change.revision()));
+    return Stream.of(new Event(now.key(), value, change.revision(), now.createRevision()));
   }
 
   /**

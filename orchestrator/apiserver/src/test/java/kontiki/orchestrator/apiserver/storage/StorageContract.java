@@ -191,6 +191,23 @@ public abstract class StorageContract {
   }
 
   @Test
+  void createRevisionChangesOnlyWhenKeyIsRecreated() throws InterruptedException {
+    long first = create("a", "1");
+    Collector collector = new Collector();
+    Storage.Watch watch = storage().watch(prefix(), first, collector);
+    try (watch) {
+      long second = written(storage().replace(prefix() + "a", bytes("2"), first, Storage.NO_TTL));
+      assertThat(collector.next(Event.class).createRevision()).isEqualTo(first);
+      List<Long> scanned = new ArrayList<>();
+      storage().scan(prefix(), entry -> scanned.add(entry.createRevision()));
+      assertThat(scanned).containsExactly(first);
+      written(storage().delete(prefix() + "a", second));
+      long third = create("a", "3");
+      assertThat(storage().get(prefix() + "a").entry().createRevision()).isEqualTo(third);
+    }
+  }
+
+  @Test
   void compactedRevisionCannotBeReadOrWatched() throws InterruptedException {
     long first = create("a", "1");
     long second = written(storage().replace(prefix() + "a", bytes("2"), first, Storage.NO_TTL));
