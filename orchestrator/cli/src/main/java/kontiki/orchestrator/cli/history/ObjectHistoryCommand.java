@@ -111,6 +111,9 @@ public final class ObjectHistoryCommand extends AbstractCtlCommand {
       try {
         before = versions.at(PastObjectVersionReader.revision(version) - 1);
       } catch (ApiException e) {
+        if (PastObjectVersionReader.isBeforeNamespace(e)) {
+          return "The history starts when the namespace was created.";
+        }
         if (e.isGone()) {
           return "The history before revision "
               + PastObjectVersionReader.revision(version)

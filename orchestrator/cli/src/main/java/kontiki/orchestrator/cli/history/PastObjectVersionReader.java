@@ -42,6 +42,13 @@ public final class PastObjectVersionReader {
   /** The revision at which an object was deleted, and the object just before that. */
   public record Deletion(long revision, JsonObject lastVersion) {}
 
+  /**
+   * The oldest revision that the user can read.
+   *
+   * @param isNamespaceCreation whether the limit is the namespace's creation, and not a compaction
+   */
+  public record OldestRevision(long revision, boolean isNamespaceCreation) {}
+
   PastObjectVersionReader(CtlApiConnection session, ResourceArgument target) {
     this(session, target.resource(), session.namespace(), target.requireName());
   }
@@ -79,7 +86,8 @@ public final class PastObjectVersionReader {
   /**
    * Returns the object at a past revision, or empty if it did not exist then.
    *
-   * @throws ApiException with {@link ApiException#isGone} if the revision has been compacted
+   * @throws ApiException with {@link ApiException#isGone} if the revision has been compacted or
+   *     {@link #isBeforeNamespace is before the namespace}
    */
   public Optional<JsonObject> at(long revision) {
     String query = "?resourceVersionMatch=Exact&resourceVersion=" + revision + selector();
@@ -128,6 +136,13 @@ public final class PastObjectVersionReader {
           .orElseThrow(() ->
               new IllegalArgumentException(title() + " did not exist at revision " + revision));
     } catch (ApiException e) {
+      if (isBeforeNamespace(e)) {
+        throw new IllegalArgumentException(
+            "revision "
+                + revision
+                + " is from before the namespace was created: reading it needs cluster-wide access",
+            e);
+      }
       if (e.isGone()) {
         throw new IllegalArgumentException(
             "revision " + revision + " has been compacted: see 'kontiki ctl history'", e);
@@ -249,8 +264,17 @@ public final class PastObjectVersionReader {
     return high;
   }
 
-  /** Returns the oldest revision that is not compacted. It lists a name that no object can have. */
-  public static long oldestRevision(
+  /** Returns whether a list failed because its revision is older than the namespace. */
+  public static boolean isBeforeNamespace(ApiException failure) {
+    var status = failure.status();
+    return status != null
+        && status.getDetails() != null
+        && status.getDetails().getCauses().stream()
+            .anyMatch(cause -> "BeforeNamespaceCreation".equals(cause.getReason()));
+  }
+
+  /** Returns the oldest revision that can be read. It lists a name that no object can have. */
+  public static OldestRevision oldestRevision(
       CtlApiConnection session,
       ResourceDiscovery.Resource resource,
       String namespace,
@@ -259,6 +283,7 @@ public final class PastObjectVersionReader {
         new PastObjectVersionReader(session, resource, namespace, ".");
     long compacted = 0;
     long readable = current;
+    boolean isNamespaceCreation = false;
     for (long next = 1; readable - compacted > 1; next = compacted + (readable - compacted) / 2) {
       try {
         nothing.at(next);
@@ -268,9 +293,10 @@ public final class PastObjectVersionReader {
           throw e;
         }
         compacted = next;
+        isNamespaceCreation = isBeforeNamespace(e);
       }
     }
-    return readable;
+    return new OldestRevision(readable, isNamespaceCreation);
   }
 
   public static long revision(JsonObject object) {

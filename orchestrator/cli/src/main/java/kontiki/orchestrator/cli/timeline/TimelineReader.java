@@ -156,18 +156,25 @@ public final class TimelineReader {
         .toList();
   }
 
+  private String describeStart(long oldest) {
+    if (versions.startsAtNamespaceCreation()) {
+      return "They start when the namespace was created.";
+    }
+    if (oldest == 1) {
+      return "The datastore has not been compacted yet.";
+    }
+    return leaseRenewals.containsKey(oldest)
+        ? "The datastore has compacted what is older."
+        : "It may reach further: the time of the last compaction is unknown.";
+  }
+
   private List<SourceCoverage> sources(
       SourceCoverage events, SourceCoverage logs, List<UsagePoint> usage) {
     long oldest = versions.oldestRevision();
     Instant retained =
         leaseRenewals.containsKey(oldest) ? estimate(oldest) : times.notAfter(oldest);
-    String limit =
-        leaseRenewals.containsKey(oldest)
-            ? "The datastore has compacted what is older."
-            : "It may reach further: the time of the last compaction is unknown.";
     return List.of(
-        changeGaps.coverage(
-            "changes", retained, oldest == 1 ? "The datastore has not been compacted yet." : limit),
+        changeGaps.coverage("changes", retained, describeStart(oldest)),
         restartGaps.coverage(
             "restarts",
             retained,

@@ -35,6 +35,7 @@ final class VersionRangeReader {
   private final TimelineRange range;
   private final long current;
   private final long oldest;
+  private final boolean startsAtNamespaceCreation;
   private final AtomicLong bytes = new AtomicLong();
 
   /** An object that existed at a revision. */
@@ -60,8 +61,10 @@ final class VersionRangeReader {
     this.range = range;
     this.current =
         PastObjectVersionReader.revision(api.get(workload.resource().path(namespace) + "?limit=1"));
-    this.oldest =
+    PastObjectVersionReader.OldestRevision first =
         PastObjectVersionReader.oldestRevision(api, workload.resource(), namespace, current);
+    this.oldest = first.revision();
+    this.startsAtNamespaceCreation = first.isNamespaceCreation();
   }
 
   long currentRevision() {
@@ -70,6 +73,10 @@ final class VersionRangeReader {
 
   long oldestRevision() {
     return oldest;
+  }
+
+  boolean startsAtNamespaceCreation() {
+    return startsAtNamespaceCreation;
   }
 
   /** Returns the objects that had a name, newest first. It may miss a short-lived one. */

@@ -66,8 +66,8 @@ final class NamespaceTimeline {
   private volatile Map<Write, Examined> examined = Map.of();
   private volatile Instant polled;
 
-  /** The range of revisions that can be read. */
-  private record Retained(long oldest, long current) {}
+  /** The range of revisions that can be read, and the {@link History#end} that it implies. */
+  private record Retained(long oldest, long current, String end) {}
 
   /** The thread that follows one resource. {@code caughtUp} fails if it cannot be read. */
   private record Follower(
@@ -102,10 +102,7 @@ final class NamespaceTimeline {
       writes.addAll(follower.writes().writes());
     }
     writes.removeIf(write -> write.revision() <= range.oldest());
-    return examine(
-        writes,
-        system,
-        !complete ? History.LIMIT : range.oldest() > 1 ? History.COMPACTED : History.CREATED);
+    return examine(writes, system, !complete ? History.LIMIT : range.end());
   }
 
   /** Returns false if writes that the user may see are missing. One resource fails alone. */
@@ -191,9 +188,11 @@ final class NamespaceTimeline {
   private Retained findRetained(Resource resource) {
     long current =
         PastObjectVersionReader.revision(cluster.api().get(resource.path(namespace) + "?limit=1"));
+    PastObjectVersionReader.OldestRevision oldest =
+        PastObjectVersionReader.oldestRevision(cluster.api(), resource, namespace, current);
+    boolean compacted = oldest.revision() > 1 && !oldest.isNamespaceCreation();
     return new Retained(
-        PastObjectVersionReader.oldestRevision(cluster.api(), resource, namespace, current),
-        current);
+        oldest.revision(), current, compacted ? History.COMPACTED : History.CREATED);
   }
 
   /** Turns writes into changes, newest first. */

@@ -162,7 +162,8 @@ public final class ObjectHistory {
         before = versions.at(revision - 1).orElse(null);
       } catch (ApiException e) {
         if (e.isGone()) {
-          return History.limited(changes, History.COMPACTED, hidden);
+          boolean compacted = !PastObjectVersionReader.isBeforeNamespace(e);
+          return History.limited(changes, compacted ? History.COMPACTED : History.CREATED, hidden);
         }
         throw e;
       }
