@@ -1,5 +1,6 @@
 package kontiki.integration.controllers;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -48,6 +49,7 @@ final class Side implements AutoCloseable {
   private final Map<String, Observer> observers = new ConcurrentHashMap<>();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Future<?>> watches = new ArrayList<>();
+  private final AtomicInteger services = new AtomicInteger();
   private final MetricsAdapter metrics;
   private ComponentProcess controllers;
 
@@ -125,6 +127,11 @@ final class Side implements AutoCloseable {
 
   void killControllers() {
     controllers.close();
+  }
+
+  String nextClusterIp() {
+    int number = services.getAndIncrement();
+    return "10.96.%d.%d".formatted(1 + number / 250, 1 + number % 250);
   }
 
   Observer observer(String namespace) {

@@ -81,6 +81,10 @@ final class StoryClient {
     if (kind.name().equals("Node")) {
       side.kubelets.register(object.stringOrEmpty("metadata", "name"), object);
     } else {
+      if (kind.name().equals("Service") && object.at("spec", "clusterIP") == null) {
+        // Otherwise the address could come from the ServiceCIDR of another story.
+        object.ensureObject("spec").put("clusterIP", side.nextClusterIp());
+      }
       side.send(
           "POST",
           kind.path(object.objectOrEmpty("metadata").string("namespace", namespace)),

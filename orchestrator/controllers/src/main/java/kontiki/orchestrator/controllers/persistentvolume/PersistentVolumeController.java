@@ -283,7 +283,7 @@ public final class PersistentVolumeController extends Controller {
         policy.equals("Recycle")
             ? "Only hostPath and NFS volumes can be recycled: use the reclaim policy Retain or"
                 + " Delete"
-            : "Error getting deleter volume plugin for volume \""
+            : "error getting deleter volume plugin for volume \""
                 + volume.getMetadata().getName()
                 + "\": no deletable volume plugin matched";
     if (!VolumeMatch.phase(released).equals("Failed")) {
