@@ -1,13 +1,11 @@
 package kontiki.orchestrator.api.cel;
 
-import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.CelTypes;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.OpaqueType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.common.types.StructType;
-import dev.cel.compiler.CelCompiler;
 import dev.cel.extensions.CelExtensions;
 import java.util.List;
 import java.util.Map;
@@ -35,13 +33,14 @@ public final class DeviceSelectors {
               "capacity",
               byDomainAndName(OpaqueType.create("kubernetes.Quantity"))));
 
-  private static final CelCompiler COMPILER =
-      CelBaseEnvironment.COMPILER
-          .toCompilerBuilder()
-          .addLibraries(CelExtensions.bindings())
-          .addVar("device", DEVICE)
-          .setTypeProvider(new CelBaseEnvironment.StructTypeProvider(List.of(DEVICE)))
-          .build();
+  private static final BoundedCompiler COMPILER =
+      new BoundedCompiler(
+          CelBaseEnvironment.COMPILER
+              .toCompilerBuilder()
+              .addLibraries(CelExtensions.bindings())
+              .addVar("device", DEVICE)
+              .setTypeProvider(new CelBaseEnvironment.StructTypeProvider(List.of(DEVICE)))
+              .build());
 
   private DeviceSelectors() {}
 
@@ -52,7 +51,7 @@ public final class DeviceSelectors {
   /** Returns why an expression is not a valid selector, or an empty list if it is valid. */
   public static List<String> problems(String expression) {
     try {
-      CelType type = check(expression).getResultType();
+      CelType type = COMPILER.check(expression).getResultType();
       return type.equals(SimpleType.BOOL) || type.equals(SimpleType.DYN)
           ? List.of()
           : List.of("must evaluate to bool or the unknown type, not " + CelTypes.format(type));
@@ -61,20 +60,15 @@ public final class DeviceSelectors {
     }
   }
 
-  private static CelAbstractSyntaxTree check(String expression) {
-    CelAbstractSyntaxTree parsed =
-        Environment.astOrThrow(COMPILER.parse(expression), "Syntax error: ");
-    return Environment.astOrThrow(COMPILER.check(parsed), "");
-  }
-
   /**
    * Compiles a selector into a test of {@link #variables}, which may throw {@link
    * EvaluationException}.
    *
-   * @throws CompilationException if the expression has a syntax or type error
+   * @throws CompilationException if the expression has a syntax or type error, or is too complex
    */
   public static Predicate<Variables> compile(String text) {
-    Expression expression = new Expression(text, check(text), CelBaseEnvironment.FUNCTIONS);
+    Expression expression =
+        new Expression(text, COMPILER.check(text), CelBaseEnvironment.FUNCTIONS);
     return device -> {
       if (expression.evaluate(device, Budget.ofValidation()) instanceof Boolean matches) {
         return matches;

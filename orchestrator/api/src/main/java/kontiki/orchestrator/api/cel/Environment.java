@@ -2,13 +2,9 @@ package kontiki.orchestrator.api.cel;
 
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelIssue;
-import dev.cel.common.CelSource;
-import dev.cel.common.CelValidationException;
-import dev.cel.common.CelValidationResult;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.CelTypes;
 import dev.cel.common.types.StructType;
-import dev.cel.compiler.CelCompiler;
 import dev.cel.compiler.CelCompilerBuilder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Environment {
   private final Map<String, CelType> variables;
   private final List<StructType> types;
-  private volatile @Nullable CelCompiler compiler;
+  private volatile @Nullable BoundedCompiler compiler;
 
   Environment(Map<String, CelType> variables, List<StructType> types) {
     this.variables = new LinkedHashMap<>(variables);
@@ -51,7 +47,7 @@ public final class Environment {
    *
    * @param results the CEL names of the allowed result types; if there are none, any type is
    *     allowed
-   * @throws CompilationException if the expression has a syntax or type error
+   * @throws CompilationException if the expression has a syntax or type error, or is too complex
    */
   public Expression compile(String text, String... results) {
     return compile(text, check(text), results);
@@ -78,8 +74,7 @@ public final class Environment {
 
   /** Parses and type-checks an expression, and returns the typed AST. */
   CelAbstractSyntaxTree check(String text) {
-    CelValidationResult parsed = compiler().parse(text);
-    return astOrThrow(compiler().check(astOrThrow(parsed, "Syntax error: ")), "");
+    return compiler().check(text);
   }
 
   /** Like {@link #check}, with the further checks for an expression that is about to be stored. */
@@ -87,34 +82,18 @@ public final class Environment {
     CelAbstractSyntaxTree tree = check(text);
     List<CelIssue> issues = NewExpressionValidator.validate(tree);
     if (!issues.isEmpty()) {
-      throw failure(issues, tree.getSource());
+      throw BoundedCompiler.failure(issues.stream(), tree.getSource());
     }
     return tree;
   }
 
-  private static CompilationException failure(List<CelIssue> issues, CelSource source) {
-    String formatted = CelIssue.toDisplayString(issues, source);
-    return new CompilationException("compilation failed: " + formatted, formatted);
-  }
-
-  static CelAbstractSyntaxTree astOrThrow(CelValidationResult result, String kind) {
-    try {
-      return result.getAst();
-    } catch (CelValidationException invalid) {
-      List<CelIssue> issues =
-          invalid.getErrors().stream()
-              .map(one -> CelIssue.formatError(one.getSourceLocation(), kind + one.getMessage()))
-              .toList();
-      throw failure(issues, invalid.getSource());
-    }
-  }
-
-  private CelCompiler compiler() {
-    CelCompiler known = compiler;
+  private BoundedCompiler compiler() {
+    BoundedCompiler known = compiler;
     if (known == null) {
       CelCompilerBuilder builder = CelBaseEnvironment.COMPILER.toCompilerBuilder();
       variables.forEach(builder::addVar);
-      known = builder.setTypeProvider(new CelBaseEnvironment.StructTypeProvider(types)).build();
+      builder.setTypeProvider(new CelBaseEnvironment.StructTypeProvider(types));
+      known = new BoundedCompiler(builder.build());
       compiler = known;
     }
     return known;

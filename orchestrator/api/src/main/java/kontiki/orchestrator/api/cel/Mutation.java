@@ -1,5 +1,6 @@
 package kontiki.orchestrator.api.cel;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import dev.cel.common.types.CelType;
@@ -71,7 +72,9 @@ public final class Mutation {
     for (Matcher literal = OBJECT_TYPE_NAME.matcher(text); literal.find(); ) {
       types.add(literal.group());
     }
-    return types.stream().map(name -> CelBaseEnvironment.struct(name, fields)).toList();
+    // An immutable map is shared by all types instead of copied for each.
+    Map<String, CelType> shared = ImmutableMap.copyOf(fields);
+    return types.stream().map(name -> CelBaseEnvironment.struct(name, shared)).toList();
   }
 
   /** Returns true if this produces an apply configuration, false if it produces a JSON patch. */

@@ -210,17 +210,12 @@ final class DeviceAllocator {
         device,
         request.deviceClass().getSpec().getSelectors(),
         "class " + request.spec().getDeviceClassName(),
-        "",
         timer);
   }
 
   private boolean isSelected(ClaimRequest request, PoolDevice device) {
     return catalog.matches(
-        device,
-        request.spec().getSelectors(),
-        "claim " + Store.key(request.claim()),
-        request.claim().getMetadata().getNamespace(),
-        timer);
+        device, request.spec().getSelectors(), "claim " + Store.key(request.claim()), timer);
   }
 
   /** Checks everything but the selectors. */

@@ -6,15 +6,19 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.cel.CompilationException;
 import kontiki.orchestrator.api.cel.DeviceSelectors;
 import kontiki.orchestrator.api.cel.EvaluationException;
+import kontiki.orchestrator.api.cel.Variables;
 import kontiki.orchestrator.client.device.ResourceClaims;
 
 /** Indexes the resource pools by node, and caches compiled selectors. Not thread-safe. */
@@ -22,7 +26,9 @@ final class DeviceCatalog {
   /** The index key of the pools that have a slice without a node name. */
   private static final String ANY_NODE = "";
 
-  private final SelectorCache selectors = new SelectorCache(DeviceSelectors::compile);
+  private static final int MAX_CACHED_SELECTORS = 128;
+
+  private final SequencedMap<String, Predicate<Variables>> selectors = new LinkedHashMap<>();
   private final Map<String, DevicePool> pools = new HashMap<>();
   private final Map<String, List<DevicePool>> byNode = new HashMap<>();
   private List<ResourceSlice> slices = List.of();
@@ -74,18 +80,11 @@ final class DeviceCatalog {
    *
    * @param owner the class or claim, for the message of an {@link AllocationException}
    */
-  boolean matches(
-      PoolDevice device,
-      List<DeviceSelector> all,
-      String owner,
-      String namespace,
-      SearchTimer timer) {
+  boolean matches(PoolDevice device, List<DeviceSelector> all, String owner, SearchTimer timer) {
     for (int i = 0; i < all.size(); i++) {
       timer.check();
       try {
-        if (!selectors
-            .get(all.get(i).getCel().getExpression(), namespace, timer)
-            .test(device.variables())) {
+        if (!selector(all.get(i).getCel().getExpression()).test(device.variables())) {
           return false;
         }
       } catch (CompilationException | EvaluationException e) {
@@ -99,5 +98,14 @@ final class DeviceCatalog {
       }
     }
     return true;
+  }
+
+  private Predicate<Variables> selector(String expression) {
+    Predicate<Variables> selector = selectors.computeIfAbsent(expression, DeviceSelectors::compile);
+    selectors.putLast(expression, selector);
+    if (selectors.size() > MAX_CACHED_SELECTORS) {
+      selectors.pollFirstEntry();
+    }
+    return selector;
   }
 }

@@ -2,9 +2,11 @@ package kontiki.orchestrator.apiserver.admission.webhook;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.cel.CompilationException;
 import kontiki.orchestrator.api.cel.MatchConditions;
+import kontiki.orchestrator.api.cel.Variables;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.admission.matching.AdmissionMatcher;
@@ -36,7 +38,7 @@ record AdmissionWebhook(
     boolean reinvokeIfNeeded,
     boolean supportsDryRun,
     Duration timeout,
-    @Nullable MatchConditions conditions,
+    @Nullable Function<Variables, MatchConditions.Outcome> conditions,
     String reviewVersion,
     WebhookEndpoint target) {
   private static final long TIMEOUT_SECONDS = 10;
@@ -57,7 +59,7 @@ record AdmissionWebhook(
         tree.string("reinvocationPolicy", "").equals("IfNeeded"),
         effects.equals("None") || effects.equals("NoneOnDryRun"),
         Duration.ofSeconds(tree.integer("timeoutSeconds", TIMEOUT_SECONDS)),
-        conditions(tree.objects("matchConditions")),
+        conditions(tree.string("name", ""), tree.objects("matchConditions")),
         reviewVersion(tree.strings("admissionReviewVersions")),
         WebhookEndpoint.of(tree.objectOrEmpty("clientConfig")));
   }
@@ -77,7 +79,7 @@ record AdmissionWebhook(
     if (conditions == null) {
       return versionedType;
     }
-    return switch (conditions.match(matcher.variables(request, versionedType))) {
+    return switch (conditions.apply(matcher.variables(request, versionedType))) {
       case MatchConditions.Outcome.Matches matches -> versionedType;
       case MatchConditions.Outcome.DiffersIn differs -> null;
       case MatchConditions.Outcome.Failed failed -> {
@@ -91,12 +93,18 @@ record AdmissionWebhook(
     };
   }
 
-  /** Avoids loading the CEL classes if there are no conditions. */
-  private static @Nullable MatchConditions conditions(List<JsonObject> conditions) {
+  /**
+   * Avoids loading the CEL classes if there are no conditions. If stored conditions do not compile,
+   * the failure policy applies, because ignoring the webhook would admit what it should check.
+   */
+  private static @Nullable Function<Variables, MatchConditions.Outcome> conditions(
+      String name, List<JsonObject> conditions) {
     try {
-      return conditions.isEmpty() ? null : MatchConditions.of(conditions);
+      return conditions.isEmpty() ? null : MatchConditions.of(conditions)::match;
     } catch (CompilationException e) {
-      throw new IllegalArgumentException("matchConditions: " + e.getMessage(), e);
+      return _ ->
+          new MatchConditions.Outcome.Failed(
+              "matchConditions of webhook \"" + name + "\": " + e.getMessage());
     }
   }
 

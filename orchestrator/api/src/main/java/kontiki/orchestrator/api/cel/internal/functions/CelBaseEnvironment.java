@@ -28,7 +28,7 @@ import kontiki.orchestrator.api.cel.internal.runtime.CelFunctionRegistry;
  * functions. Initialized once, when the first expression is compiled.
  */
 public final class CelBaseEnvironment {
-  private static final CelOptions OPTIONS =
+  public static final CelOptions OPTIONS =
       CelOptions.current()
           .enableHeterogeneousNumericComparisons(true)
           .maxExpressionCodePointSize(100_000)
