@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.pki.ca.CertificateExpiry;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.HttpHandler;
 import kontiki.pki.transport.TlsIdentity;
@@ -110,6 +111,10 @@ public final class HealthFlags {
 
   static void handle(HttpExchange exchange, Health health, Map<String, HttpHandler> extraHandlers)
       throws Exception {
+    if (exchange.peerCertificates().stream().limit(1).anyMatch(CertificateExpiry::hasExpired)) {
+      exchange.respond(401, "Unauthorized: the client certificate has expired\n");
+      return;
+    }
     Optional<Health.Answer> response =
         health.answer(exchange.path(), exchange.query("verbose").isPresent());
     HttpHandler handler = extraHandlers.get(exchange.path());

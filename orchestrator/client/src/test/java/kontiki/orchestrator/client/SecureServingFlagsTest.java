@@ -5,12 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import kontiki.pki.ca.CertificateSet;
+import kontiki.pki.ca.SelfSignedCertificates;
 import kontiki.pki.transport.HttpsClient;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
@@ -118,6 +125,35 @@ class SecureServingFlagsTest {
       assertThat(client.send(request, HttpResponse.BodyHandlers.ofString()).body())
           .contains("kube-scheduler flagz", "secure-port=" + port);
       assertThat(getWithoutCertificate(port, "/statusz")).isEqualTo(403);
+    }
+  }
+
+  @Test
+  void rejectsExpiredCertificateAfterTheHandshake() throws Exception {
+    var pair =
+        SelfSignedCertificates.generate(
+            CertificateSet.API_SERVER, List.of("127.0.0.1"), Instant.now());
+    var expired =
+        SelfSignedCertificates.generate(CertificateSet.API_SERVER, List.of("a"), Instant.EPOCH);
+    // This handshake accepts any certificate, as an earlier one accepted one that was still valid.
+    TlsIdentity accepting =
+        TlsIdentity.withoutVerification(
+            Files.writeString(directory.resolve("a.crt"), pair.certificates()),
+            Files.writeString(directory.resolve("a.key"), pair.key()));
+    int port = freePort();
+    try (TlsServer _ =
+            TlsServer.builder()
+                .listen(new InetSocketAddress("127.0.0.1", port))
+                .identity(accepting)
+                .http(exchange -> HealthFlags.handle(exchange, new Health(), Map.of()))
+                .start();
+        HttpsClient client =
+            HttpsClient.create(
+                TlsIdentity.ofPem(expired.certificates(), expired.key(), pair.certificates()))) {
+      HttpRequest request =
+          HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + "/livez")).build();
+      assertThat(client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+          .isEqualTo(401);
     }
   }
 }

@@ -2,15 +2,19 @@ package kontiki.orchestrator.apiserver.authentication;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import kontiki.base.tls.ChainVerifier;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
-import kontiki.pki.ca.CertificateExpiry;
 import kontiki.pki.ca.CertificateSubject;
 import kontiki.pki.ca.PkiException;
 
@@ -30,9 +34,12 @@ public final class CertificateAuthenticator {
   /** Cached because verifying a signature costs more than the rest of most requests. */
   private final Map<List<X509Certificate>, CacheEntry> cache = new ConcurrentHashMap<>();
 
-  /** The user of a chain, valid while the CAs are unchanged. */
+  /** The user of a chain, valid while the CAs are unchanged and no certificate has expired. */
   private record CacheEntry(
-      ApiUserInfo user, List<X509Certificate> clients, List<X509Certificate> nodes) {}
+      ApiUserInfo user,
+      List<X509Certificate> clients,
+      List<X509Certificate> nodes,
+      Instant until) {}
 
   /** Creates an authenticator. Client CAs may sign for any user, and node CAs only for nodes. */
   public CertificateAuthenticator(
@@ -45,13 +52,17 @@ public final class CertificateAuthenticator {
    * @param chain the chain, leaf first, already verified against the union of all CAs
    */
   public ApiUserInfo authenticate(List<X509Certificate> chain) {
-    if (CertificateExpiry.hasExpired(chain.getFirst())) {
-      throw ApiErrors.unauthorized();
-    }
+    return authenticate(chain, Instant.now());
+  }
+
+  ApiUserInfo authenticate(List<X509Certificate> chain, Instant now) {
     List<X509Certificate> clients = clientCas.get();
     List<X509Certificate> nodes = nodeCas.get();
     CacheEntry cached = cache.get(chain);
-    if (cached != null && cached.clients().equals(clients) && cached.nodes().equals(nodes)) {
+    if (cached != null
+        && now.isBefore(cached.until())
+        && cached.clients().equals(clients)
+        && cached.nodes().equals(nodes)) {
       return cached.user();
     }
     ApiUserInfo subject = authenticate(chain, clients, nodes);
@@ -62,18 +73,24 @@ public final class CertificateAuthenticator {
     if (cache.size() >= MAX_CACHE_SIZE) {
       cache.clear();
     }
-    cache.put(chain, new CacheEntry(user, clients, nodes));
+    Instant nextExpiry =
+        Stream.of(chain, clients, nodes)
+            .flatMap(List::stream)
+            .map(certificate -> certificate.getNotAfter().toInstant())
+            .filter(now::isBefore)
+            .min(Comparator.naturalOrder())
+            .orElse(now);
+    cache.put(chain, new CacheEntry(user, clients, nodes, nextExpiry));
     return user;
   }
 
   private static ApiUserInfo authenticate(
       List<X509Certificate> chain, List<X509Certificate> clients, List<X509Certificate> nodes) {
-    X509Certificate last = chain.getLast();
     ApiUserInfo user = user(chain.getFirst());
-    if (isSignedBy(last, clients)) {
+    if (isTrusted(chain, clients)) {
       return user;
     }
-    if (!isSignedBy(last, nodes)) {
+    if (!isTrusted(chain, nodes)) {
       throw ApiErrors.unauthorized();
     }
     if (user.nodeName().isEmpty()) {
@@ -99,22 +116,17 @@ public final class CertificateAuthenticator {
     }
   }
 
-  static boolean isSignedBy(X509Certificate certificate, List<X509Certificate> cas) {
-    for (X509Certificate ca : cas) {
-      if (certificate.equals(ca)) {
-        return true;
-      }
-      if (certificate.getIssuerX500Principal().equals(ca.getSubjectX500Principal())) {
-        try {
-          certificate.verify(ca.getPublicKey());
-          return true;
-        } catch (GeneralSecurityException e) {
-          // Another CA with the same subject may have signed it.
-          continue;
-        }
-      }
+  /**
+   * Returns whether the leaf now has a valid path to one of these CAs. The handshake does not show
+   * that: it is in the past, accepts any of the server's CAs, and ignores surplus certificates.
+   */
+  static boolean isTrusted(List<X509Certificate> chain, List<X509Certificate> cas) {
+    try {
+      ChainVerifier.verify(chain, cas, ChainVerifier.Usage.CLIENT);
+      return true;
+    } catch (CertificateException untrusted) {
+      return false;
     }
-    return false;
   }
 
   static ApiUserInfo user(X509Certificate certificate) {

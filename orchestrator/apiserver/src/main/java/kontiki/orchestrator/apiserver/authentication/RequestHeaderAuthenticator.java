@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import kontiki.pki.ca.CertificateExpiry;
 import kontiki.pki.transport.Headers;
 
 /**
@@ -67,8 +66,7 @@ public final class RequestHeaderAuthenticator {
     Optional<String> name = first(config.userHeaders(), headers);
     if (name.isEmpty()
         || chain.isEmpty()
-        || CertificateExpiry.hasExpired(chain.getFirst())
-        || !CertificateAuthenticator.isSignedBy(chain.getLast(), cas.get())) {
+        || !CertificateAuthenticator.isTrusted(chain, cas.get())) {
       return Optional.empty();
     }
     String proxy = CertificateAuthenticator.user(chain.getFirst()).name();
