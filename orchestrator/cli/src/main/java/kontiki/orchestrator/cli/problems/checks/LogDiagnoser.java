@@ -9,6 +9,7 @@ public final class LogDiagnoser {
   /** The next step of such a diagnosis. */
   static final String READ_LOG = "read the log, and fix the application or its configuration";
 
+  private static final String QUOTE_PREFIX = ", and logs \"";
   private static final int MAX_COMPARED_ERRORS = 2;
   private static final int MAX_QUOTED_CHARS = 160;
   private static final Pattern ERROR =
@@ -84,14 +85,20 @@ public final class LogDiagnoser {
     }
     for (String line : lines.reversed()) {
       if (MessageRule.matcher(ERROR, line).find()) {
-        String quote =
-            line.length() > MAX_QUOTED_CHARS ? line.substring(0, MAX_QUOTED_CHARS) + "..." : line;
         return MessageRule.apply(RULES, diagnosis.summary() + ": ", line)
             .map(known -> diagnosis.withText(known.summary(), known.nextStep()))
-            .orElseGet(() ->
-                diagnosis.withText(diagnosis.summary() + ", and logs \"" + quote + "\"", READ_LOG));
+            .orElseGet(() -> withQuote(diagnosis, line));
       }
     }
     return diagnosis;
+  }
+
+  /** Adds no second quote to that of the termination message. */
+  private static Diagnosis withQuote(Diagnosis diagnosis, String line) {
+    String quote =
+        line.length() > MAX_QUOTED_CHARS ? line.substring(0, MAX_QUOTED_CHARS) + "..." : line;
+    return diagnosis.summary().contains(QUOTE_PREFIX)
+        ? diagnosis
+        : diagnosis.withText(diagnosis.summary() + QUOTE_PREFIX + quote + "\"", READ_LOG);
   }
 }

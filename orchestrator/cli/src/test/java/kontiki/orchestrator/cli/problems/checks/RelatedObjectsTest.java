@@ -267,4 +267,15 @@ class RelatedObjectsTest {
     assertThat(causes(objects.replace("targetPort: 81", "targetPort: 82"), log))
         .contains("its targetPort 82");
   }
+
+  @Test
+  void quotesOnlyTheTerminationMessageIfTheLogHasAnErrorToo() {
+    String pod =
+        """
+        - {kind: Pod, metadata: {name: p}, spec: {containers: [{name: a}]}, status: {containerStatuses: [{name: a,
+           state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1, message: 'fatal: one'}}}]}}
+        """;
+    assertThat(causes(pod, "fatal: two")).containsOnlyOnce("and logs").contains("fatal: one");
+    assertThat(causes(pod, "exec format error")).contains("another CPU architecture");
+  }
 }
