@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import kontiki.base.process.RuntimeStartErrors;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -106,6 +107,12 @@ public final class ObjectTrimmer {
             .putUnlessNull(CERTIFICATE, pem == null ? null : certificate(pem));
       }
       case "CustomResourceDefinition" -> item.remove("spec");
+      case "Event" -> {
+        // A probe's command expands only values that are in the spec.
+        if (!view.text("reason").equals("Unhealthy")) {
+          replaceCommand(view, "...");
+        }
+      }
       case "Node" -> item.ensureObject("status").remove("images");
       // A workload's template stands for its healthy pods.
       case "Pod" ->
@@ -157,6 +164,7 @@ public final class ObjectTrimmer {
                       .limit(MAX_ADDRESSES)
                       .toList()));
     }
+    ContainerView.of(object).forEach(ObjectTrimmer::hideExpandedCommand);
     for (ObjectView container : object.containers()) {
       boolean mayFail = withAddresses && !object.text("status", "phase").equals("Succeeded");
       if (mayFail) {
@@ -172,6 +180,27 @@ public final class ObjectTrimmer {
             .ensureList("env")
             .removeIf(one -> one instanceof JsonObject env && !env.has("valueFrom"));
       }
+    }
+  }
+
+  /** Shows the program as the spec has it, because a variable's value may come from a Secret. */
+  private static void hideExpandedCommand(ContainerView container) {
+    Stream.of("command", "args")
+        .flatMap(field -> container.spec().json().strings(field).stream())
+        .findFirst()
+        .filter(program -> program.contains("$("))
+        .ifPresent(program ->
+            Stream.of(
+                    container.state("waiting"),
+                    container.state("terminated"),
+                    container.status().at("lastState", "terminated"))
+                .forEach(state -> replaceCommand(state, program)));
+  }
+
+  private static void replaceCommand(ObjectView holder, String replacement) {
+    String message = holder.text("message");
+    if (!message.isEmpty()) {
+      holder.json().put("message", RuntimeStartErrors.replaceCommand(message, replacement));
     }
   }
 

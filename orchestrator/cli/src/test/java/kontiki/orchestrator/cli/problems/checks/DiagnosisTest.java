@@ -239,4 +239,31 @@ class DiagnosisTest {
   private static ObjectName pod(int number) {
     return new ObjectName("Pod", "", "p" + number);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          command | $(PW) | exec: "planted": executable file not found in $PATH: unknown | the command $(PW) is not in the image
+          args | /db -p $(PW) | exec: "/db -p a\\"planted": stat /db -p a"planted: no such file or directory | "/db -p $(PW)" is a single item
+          command | $(PW) | executable file `planted` not found in $PATH | file `$(PW)` not found
+          command | /serve | exec: "/serve": stat /serve: no such file or directory | the command /serve is not in the image
+          """)
+  void showsACommandWithoutItsVariablesExpanded(
+      String field, String program, String error, String expected) {
+    String objects =
+        """
+        - {kind: Pod, metadata: {name: p, namespace: s}, spec: {containers: [{name: a, %s: ['%s']}]},
+           status: {containerStatuses: [{name: a, state: {waiting: {reason: RunContainerError, message: '%3$s'}},
+             lastState: {terminated: {exitCode: 128, reason: StartError, message: '%3$s'}}}]}}
+        - {kind: Event, metadata: {namespace: s}, type: Warning, reason: Failed, message: 'Error: %3$s', lastTimestamp: @5,
+           involvedObject: {kind: Pod, namespace: s, name: p}}
+        """
+            .formatted(field, program, error);
+    assertThat(causes(objects)).singleElement().asString().contains(expected);
+    assertThat(ProblemFinderTest.objects(objects))
+        .map(one -> ObjectTrimmer.trim(one.string("kind"), "", one).toString())
+        .noneMatch(trimmed -> trimmed.contains("planted"));
+  }
 }
