@@ -5,12 +5,15 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.base.process.RuntimeStartErrors;
 import kontiki.node.setup.host.registry.RegistrySettings;
 
 /**
  * Replaces credentials in free text, such as logs: the registry and proxy passwords of this host,
- * and whatever has the form of a key, a token or a password. Immutable.
+ * and whatever has the form of a key, a token or a password. Also replaces control characters,
+ * which a terminal would act on. Immutable.
  */
 final class SecretRedactor {
   static final String REDACTED = "[redacted]";
@@ -35,6 +38,10 @@ final class SecretRedactor {
               "(?i)((?:passw(?:or)?d|passphrase|secret|token|credentials?|key(?:[-_]?(?:id|data))?)"
                   + "\\\\?\"?(?:=|: ?))(?:\\\\?\"[^\"\\n]*+\"?|[^\\s\"]++)"));
 
+  private static final Pattern LINE = Pattern.compile("[^\\n]++");
+  private static final Pattern CONTROL =
+      Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}&&[^\\t\\n]]");
+
   private final List<String> passwords = new ArrayList<>();
 
   SecretRedactor(List<RegistrySettings> settings) {
@@ -55,13 +62,17 @@ final class SecretRedactor {
   }
 
   String redact(String text) {
-    String result = text;
+    String result =
+        LINE.matcher(text)
+            .replaceAll(line ->
+                Matcher.quoteReplacement(
+                    RuntimeStartErrors.replaceCommand(line.group(), REDACTED)));
     for (String password : passwords) {
       result = result.replace(password, REDACTED);
     }
     for (Pattern pattern : PATTERNS) {
       result = pattern.matcher(result).replaceAll("$1" + REDACTED);
     }
-    return result;
+    return CONTROL.matcher(result).replaceAll("?");
   }
 }

@@ -101,7 +101,8 @@ public final class SupportBundle {
         addObjects(spec.get(), kubeconfig);
         addLogs(spec.get());
       }
-      put("missing.txt", redacted(String.join("\n", missing) + "\n"));
+      String notes = redactor.redact(String.join("\n", missing) + "\n");
+      put("missing.txt", notes.getBytes(StandardCharsets.UTF_8));
     }
     DurableFiles.write(file, archive.toByteArray(), DurableFiles.OWNER_ONLY);
   }
@@ -128,9 +129,17 @@ public final class SupportBundle {
         return;
       }
       for (String collection : ObjectTables.COLLECTIONS) {
-        add(
-            "objects" + collection.substring(collection.lastIndexOf('/')) + ".tsv",
-            () -> ObjectTables.list(api, collection, MAX_FILE_BYTES));
+        String name = "objects" + collection.substring(collection.lastIndexOf('/')) + ".tsv";
+        addRedacted(
+            name,
+            () -> {
+              ObjectTables.Table table =
+                  ObjectTables.list(api, collection, redactor, MAX_FILE_BYTES);
+              if (!table.omitted().isEmpty()) {
+                missing.add(name + ": rows that did not fit, by namespace: " + table.omitted());
+              }
+              return table.text();
+            });
       }
     }
   }
@@ -164,6 +173,11 @@ public final class SupportBundle {
   }
 
   private void add(String name, Source source) throws IOException {
+    addRedacted(name, () -> redactor.redact(source.read()));
+  }
+
+  /** Adds text that is already redacted. */
+  private void addRedacted(String name, Source source) throws IOException {
     if (totalBytes + 2 * MAX_FILE_BYTES > MAX_TOTAL_BYTES) {
       missing.add(name + ": the archive is full");
       return;
@@ -175,15 +189,11 @@ public final class SupportBundle {
       missing.add(name + ": " + failed);
       return;
     }
-    byte[] content = redacted(text);
+    byte[] content = text.getBytes(StandardCharsets.UTF_8);
     if (content.length > MAX_FILE_BYTES) {
       missing.add(name + ": only the last " + MAX_FILE_BYTES + " bytes that were read");
     }
     put(name, content);
-  }
-
-  private byte[] redacted(String text) {
-    return redactor.redact(text).getBytes(StandardCharsets.UTF_8);
   }
 
   private void put(String name, byte[] content) throws IOException {
