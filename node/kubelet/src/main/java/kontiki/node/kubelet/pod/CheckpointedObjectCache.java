@@ -3,9 +3,11 @@ package kontiki.node.kubelet.pod;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +79,27 @@ final class CheckpointedObjectCache<T> {
     if (removed != null) {
       bytes -= removed.value.length;
       checkpoints.remove(kind, key);
+    }
+  }
+
+  /**
+   * Removes the entries that are not in use. The keys in use are computed without the lock, and an
+   * entry that is stored or invalidated meanwhile stays, because a new pod may need it.
+   */
+  void retain(Supplier<Predicate<String>> keysInUse) {
+    Map<String, CachedValue<byte[]>> before;
+    synchronized (this) {
+      before = new HashMap<>(entries);
+    }
+    if (!before.isEmpty()) {
+      before.keySet().removeIf(keysInUse.get());
+      before.forEach(this::removeIfUnchanged);
+    }
+  }
+
+  private synchronized void removeIfUnchanged(String key, CachedValue<byte[]> before) {
+    if (before.equals(entries.get(key))) {
+      remove(key);
     }
   }
 

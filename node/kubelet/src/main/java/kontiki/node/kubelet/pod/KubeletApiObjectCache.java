@@ -22,8 +22,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.base.time.ClockStepDetector;
 import kontiki.base.time.MonotonicClock;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
@@ -94,6 +99,39 @@ public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
     claims.invalidate(key -> Store.namespaceOf(key).equals(namespace));
     volumes.invalidate(_ -> true);
     secrets.invalidate(key -> Store.namespaceOf(key).equals(namespace));
+  }
+
+  @Override
+  public void retainFor(Supplier<List<Pod>> pods) {
+    secrets.retain(() -> keys(pods, pod -> secretKeys(new PodObjectReferences(pod)))::contains);
+    configMaps.retain(
+        () -> keys(pods, pod -> new PodObjectReferences(pod).configMaps.stream())::contains);
+    tokens.retain(() -> {
+      Set<String> uids = keys(pods, pod -> Stream.of(pod.getMetadata().getUid()));
+      return key -> uids.contains(key.substring(0, key.indexOf('/')));
+    });
+  }
+
+  private static Set<String> keys(Supplier<List<Pod>> pods, Function<Pod, Stream<String>> ofPod) {
+    return pods.get().stream().flatMap(ofPod).collect(Collectors.toSet());
+  }
+
+  /** Includes the Secrets that the CSI drivers of the pod's PVs need. */
+  private Stream<String> secretKeys(PodObjectReferences pod) {
+    return Stream.concat(
+        pod.secrets.stream(),
+        pod.pvcs.stream()
+            .flatMap(key -> Stream.ofNullable(claims.get(key)))
+            .flatMap(pvc ->
+                Stream.ofNullable(volumes.get(Store.key("", Claims.volumeName(pvc.value())))))
+            .flatMap(pv -> Stream.ofNullable(pv.value().getSpec().getCsi()))
+            .flatMap(csi ->
+                Stream.of(
+                    csi.getNodeStageSecretRef(),
+                    csi.getNodePublishSecretRef(),
+                    csi.getNodeExpandSecretRef()))
+            .filter(Objects::nonNull)
+            .map(secret -> Store.key(secret.getNamespace(), secret.getName())));
   }
 
   /** Returns whether the failure is about the API server rather than the requested object. */

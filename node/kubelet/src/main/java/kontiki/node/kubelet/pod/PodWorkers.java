@@ -281,6 +281,7 @@ public final class PodWorkers implements AutoCloseable {
       if (sweptAt.plus(SWEEP_INTERVAL).isBefore(time)) {
         sweptAt = time;
         failedRemovals.clear();
+        services.objects().retainFor(this::pods);
         sweepDirectories(now.keySet());
       }
     }

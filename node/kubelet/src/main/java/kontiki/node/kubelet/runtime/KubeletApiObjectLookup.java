@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public interface KubeletApiObjectLookup {
   /** Invalidates the cached objects of a namespace, so that a new pod reads current values. */
   void invalidate(String namespace);
+
+  /** Discards the cached Secrets, ConfigMaps and tokens that none of the node's pods uses. */
+  void retainFor(Supplier<List<Pod>> pods);
 
   Optional<ConfigMap> configMap(String namespace, String name);
 

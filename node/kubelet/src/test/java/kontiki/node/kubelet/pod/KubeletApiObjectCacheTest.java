@@ -1,15 +1,21 @@
 package kontiki.node.kubelet.pod;
 
+import static kontiki.node.kubelet.KubeletUnderTest.yaml;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
 import io.fabric8.kubernetes.api.model.node.v1.RuntimeClassBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import kontiki.node.kubelet.mount.NoOpMounts;
@@ -23,6 +29,8 @@ import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KubeletApiObjectCacheTest {
   private final SteppingClock clock = new SteppingClock();
@@ -119,5 +127,60 @@ class KubeletApiObjectCacheTest {
     api.faults(MemoryApi.Faults.NONE);
     maps.delete("settings", DeleteOptions.DEFAULT);
     assertThat(objects.configMap("default", "settings")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "imagePullSecrets: [{name: s}]",
+        "initContainers: [{envFrom: [{secretRef: {name: s}}]}]",
+        "ephemeralContainers: [{env: [{valueFrom: {secretKeyRef: {name: s}}}]}]",
+        "volumes: [{secret: {secretName: s}}]",
+        "volumes: [{projected: {sources: [{secret: {name: s}}]}}]",
+        "volumes: [{csi: {nodePublishSecretRef: {name: s}}}]",
+        "volumes: [{persistentVolumeClaim: {claimName: p-v}}]",
+        "volumes: [{name: v, ephemeral: {}}]"
+      })
+  void keepsASecretOnlyWhileAPodUsesIt(String spec) {
+    PodCheckpointStore checkpoints = new PodCheckpointStore(directory, new NoOpMounts());
+    checkpoints.put("secrets", "default/s", new Secret());
+    checkpoints.put("configmaps", "default/s", new ConfigMap());
+    checkpoints.put("tokens", "1/default//3600", "kept");
+    checkpoints.put("tokens", "2/default//3600", "deleted");
+    checkpoints.put(
+        "persistentvolumeclaims",
+        "default/p-v",
+        yaml(PersistentVolumeClaim.class, "spec: {volumeName: v}"));
+    checkpoints.put(
+        "persistentvolumes",
+        "v",
+        yaml(
+            PersistentVolume.class,
+            "spec: {csi: {nodeStageSecretRef: {namespace: default, name: s}}}"));
+    restart();
+    api.faults((method, path) -> MemoryApi.Fault.LOST_REQUEST);
+    Pod pod =
+        yaml(
+            Pod.class, "{metadata: {namespace: default, name: p, uid: '1'}, spec: {" + spec + "}}");
+
+    objects.retainFor(() -> List.of(pod));
+    assertThat(objects.secret("default", "s")).isPresent();
+    assertThat(checkpoints.all("tokens", String.class).values()).containsExactly("kept");
+    assertThat(checkpoints.all("configmaps", ConfigMap.class)).isEmpty();
+
+    objects.retainFor(List::of);
+    assertThatThrownBy(() -> objects.secret("default", "s")).isInstanceOf(ApiException.class);
+  }
+
+  @Test
+  void keepsAnObjectThatANewPodReadsDuringTheCleanup() {
+    read();
+    objects.retainFor(() -> {
+      objects.invalidate("default");
+      read();
+      return List.of();
+    });
+    api.faults((method, path) -> MemoryApi.Fault.LOST_REQUEST);
+    assertThat(read()).isEqualTo("old");
   }
 }
