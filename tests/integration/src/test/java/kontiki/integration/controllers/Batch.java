@@ -80,6 +80,12 @@ final class Batch {
     live.forEach(StoryRun::finishStep);
     System.out.printf(
         "step %d of %d stories took %d s%n", step, live.size(), since(startNanos).toSeconds());
+    for (StoryRun run : live) {
+      run.differences().stream()
+          .filter(difference -> difference.step() == step)
+          .limit(1)
+          .forEach(first -> System.out.printf("  %s: %s%n", run.story.name(), first));
+    }
     return true;
   }
 

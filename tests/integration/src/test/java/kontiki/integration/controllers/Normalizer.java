@@ -153,6 +153,8 @@ final class Normalizer {
       // How often a controller has changed a spec depends on timing.
       case Long observed when path.endsWith(".observedGeneration") ->
           out.put(path, observed == generation ? "current" : "outdated");
+      // It depends on the number of nodes that the other stories have created so far.
+      case String _ when path.endsWith(".node.alpha.kubernetes.io/ttl") -> out.put(path, "TTL");
       case String time when path.endsWith(".lastScheduleTime") ->
           out.put(path, Instant.parse(time).isBefore(STORIES_START) ? "LONG_AGO" : time);
       default -> out.put(path, text(value.toString()));

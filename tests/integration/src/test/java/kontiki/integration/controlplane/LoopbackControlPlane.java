@@ -91,6 +91,8 @@ public final class LoopbackControlPlane implements AutoCloseable {
             "--bind-address=127.0.0.1",
             "--secure-port=" + port,
             "--authorization-mode=Node,RBAC",
+            "--default-not-ready-toleration-seconds=100000",
+            "--default-unreachable-toleration-seconds=100000",
             "--service-cluster-ip-range=10.96.0.0/16",
             "--proxy-client-cert-file=" + pki.certificate(CertificateSet.API_SERVER, "front-proxy"),
             "--proxy-client-key-file=" + pki.key(CertificateSet.API_SERVER, "front-proxy"),

@@ -59,15 +59,17 @@ public enum CsrSigner {
     return switch (this) {
       case CLIENT -> validateClientUsages(usages);
       case KUBELET_CLIENT ->
-          validateNodeSubject(request)
+          requireNodeGroup(request)
               .or(() -> forbidSans(request, List.of(NameKind.values())))
+              .or(() -> requireNodeName(request))
               .or(() -> requireUsages(usages, CLIENT_AUTH));
       case KUBELET_SERVING ->
-          validateNodeSubject(request)
+          requireNodeGroup(request)
               .or(() -> forbidSans(request, List.of(NameKind.EMAIL, NameKind.URI)))
               .or(() ->
                   errorIf(request.nameKinds().isEmpty(), "DNS or IP subjectAltName is required"))
-              .or(() -> requireUsages(usages, SERVER_AUTH));
+              .or(() -> requireUsages(usages, SERVER_AUTH))
+              .or(() -> requireNodeName(request));
       case NODE_TO_NODE ->
           errorIf(!request.organizations().isEmpty(), "subject organizations are not allowed")
               .or(() -> forbidSans(request, List.of(NameKind.EMAIL, NameKind.URI)))
@@ -86,14 +88,16 @@ public enum CsrSigner {
                 "missing required usage for client certificate: " + CLIENT_AUTH));
   }
 
-  private static Optional<String> validateNodeSubject(CertificateRequest request) {
+  private static Optional<String> requireNodeGroup(CertificateRequest request) {
     return errorIf(
-            !request.organizations().equals(List.of("system:nodes")),
-            "subject organization is not system:nodes")
-        .or(() ->
-            errorIf(
-                !request.commonName().startsWith(NODE_PREFIX),
-                "subject common name does not begin with " + NODE_PREFIX));
+        !request.organizations().equals(List.of("system:nodes")),
+        "subject organization is not system:nodes");
+  }
+
+  private static Optional<String> requireNodeName(CertificateRequest request) {
+    return errorIf(
+        !request.commonName().startsWith(NODE_PREFIX),
+        "subject common name does not begin with " + NODE_PREFIX);
   }
 
   private static Optional<String> forbidSans(CertificateRequest request, List<NameKind> kinds) {

@@ -87,17 +87,12 @@ public final class NamespaceController extends Controller {
           .filter(kind -> !isPods(kind))
           .forEach(kind -> deleteContent(kind, name, remaining, finalizers, failures));
     }
+    Namespace updated =
+        updateConditions(namespace, remaining, finalizers, failures, Optional.empty());
     if (remaining.isEmpty() && failures.isEmpty()) {
-      // Another finalizer keeps the namespace, whose conditions must not name content that is gone.
-      boolean stays =
-          namespace.getSpec().getFinalizers().size() + namespace.getFinalizers().size() > 1;
-      finalizeNamespace(
-          stays
-              ? updateConditions(namespace, remaining, finalizers, failures, Optional.empty())
-              : namespace);
+      finalizeNamespace(updated);
       return null;
     }
-    updateConditions(namespace, remaining, finalizers, failures, Optional.empty());
     Instant deleted = Instant.parse(namespace.getMetadata().getDeletionTimestamp());
     return recheckDelay(Duration.between(deleted, clock.instant()));
   }

@@ -6,7 +6,10 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaimTemplate;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Indexes;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
@@ -17,6 +20,7 @@ import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.controllers.ApiCalls;
 import kontiki.orchestrator.controllers.Controller;
 import kontiki.orchestrator.controllers.ControllerContext;
+import kontiki.orchestrator.controllers.FailureEvents;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,7 @@ public final class EphemeralVolumeController extends Controller {
       client.resource(PersistentVolumeClaim.class);
   private final Store<PersistentVolumeClaim> claimStore = cluster.volumeClaims.store();
   private final Store<Pod> podStore = cluster.pods.store();
+  private final Events events = eventRecorder("ephemeral_volume");
 
   public EphemeralVolumeController(ControllerContext context) {
     super("ephemeral-volume", context);
@@ -55,7 +60,18 @@ public final class EphemeralVolumeController extends Controller {
 
   private void ensureClaim(Pod pod, Volume volume) {
     String name = Claims.name(pod, volume).orElseThrow();
-    if (claimStore.get(pod.getMetadata().getNamespace(), name).isPresent()) {
+    String failed = "ephemeral volume " + volume.getName() + ": ";
+    Optional<PersistentVolumeClaim> existing =
+        claimStore.get(pod.getMetadata().getNamespace(), name);
+    if (existing.isPresent()) {
+      if (!Owners.isControlledBy(existing.get(), pod)) {
+        events.warning(
+            pod,
+            "FailedBinding",
+            failed
+                + "PVC %s was not created for pod %s (pod is not owner)"
+                    .formatted(Store.key(existing.get()), Store.key(pod)));
+      }
       return;
     }
     PersistentVolumeClaimTemplate template = volume.getEphemeral().getVolumeClaimTemplate();
@@ -74,7 +90,12 @@ public final class EphemeralVolumeController extends Controller {
           .withAnnotations(template.getMetadata().getAnnotations())
           .endMetadata();
     }
-    // If an unrelated PVC has this name, the scheduler reports that on the pod.
-    ApiCalls.createIfAbsent(claims, claim.build());
+    try {
+      ApiCalls.createIfAbsent(claims, claim.build());
+    } catch (ApiException e) {
+      FailureEvents.warn(
+          events, pod, "FailedBinding", failed + "create PVC " + name + ": " + e.getMessage(), e);
+      throw e;
+    }
   }
 }
