@@ -70,8 +70,8 @@ public record ApiServerConfiguration(
    * Datastore connection settings.
    *
    * @param tls null if the endpoints are http:// URLs
-   * @param historyRetention the minimum time to retain old revisions; zero disables compaction by
-   *     this server
+   * @param historyRetention the minimum time to retain old revisions that fit the quota; zero
+   *     disables compaction by this server
    */
   public record Store(List<URI> endpoints, @Nullable StoreTls tls, Duration historyRetention) {}
 

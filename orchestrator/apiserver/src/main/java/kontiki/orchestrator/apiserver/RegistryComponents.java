@@ -107,7 +107,8 @@ final class RegistryComponents {
     this.admission =
         new AdmissionChainFactory(access, configuration.admission(), webhookMetrics)
             .create(authorizer, rbac, this::registry, webhookClient, clock);
-    this.compactor = new StorageCompactor(storage, feed, configuration.store().historyRetention());
+    // Not measured, because its reads of compacted revisions are not failed requests.
+    this.compactor = new StorageCompactor(store, feed, configuration.store().historyRetention());
     this.registry =
         new ResourceRegistry(
             configuration.served(),
@@ -131,6 +132,7 @@ final class RegistryComponents {
 
   void writeMetrics(MetricsWriter out) {
     measuredStorage.writeMetrics(out);
+    compactor.writeMetrics(out);
     new ObjectCountMetrics(registry).write(out);
     webhookMetrics.write(out);
     webhookClient.writeMetrics(out);

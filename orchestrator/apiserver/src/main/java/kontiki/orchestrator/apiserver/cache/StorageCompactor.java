@@ -3,6 +3,7 @@ package kontiki.orchestrator.apiserver.cache;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.apiserver.storage.Storage;
 import kontiki.orchestrator.apiserver.storage.StorageException;
 import org.slf4j.Logger;
@@ -10,18 +11,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compacts the history of the datastore and the watch caches that is older than the retention time,
- * once per retention interval, so that it does not grow forever. Safe to run in several API servers
- * at once. Runs on its own virtual thread.
+ * once per retention interval, so that it does not grow forever. In between, it runs a {@link
+ * QuotaCompactor}. Safe to run in several API servers at once. Runs on its own virtual threads.
  */
 public final class StorageCompactor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StorageCompactor.class);
   private static final long SYNC_TIMEOUT_MILLIS = 60_000;
+  private static final Duration QUOTA_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final Storage storage;
   private final WatchCacheUpdater feed;
   private final Duration retention;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final Thread thread;
+  private final QuotaCompactor quotaCompactor;
 
   /**
    * @param retention the retention time; zero disables compaction
@@ -30,18 +32,38 @@ public final class StorageCompactor implements AutoCloseable {
     this.storage = storage;
     this.feed = feed;
     this.retention = retention;
-    this.thread = Thread.ofVirtual().name("compactor").unstarted(this::run);
+    this.quotaCompactor = new QuotaCompactor(storage, feed);
   }
 
   public void start() {
     if (retention.isPositive()) {
-      thread.start();
+      Thread.ofVirtual().name("compactor").start(this::run);
+      Thread.ofVirtual().name("quota-compactor").start(this::checkQuota);
+    }
+  }
+
+  public void writeMetrics(MetricsWriter out) {
+    quotaCompactor.writeMetrics(out);
+  }
+
+  private void checkQuota() {
+    boolean isFailing = false;
+    while (await(QUOTA_CHECK_INTERVAL)) {
+      try {
+        quotaCompactor.check();
+        isFailing = false;
+      } catch (StorageException e) {
+        if (!isFailing) {
+          LOG.warn("checking the datastore's quota failed, will retry cause={}", e.getMessage());
+        }
+        isFailing = true;
+      }
     }
   }
 
   private void run() {
     long compactTo = startRevision();
-    while (awaitNextRun()) {
+    while (await(retention)) {
       if (compactTo > 0) {
         feed.compactHistory(compactTo);
         try {
@@ -66,9 +88,9 @@ public final class StorageCompactor implements AutoCloseable {
   }
 
   /** Waits for one interval. Returns false if the compactor was closed. */
-  private boolean awaitNextRun() {
+  private boolean await(Duration interval) {
     try {
-      return !closed.await(retention.toNanos(), TimeUnit.NANOSECONDS);
+      return !closed.await(interval.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       return false;
     }

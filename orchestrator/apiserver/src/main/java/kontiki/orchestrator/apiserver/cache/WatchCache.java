@@ -116,8 +116,12 @@ public final class WatchCache {
     }
   }
 
-  /** Applies events in revision order. The events must cover whole revisions. */
-  void apply(List<Storage.Event> events, long upToRevision) {
+  /**
+   * Applies events in revision order. The events must cover whole revisions.
+   *
+   * @return the size of the versions that they replaced or deleted
+   */
+  long apply(List<Storage.Event> events, long upToRevision) {
     List<CachedObject> parsed = new ArrayList<>(events.size());
     for (Storage.Event event : events) {
       byte[] value = event.value();
@@ -127,6 +131,7 @@ public final class WatchCache {
       }
     }
     List<CachedObject> outdated = new ArrayList<>();
+    long obsoleteBytes = 0;
     lock.lock();
     try {
       if (!synced) {
@@ -134,7 +139,7 @@ public final class WatchCache {
           earlyEvents.addAll(events);
         }
         revision = Math.max(revision, upToRevision);
-        return;
+        return 0;
       }
       int nextParsed = 0;
       for (Storage.Event event : events) {
@@ -150,6 +155,7 @@ public final class WatchCache {
             history.add(new WatchCacheEvent(WatchCacheEvent.Type.DELETED, deleted, deleted));
             outdated.add(last);
             outdated.add(deleted);
+            obsoleteBytes += last.size();
           }
         } else {
           CachedObject current = parsed.get(nextParsed++);
@@ -160,6 +166,7 @@ public final class WatchCache {
           history.add(new WatchCacheEvent(type, current, last));
           if (last != null) {
             outdated.add(last);
+            obsoleteBytes += last.size();
           }
         }
       }
@@ -170,6 +177,7 @@ public final class WatchCache {
       lock.unlock();
     }
     outdated.forEach(compressor::add);
+    return obsoleteBytes;
   }
 
   /** Returns the estimated memory of a namespace's objects. */

@@ -59,6 +59,7 @@ public final class WatchCacheUpdater implements AutoCloseable {
       new CompletableFuture<>();
   private long revision;
   private final AtomicLong appliedRevision = new AtomicLong();
+  private final AtomicLong obsoleteBytes = new AtomicLong();
   private volatile boolean synced;
   private volatile boolean closed;
   private volatile @Nullable String problem = "the caches have not synced yet";
@@ -116,6 +117,19 @@ public final class WatchCacheUpdater implements AutoCloseable {
     cachesByPrefix.values().stream()
         .flatMap(List::stream)
         .forEach(cache -> cache.compactHistory(oldestRevision));
+  }
+
+  /** Returns the total size of the versions that were replaced or deleted since the start. */
+  long obsoleteBytes() {
+    return obsoleteBytes.get();
+  }
+
+  /** Returns the size of all cached objects. Visits each of them. */
+  long liveBytes() {
+    return cachesByPrefix.values().stream()
+        .flatMap(caches -> caches.getFirst().all().stream())
+        .mapToLong(CachedObject::size)
+        .sum();
   }
 
   /** Returns whether all caches have synced. */
@@ -341,10 +355,11 @@ public final class WatchCacheUpdater implements AutoCloseable {
     for (WatchCache namespaces : cachesByPrefix.getOrDefault(NAMESPACES, List.of())) {
       List<Storage.Event> changes = byCache.remove(namespaces);
       if (changes != null) {
-        historyBudget.apply(namespaces, changes, upTo);
+        obsoleteBytes.addAndGet(historyBudget.apply(namespaces, changes, upTo));
       }
     }
-    byCache.forEach((cache, changes) -> historyBudget.apply(cache, changes, upTo));
+    byCache.forEach(
+        (cache, changes) -> obsoleteBytes.addAndGet(historyBudget.apply(cache, changes, upTo)));
     advanceTo(upTo);
   }
 

@@ -23,15 +23,16 @@ final class WatchHistoryBudget {
     this.caches = caches;
   }
 
-  /** Applies events to a cache, and shortens histories if they have become too large. */
-  void apply(WatchCache cache, List<Storage.Event> events, long upToRevision) {
+  /** Calls {@link WatchCache#apply}, and shortens histories if they have become too large. */
+  long apply(WatchCache cache, List<Storage.Event> events, long upToRevision) {
     long before = cache.historyBytes();
-    cache.apply(events, upToRevision);
+    long obsoleteBytes = cache.apply(events, upToRevision);
     if (growthBytes.addAndGet(cache.historyBytes() - before) > maxBytes / CHECK_DIVISOR) {
       growthBytes.set(0);
       List<WatchCache> all = caches.get();
       long share = FairShare.limit(all.stream().map(WatchCache::historyBytes).toList(), maxBytes);
       all.forEach(each -> each.trimHistory(share));
     }
+    return obsoleteBytes;
   }
 }

@@ -121,6 +121,11 @@ public final class EncryptedStorage implements Storage {
   }
 
   @Override
+  public Usage usage() {
+    return storage.usage();
+  }
+
+  @Override
   public void close() {
     storage.close();
     encryption.close();

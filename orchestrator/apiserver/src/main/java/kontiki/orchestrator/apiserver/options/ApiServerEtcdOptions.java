@@ -46,7 +46,8 @@ public final class ApiServerEtcdOptions {
       defaultValue = "5m",
       paramLabel = "DURATION",
       description = {
-        "How long etcd history is kept (default: 5m); 0 disables compaction by this server.",
+        "How long etcd history is kept if it fits the quota (default: 5m); 0 disables compaction"
+            + " by this server.",
         "Limits how far back 'kontiki ctl history' and 'undo' can go."
       })
   private String compactionInterval = "5m";

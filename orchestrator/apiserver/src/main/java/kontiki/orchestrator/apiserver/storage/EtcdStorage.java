@@ -33,6 +33,7 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.RangeStreamResponse;
 import kontiki.kvstore.api.pb.RequestOp;
+import kontiki.kvstore.api.pb.StatusResponse;
 import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.api.pb.TxnResponse;
 import kontiki.kvstore.api.pb.WatchCreateRequest;
@@ -249,6 +250,16 @@ public final class EtcdStorage implements Storage {
         throw failure("compact", e);
       }
     }
+  }
+
+  @Override
+  public Usage usage() {
+    StatusResponse status = call("return its status", client::status);
+    return new Usage(
+        status.getHeader().getMemberId(),
+        status.getDbSize(),
+        status.getDbSizeInUse(),
+        status.getDbSizeQuota());
   }
 
   @Override

@@ -128,6 +128,11 @@ public final class MeasuredStorage implements Storage {
   }
 
   @Override
+  public Usage usage() {
+    return storage.usage();
+  }
+
+  @Override
   public void close() {
     storage.close();
   }

@@ -44,6 +44,15 @@ public interface Storage extends AutoCloseable {
    */
   record Page(List<Entry> entries, long revision, long remaining) {}
 
+  /**
+   * The size of one datastore member.
+   *
+   * @param sizeBytes what counts against the quota
+   * @param inUseBytes the size without free space; only an estimate in Kontiki's datastore
+   * @param quotaBytes not positive if there is no quota, or if it is not reported, as by etcd 3.4
+   */
+  record Usage(long memberId, long sizeBytes, long inUseBytes, long quotaBytes) {}
+
   /** The result of a compare-and-set. */
   sealed interface WriteResult {
     /** The write succeeded at this revision. */
@@ -157,6 +166,11 @@ public interface Storage extends AutoCloseable {
 
   /** Compacts the history up to a revision. Later reads and watches of older revisions fail. */
   void compact(long revision);
+
+  /** Returns the size of the member that responds. */
+  default Usage usage() {
+    return new Usage(0, 0, 0, 0);
+  }
 
   @Override
   void close();
