@@ -40,7 +40,7 @@ public interface Engine extends AutoCloseable {
     return TableStats.NONE;
   }
 
-  /** Returns the size on disk. */
+  /** Returns the size on disk, without replaced files that remain only until a read finishes. */
   long sizeBytes();
 
   /** Returns the estimated size of the live data on disk. */

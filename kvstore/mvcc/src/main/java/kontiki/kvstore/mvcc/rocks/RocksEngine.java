@@ -266,7 +266,7 @@ public final class RocksEngine implements Engine {
 
   @Override
   public long sizeBytes() {
-    return property("rocksdb.total-sst-files-size") + unflushedBytes();
+    return property("rocksdb.live-sst-files-size") + unflushedBytes();
   }
 
   @Override
