@@ -166,6 +166,23 @@ class JobSimulationTest {
     assertThat(status(sim).getCompletionTime()).isNotEmpty();
   }
 
+  @Test
+  void replacesAPodThatLeftTheSelectorDuringAFailover() {
+    ControllerSimulation sim = simulation(1);
+    sim.nodes.exits(_ -> Optional.empty());
+    jobs(sim).create(job(s -> s.withCompletions(1)));
+    sim.settle(() -> number(status(sim).getReady()) == 1);
+
+    Pod pod = all(sim).getFirst();
+    pod.getMetadata().setLabels(Map.of());
+    sim.pods().update(pod);
+    sim.startStandby();
+    sim.takeOver();
+    sim.settle(() -> true);
+
+    assertThat(sim.activePods()).hasSize(2);
+  }
+
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {271, 272, 273, 274, 275, 276})
   void doesNotRecountPodsAfterFailoverWithStaleCache(long seed) {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.cri.pb.DNSConfig;
@@ -462,6 +463,9 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
 
     @Override
     public void invalidate(String namespace) {}
+
+    @Override
+    public void retainFor(Supplier<List<Pod>> pods) {}
 
     @Override
     public Optional<ConfigMap> configMap(String namespace, String name) {

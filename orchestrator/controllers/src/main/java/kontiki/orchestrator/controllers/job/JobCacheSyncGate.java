@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.LabelSelectors;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Resource;
@@ -78,7 +79,12 @@ final class JobCacheSyncGate {
         pods.inNamespace(job.getMetadata().getNamespace())
             .listAll(selector.isEmpty() ? ListOptions.ALL : ListOptions.labels(selector))
             .items();
-    return versions(job, live).equals(versions(job, podStore.ownedBy(job)));
+    // A pod that has left the selector is still owned, until the Job is reconciled.
+    List<Pod> cached =
+        podStore.ownedBy(job).stream()
+            .filter(pod -> LabelSelectors.matches(labels, LabelSelectors.labels(pod)))
+            .toList();
+    return versions(job, live).equals(versions(job, cached));
   }
 
   private static Map<String, String> versions(Job job, List<Pod> pods) {
