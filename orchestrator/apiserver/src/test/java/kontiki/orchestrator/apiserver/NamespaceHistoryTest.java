@@ -260,6 +260,7 @@ class NamespaceHistoryTest {
             "EventArchiver",
             "MeasuredStorage",
             "PolicyTypeCheckController",
+            "QuotaCompactor",
             "ServiceAllocator",
             "WatchCacheUpdater");
   }
