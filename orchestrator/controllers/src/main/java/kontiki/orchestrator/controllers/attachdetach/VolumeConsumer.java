@@ -57,7 +57,7 @@ record VolumeConsumer(Pod pod, PersistentVolume volume) {
     return !modes.contains("ReadWriteMany") && !modes.contains("ReadOnlyMany");
   }
 
-  /** Tells this pod who uses the volume on other nodes. Names only pods of its own namespace. */
+  /** Reports who uses the volume on other nodes. Names only pods of the same namespace. */
   String multiAttachMessage(List<VolumeConsumer> all) {
     List<ObjectMeta> others =
         all.stream()

@@ -101,7 +101,7 @@ public final class ControlPlaneRemover {
     }
   }
 
-  /** The member comes first, because only its Node tells its address from the node's name. */
+  /** The member comes first, because a second run needs the Node to find its address. */
   public List<Step> removalSteps(LostHost host) {
     return List.of(
         new Step(
