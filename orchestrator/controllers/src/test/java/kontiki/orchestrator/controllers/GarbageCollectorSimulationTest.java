@@ -79,6 +79,23 @@ class GarbageCollectorSimulationTest {
     assertThat(sim.in(Secret.class).get("kept").getMetadata().getOwnerReferences()).isEmpty();
   }
 
+  @Test
+  void namespacedOwnerThatIsListedLateIsReportedOnItsClusterScopedDependent() {
+    ControllerSimulation sim = new ControllerSimulation(7);
+    sim.create(Secret.class, "{'metadata':{'name':'owner'}}");
+    Namespace dependent = ControllerSimulation.namespace("dependent");
+    dependent
+        .getMetadata()
+        .setOwnerReferences(List.of(Owners.controller(sim.in(Secret.class).get("owner"))));
+    sim.client.resource(Namespace.class).create(dependent);
+
+    sim.settle(
+        () -> sim.events.stream().anyMatch(event -> event.startsWith("OwnerRefInvalidNamespace")));
+
+    assertThat(sim.client.resource(Namespace.class).get("dependent").isMarkedForDeletion())
+        .isFalse();
+  }
+
   private static Pod pod(String name) {
     return new PodBuilder()
         .withNewMetadata()

@@ -9,7 +9,9 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
+import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
@@ -82,6 +84,9 @@ final class MetricsClient {
     // Metrics that describe the namespace itself are served under "metrics".
     String resource =
         object.getKind().equals("Namespace")
+                && GroupVersion.parse(Objects.toString(object.getApiVersion(), ""))
+                    .group()
+                    .isEmpty()
             ? "metrics/"
             : restMapper.find(object.getApiVersion(), object.getKind()).qualifiedName()
                 + "/"

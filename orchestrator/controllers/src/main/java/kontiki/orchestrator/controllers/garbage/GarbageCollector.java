@@ -135,6 +135,10 @@ public final class GarbageCollector extends Controller {
         discovery.addAfter(KINDS, Duration.ofMillis(kinds.size()));
       }
       OwnerGraph.Item item = OwnerGraph.Item.of(ref, object);
+      if (graph.get(item.uid()).isEmpty()) {
+        // Dependents that were listed before their owner could not check its namespace.
+        graph.dependentsOf(item.uid()).forEach(dependent -> queue.add(dependent.uid()));
+      }
       Optional<OwnerGraph.Item> old = graph.put(item);
       boolean same =
           old.filter(o ->
