@@ -1,5 +1,8 @@
 package kontiki.orchestrator.apiserver.authentication;
 
+import kontiki.pki.transport.TlsIdentity;
+import java.util.stream.Collectors;
+import kontiki.pki.ca.Pem;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CertificateException;
@@ -12,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import kontiki.base.tls.ChainVerifier;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.pki.ca.CertificateSubject;
@@ -117,12 +119,19 @@ public final class CertificateAuthenticator {
   }
 
   /**
-   * Returns whether the leaf now has a valid path to one of these CAs. The handshake does not show
-   * that: it is in the past, accepts any of the server's CAs, and ignores surplus certificates.
+   * Returns whether a handshake would now accept the chain with only these CAs. The real handshake
+   * does not show that: it is in the past, accepts any of the server's CAs, and ignores surplus
+   * certificates. The CA's own dates do not count, so that a CA can be rotated outside them.
    */
   static boolean isTrusted(List<X509Certificate> chain, List<X509Certificate> cas) {
+    if (cas.isEmpty()) {
+      return false;
+    }
     try {
-      ChainVerifier.verify(chain, cas, ChainVerifier.Usage.CLIENT);
+      chain.getFirst().checkValidity();
+      TlsIdentity.ofPem(null, null, cas.stream().map(Pem::encode).collect(Collectors.joining()))
+          .trustManager()
+          .checkClientTrusted(chain.toArray(X509Certificate[]::new), "EC");
       return true;
     } catch (CertificateException untrusted) {
       return false;

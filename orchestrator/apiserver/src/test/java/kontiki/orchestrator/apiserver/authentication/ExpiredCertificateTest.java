@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.authentication;
 
+import kontiki.pki.ca.Renewal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -61,6 +62,21 @@ class ExpiredCertificateTest {
     ApiUserInfo cached = users.authenticate(chain);
     assertThat(users.authenticate(chain, expiry.minusSeconds(1))).isSameAs(cached);
     assertThat(users.authenticate(chain, expiry)).isNotSameAs(cached);
+  }
+
+  /** After the clock was set back, rotating the CAs needs the API server. */
+  @Test
+  void acceptsAValidCertificateOfACaThatIsNotValidYet() throws IOException {
+    X509Certificate ca = issuedAt("a", Instant.now().plus(Duration.ofDays(30))).getLast();
+    PkiDirectory pki = PkiDirectory.open(directory.resolve("a"));
+    new Renewal(pki, InstantSource.system())
+        .renew(new Renewal.Leaf(CertificateSet.API_SERVER, "admin"));
+    List<X509Certificate> chain =
+        Pem.certificates(pki.certificate(CertificateSet.API_SERVER, "admin"));
+
+    var users = new CertificateAuthenticator(() -> List.of(ca), List::of);
+    assertThat(users.authenticate(chain).groups()).contains("system:authenticated");
+    assertThat(proxiedUser(chain, ca)).hasValue("bob");
   }
 
   @Test
