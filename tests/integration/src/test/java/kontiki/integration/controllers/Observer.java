@@ -105,10 +105,12 @@ final class Observer {
           "seen");
     }
     JsonObject before = atStart.get(uid(object));
-    boolean isNew =
-        before == null
-            || !Objects.equals(
-                before.at("metadata", "generation"), object.at("metadata", "generation"));
+    // A deletion raises the generation too.
+    String[] version =
+        object.at("metadata", "deletionTimestamp") == null
+            ? new String[] {"metadata", "generation"}
+            : new String[] {"spec"};
+    boolean isNew = before == null || !Objects.equals(before.at(version), object.at(version));
     ReadinessRules.verdicts(object)
         .forEach(verdict ->
             facts.put(

@@ -96,6 +96,11 @@ final class StoryRun {
       }
       hasDiverged = true;
     } else if (pending.stream().anyMatch(one -> one.endsStory(story))) {
+      if (!hasDiverged) { // No listed difference excuses a rollout that wrongly looks finished.
+        pending.stream()
+            .filter(one -> one.key().startsWith("verdict Deployment/"))
+            .forEach(differences::add);
+      }
       hasDiverged = true;
     } else if (!hasDiverged) {
       differences.addAll(pending);

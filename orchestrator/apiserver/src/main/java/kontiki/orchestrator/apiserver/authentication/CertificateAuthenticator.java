@@ -1,8 +1,5 @@
 package kontiki.orchestrator.apiserver.authentication;
 
-import kontiki.pki.transport.TlsIdentity;
-import java.util.stream.Collectors;
-import kontiki.pki.ca.Pem;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.CertificateException;
@@ -14,11 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.pki.ca.CertificateSubject;
+import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
+import kontiki.pki.transport.TlsIdentity;
 
 /**
  * Authenticates client certificates that the listener has verified. The common name is the user and

@@ -1,6 +1,5 @@
 package kontiki.orchestrator.apiserver.authentication;
 
-import kontiki.pki.ca.Renewal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.ClusterPlan;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
+import kontiki.pki.ca.Renewal;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.TlsIdentity;
 import org.junit.jupiter.api.Test;

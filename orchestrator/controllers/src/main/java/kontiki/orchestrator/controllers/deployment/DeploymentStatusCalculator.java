@@ -90,6 +90,7 @@ final class DeploymentStatusCalculator {
     long available = sum(sets, ReplicaSetStatus::getAvailableReplicas);
     long leaving =
         sets.stream()
+            .filter(_ -> !deployment.isMarkedForDeletion())
             .filter(set ->
                 status(set).getConditions().stream()
                     .noneMatch(one -> FAILURE.equals(one.getType())))
