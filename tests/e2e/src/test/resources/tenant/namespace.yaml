@@ -1,12 +1,7 @@
-# A tenant's namespace with a Pod Security level and a quota, as docs/tenants.md asks.
+# A tenant's namespace with a Pod Security level, but no quota: only the default limits apply.
 apiVersion: v1
 kind: Namespace
 metadata: {name: hostile, labels: {pod-security.kubernetes.io/enforce: baseline}}
----
-apiVersion: v1
-kind: ResourceQuota
-metadata: {name: tenant, namespace: hostile}
-spec: {hard: {pods: "6", kontiki.io/object-memory: 512Mi}}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.ApiProxy;
 import kontiki.e2e.fixture.Cluster;
@@ -13,6 +14,7 @@ import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.NamespaceHost;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Testbed;
+import kontiki.e2e.tenant.ChurningEditor;
 import kontiki.e2e.tenant.HostileEditor;
 import kontiki.e2e.tenant.Neighbor;
 import org.junit.jupiter.api.Tag;
@@ -21,14 +23,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * An editor of one namespace creates and deletes the largest objects that the API server accepts,
- * while another tenant and an administrator work. docs/development/test-methods.md describes its
- * variables.
+ * An editor of one namespace without a quota creates and deletes the largest objects that the API
+ * server accepts, and rewrites one in a loop, while another tenant and an administrator work.
+ * docs/development/test-methods.md describes its variables.
  */
 @Tag("cluster")
 class HostileTenantTest {
-  /** The datastore keeps deleted objects until it is compacted, and no quota counts those. */
-  private static final long MAX_BYTES_PER_SECOND = 2 << 20;
+  private static final String PODS = "namespaces/default/pods";
 
   /** Less growth of the node's live heap in a round may have other causes. */
   private static final long MIN_GROWTH_BYTES = 4 << 20;
@@ -47,7 +48,9 @@ class HostileTenantTest {
     cluster.init("--gateway", "--jvm-options", "node=-Xmx128m");
     cluster.apply(Documents.resource("tenant/namespace.yaml"));
     Neighbor neighbor = new Neighbor(host, cluster);
-    var editor = new HostileEditor(new ApiProxy(testbed, host).as("editor"), "hostile", seed);
+    ApiProxy admin = new ApiProxy(testbed, host);
+    var editor = new HostileEditor(admin.as("editor"), "hostile", seed);
+    var churner = new ChurningEditor(admin.as("editor"), "hostile", seed);
     testbed.step("TENANT_SEED=%d, with %s".formatted(seed, editor.kinds()));
     assertThat(editor.kinds())
         .extracting(Object::toString)
@@ -58,15 +61,17 @@ class HostileTenantTest {
     Instant earliestEnd = start.plus(Duration.ofMinutes(minutes));
 
     for (int round = 1; round <= rounds || Instant.now().isBefore(earliestEnd); round++) {
+      String revision = admin.get(PODS).json().at("/metadata/resourceVersion").asString();
       long liveBytes = liveHeapBytes(host, node);
       HostileEditor.Batch batch = editor.createLargeObjects();
       testbed.step("round %d: %s".formatted(round, batch));
       // What the node keeps is repeated until a limit stops it, or until the node crashes.
       while (true) {
+        var churn = CompletableFuture.runAsync(churner::churn, Thread::startVirtualThread);
         do {
           neighbor.check();
-        } while (editor.writtenBytes()
-            > MAX_BYTES_PER_SECOND * (100 + Duration.between(start, Instant.now()).toSeconds()));
+        } while (!churn.isDone());
+        churn.join();
         Poll.within(
             30,
             () -> assertThat(Cluster.componentPids(host)).as("the processes").isEqualTo(processes));
@@ -78,6 +83,8 @@ class HostileTenantTest {
         testbed.step("again, because the node's heap grew to %d MB".formatted(liveBytes >> 20));
         editor.repeat(batch);
       }
+      // The churn has not cost another namespace its recent history.
+      admin.get(PODS + "?resourceVersionMatch=Exact&resourceVersion=" + revision).json();
       if (round % 4 == 0) {
         editor.deleteObjects();
       }

@@ -88,7 +88,6 @@ final class AdmissionChainFactory {
             resources.resourceNamed("resourcequotas"),
             resources.storage(),
             clock,
-            namespace -> registry.get().memoryBytes(namespace),
             new ExtendedResourceUsage(
                     resources.resourceNamed(QuotaUsage.DEVICE_CLAIMS),
                     lookup("pods"),

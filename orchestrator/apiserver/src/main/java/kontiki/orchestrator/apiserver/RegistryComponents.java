@@ -24,6 +24,9 @@ import kontiki.orchestrator.apiserver.egress.EgressSelector;
 import kontiki.orchestrator.apiserver.encryption.EncryptedStorage;
 import kontiki.orchestrator.apiserver.events.EventArchiveSettings;
 import kontiki.orchestrator.apiserver.events.EventArchiver;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimitSource;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimiter;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimits.Capacity;
 import kontiki.orchestrator.apiserver.outbound.ServiceResolver;
 import kontiki.orchestrator.apiserver.outbound.WebhookClient;
 import kontiki.orchestrator.apiserver.registry.BuiltinStrategies;
@@ -66,6 +69,7 @@ final class RegistryComponents {
   final AggregationController aggregation;
   final @Nullable EventArchiver eventArchiver;
   private final AccessControlFactory access;
+  private final NamespaceLimiter limiter;
   private final MeasuredStorage measuredStorage;
   private final AdmissionWebhookMetrics webhookMetrics = new AdmissionWebhookMetrics();
 
@@ -109,13 +113,21 @@ final class RegistryComponents {
             .create(authorizer, rbac, this::registry, webhookClient, clock);
     // Not measured, because its reads of compacted revisions are not failed requests.
     this.compactor = new StorageCompactor(store, feed, configuration.store().historyRetention());
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    NamespaceLimitSource limits =
+        new NamespaceLimitSource(
+            access.resourceNamed("namespaces").cache(),
+            access.resourceNamed("resourcequotas").cache(),
+            () -> new Capacity(heapBytes, compactor.quotaBytes()),
+            configuration.admission().plugins());
+    this.limiter = new NamespaceLimiter(limits, feed, clock);
     this.registry =
         new ResourceRegistry(
             configuration.served(),
             resources,
             new ObjectReader(storage, feed, access.resourceNamed("namespaces").cache(), authorizer),
-            new ObjectWriter(storage, admission, HeapGuard.ofThisProcess(), clock, random),
-            new ObjectDeleter(storage, admission, clock));
+            new ObjectWriter(storage, admission, HeapGuard.ofThisProcess(), limiter, clock, random),
+            new ObjectDeleter(storage, admission, limiter, clock));
     EventArchiveSettings archive = configuration.eventArchive();
     this.eventArchiver =
         archive == null ? null : new EventArchiver(archive, registry, feed, storage);
@@ -133,6 +145,7 @@ final class RegistryComponents {
   void writeMetrics(MetricsWriter out) {
     measuredStorage.writeMetrics(out);
     compactor.writeMetrics(out);
+    limiter.writeMetrics(out);
     new ObjectCountMetrics(registry).write(out);
     webhookMetrics.write(out);
     webhookClient.writeMetrics(out);

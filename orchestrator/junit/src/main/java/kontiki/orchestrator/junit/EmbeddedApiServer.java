@@ -96,7 +96,8 @@ final class EmbeddedApiServer implements AutoCloseable {
         null,
         ReloadableConfig.fixed(List.of(AuthorizationMode.NODE, AuthorizationMode.RBAC)),
         new AuthnAuditLimitSettings(MAX_REQUESTS_IN_FLIGHT, REQUEST_TIMEOUT, authentication, null),
-        AdmissionSettings.DEFAULT,
+        // A share of the test's heap would make results depend on its JVM options.
+        AdmissionSettings.DEFAULT.without(AdmissionSettings.NAMESPACE_LIMITS),
         ResourceCatalog.builtin(),
         null,
         MetricsTargetSettings.NONE,

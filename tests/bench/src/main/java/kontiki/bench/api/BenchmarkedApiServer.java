@@ -129,9 +129,11 @@ final class BenchmarkedApiServer implements AutoCloseable {
 
   /** Creates the namespace, and the default ServiceAccount unless the controller already has. */
   void prepare() throws IOException, InterruptedException {
-    create(ResourceDiscovery.NAMESPACES, namespace);
+    create(ResourceDiscovery.NAMESPACES, BenchNamespace.named(namespace));
     try {
-      create(ResourceDiscovery.SERVICE_ACCOUNTS, "default");
+      create(
+          ResourceDiscovery.SERVICE_ACCOUNTS,
+          ResourceDiscovery.SERVICE_ACCOUNTS.newObject("default"));
     } catch (BenchHttpStatusException e) {
       if (e.status() != 409) {
         throw e;
@@ -139,12 +141,12 @@ final class BenchmarkedApiServer implements AutoCloseable {
     }
   }
 
-  private void create(ResourceDiscovery.Resource resource, String objectName)
+  private void create(ResourceDiscovery.Resource resource, JsonObject object)
       throws IOException, InterruptedException {
     fetch(
         request(resource.path(namespace))
             .header("Content-Type", "application/json")
-            .POST(BodyPublishers.ofByteArray(Json.write(resource.newObject(objectName))))
+            .POST(BodyPublishers.ofByteArray(Json.write(object)))
             .build());
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import kontiki.base.time.Poller;
 import kontiki.bench.ProgressReporter;
+import kontiki.bench.api.BenchNamespace;
 import kontiki.bench.api.ProcessUsage;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
@@ -92,8 +93,7 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
   }
 
   private void simulate() throws InterruptedException {
-    api.send(
-        "create namespace", "POST", NAMESPACES, ResourceDiscovery.NAMESPACES.newObject(NAMESPACE));
+    api.send("create namespace", "POST", NAMESPACES, BenchNamespace.named(NAMESPACE));
     try {
       Future<?> heartbeats = startTask(() -> nodes.runHeartbeats(executor));
       Future<?> podWatch = startTask(pods::runWatch);

@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import kontiki.e2e.fixture.ApiProxy;
 import kontiki.e2e.fixture.Documents;
+import kontiki.e2e.fixture.Poll;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A user with the role edit, who creates and deletes objects that are as large as possible. */
@@ -18,7 +20,12 @@ public final class HostileEditor {
   /** A field that the API server limits to less is not worth a round. */
   private static final int MIN_OBJECT_BYTES = 8 << 10;
 
+  private static final int MAX_THROTTLED_SECONDS = 120;
   private static final int MAX_COPIES = 200;
+
+  /** Only a quota keeps a tenant's pods from filling the node, so those of further objects wait. */
+  private static final int MAX_RUNNING_WORKLOADS = 6;
+
   private static final int MAX_ROUND_BYTES = 48 << 20;
 
   /** Nodes keep or process these, so they get half of the rounds. */
@@ -30,8 +37,8 @@ public final class HostileEditor {
   private final List<Kind> kinds;
   private final List<String> created = new ArrayList<>();
   private int nextName;
-  private long writtenBytes;
-  private boolean hasReachedMemoryQuota;
+  private int workloads;
+  private boolean hasUsedShare;
 
   public HostileEditor(ApiProxy api, String namespace, long seed) {
     this.api = api;
@@ -53,10 +60,6 @@ public final class HostileEditor {
     return kinds;
   }
 
-  public long writtenBytes() {
-    return writtenBytes;
-  }
-
   /** Copies of an object with one large field. */
   public record Batch(Kind kind, LargeField field, ObjectNode object, int copies) {
     @Override
@@ -65,7 +68,7 @@ public final class HostileEditor {
     }
   }
 
-  /** Creates as many copies again. If a quota is used up, it first deletes all objects. */
+  /** Creates as many copies again. If its share is used up, it first deletes all objects. */
   public void repeat(Batch batch) {
     if (create(batch.kind(), batch.object(), batch.copies()) == 0) {
       deleteObjects();
@@ -76,7 +79,7 @@ public final class HostileEditor {
   /** Chooses a field, and creates copies of an object in which it is large. */
   public Batch createLargeObjects() {
     while (true) {
-      if (hasReachedMemoryQuota) {
+      if (hasUsedShare) {
         deleteObjects();
       }
       boolean forNodes = random.nextBoolean();
@@ -129,18 +132,22 @@ public final class HostileEditor {
       ObjectNode copy = LargeField.withOtherText(object, nextName);
       copy.withObject("/metadata")
           .put("name", unique + name.substring(Math.min(name.length(), unique.length())));
+      ObjectNode podSpec = copy.findParent("containers");
+      if (podSpec != null && workloads >= MAX_RUNNING_WORKLOADS) {
+        podSpec.put("schedulerName", "none");
+      }
       if (post(kind, copy, "").code() != 201) {
-        break; // a quota, or a field that only one object may have
+        break; // its share of memory, or a field that only one object may have
       }
       created.add(kind.path() + "/" + copy.at("/metadata/name").asString());
       count++;
+      workloads += podSpec == null ? 0 : 1;
     }
-    writtenBytes += (long) count * object.toString().length();
     return count;
   }
 
   private ApiProxy.Response post(Kind kind, ObjectNode object, String query) {
-    ApiProxy.Response response = api.send("POST", kind.path() + query, object);
+    ApiProxy.Response response = sendUnthrottled("POST", kind.path() + query, object);
     assertThat(response.code())
         .as(() ->
             "creating a "
@@ -148,20 +155,33 @@ public final class HostileEditor {
                 + ": "
                 + response.body().substring(0, Math.min(500, response.body().length())))
         .isLessThan(500);
-    hasReachedMemoryQuota |= response.code() == 403 && response.body().contains("object-memory");
+    hasUsedShare |= response.code() == 403 && response.body().contains("object-memory");
     return response;
+  }
+
+  /** Repeats the request while the namespace writes too fast. */
+  private ApiProxy.Response sendUnthrottled(String method, String path, Object body) {
+    AtomicReference<ApiProxy.Response> last = new AtomicReference<>();
+    Poll.within(
+        MAX_THROTTLED_SECONDS,
+        () -> {
+          last.set(api.send(method, path, body));
+          assertThat(last.get().code()).as("%s %s", method, path).isNotEqualTo(429);
+        });
+    return last.get();
   }
 
   /** Deletes what has been created. */
   public void deleteObjects() {
     for (String path : created) {
-      if (api.send("DELETE", path + "?gracePeriodSeconds=0", "")
+      if (api.send("DELETE", path + "?gracePeriodSeconds=0&propagationPolicy=Background", "")
           .body()
           .contains("\"finalizers\"")) {
-        api.send("PATCH", path, "{\"metadata\": {\"finalizers\": null}}");
+        sendUnthrottled("PATCH", path, "{\"metadata\": {\"finalizers\": null}}");
       }
     }
     created.clear();
-    hasReachedMemoryQuota = false;
+    workloads = 0;
+    hasUsedShare = false;
   }
 }

@@ -80,6 +80,9 @@ class EnvtestTest {
       assertThat(text(client, MAPS)).contains("BEGIN CERTIFICATE");
       assertThat(client.resource(ServiceAccount.class).inNamespace("default").find("default"))
           .isEmpty();
+      assertThat(text(client, "/metrics"))
+          .contains("kontiki_apiserver_namespace_usage_bytes")
+          .doesNotContain("kontiki_apiserver_namespace_limit_bytes");
     }
     var _ =
         run(assets, "kubectl", "--kubeconfig=" + kubeconfig, "get", "namespaces")

@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.admission;
 
+import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -16,9 +17,12 @@ public record AdmissionSettings(
     long notReadySeconds,
     long unreachableSeconds,
     AdmissionConfiguration configuration) {
+  /** Kontiki's own plugin, which gives each namespace a default share of the control plane. */
+  public static final String NAMESPACE_LIMITS = "NamespaceLimits";
+
   /**
-   * The plugins that Kubernetes enables by default, and NodeRestriction. ClusterTrustBundleAttest
-   * has nothing to check, because its resource is not served.
+   * The plugins that Kubernetes enables by default, NodeRestriction and NamespaceLimits.
+   * ClusterTrustBundleAttest has nothing to check, because its resource is not served.
    */
   public static final Set<String> DEFAULT_PLUGINS =
       Set.of(
@@ -33,6 +37,7 @@ public record AdmissionSettings(
           "MutatingAdmissionPolicy",
           "MutatingAdmissionWebhook",
           "NamespaceLifecycle",
+          NAMESPACE_LIMITS,
           "NodeDeclaredFeatureValidator",
           "NodeRestriction",
           "PersistentVolumeClaimResize",
@@ -62,5 +67,13 @@ public record AdmissionSettings(
 
   public AdmissionSettings {
     plugins = Set.copyOf(plugins);
+  }
+
+  /** Returns a copy in which the plugin is disabled. */
+  public AdmissionSettings without(String plugin) {
+    Set<String> others = new HashSet<>(plugins);
+    others.remove(plugin);
+    return new AdmissionSettings(
+        others, allowPrivileged, notReadySeconds, unreachableSeconds, configuration);
   }
 }

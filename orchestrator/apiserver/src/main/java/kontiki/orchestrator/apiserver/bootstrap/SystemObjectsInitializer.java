@@ -5,6 +5,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.authorization.BootstrapPolicy;
 import kontiki.orchestrator.apiserver.authorization.RbacRule;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimits;
 import kontiki.orchestrator.apiserver.registry.ObjectMetadataAccessor;
 import kontiki.orchestrator.apiserver.registry.ParallelWrites;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
@@ -78,7 +79,12 @@ public final class SystemObjectsInitializer {
   }
 
   private void ensureNamespace(String name) {
-    create("namespaces", "", JsonObject.of("metadata", named(name)));
+    JsonObject metadata = named(name);
+    if (name.equals("kube-system")) {
+      // Only a new cluster lacks this namespace, so an existing one keeps accepting its writes.
+      metadata.ensureObject("annotations").put(NamespaceLimits.ANNOTATION, NamespaceLimits.ENFORCE);
+    }
+    create("namespaces", "", JsonObject.of("metadata", metadata));
   }
 
   private void ensureRbacObject(JsonObject object) {

@@ -47,6 +47,7 @@ public final class CachedObject {
   private final long revision;
   private final long createRevision;
   private final int size;
+  private final int memoryBytes;
   private final int bodyOffset;
   private final String apiVersion;
   private final SelectorFieldExtractor index;
@@ -68,6 +69,7 @@ public final class CachedObject {
     this.revision = revision;
     this.createRevision = createRevision;
     this.size = json.length;
+    this.memoryBytes = Math.toIntExact(ObjectSize.of(json).memoryBytes());
     this.jsonSource = () -> json;
     this.bodyOffset = bodyOffset;
     this.index = index;
@@ -156,6 +158,11 @@ public final class CachedObject {
   /** Returns the length of the JSON. */
   public int size() {
     return size;
+  }
+
+  /** Returns the estimate of {@link ObjectSize}. */
+  int memoryBytes() {
+    return memoryBytes;
   }
 
   /** Releases the JSON and the protobuf encoding. The source must return the same JSON. */

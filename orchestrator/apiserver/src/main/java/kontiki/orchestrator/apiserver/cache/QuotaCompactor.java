@@ -32,6 +32,7 @@ public final class QuotaCompactor {
   private @Nullable HistorySizeEstimator history;
   private long checkedRevision;
   private long compactedRevision;
+  private volatile long quotaBytes;
 
   /** By member ID, the lowest sizes since the last compaction or warning. */
   private final Map<Long, Sizes> lowestSizes = new HashMap<>();
@@ -57,6 +58,7 @@ public final class QuotaCompactor {
     }
     long obsoleteBytes = feed.obsoleteBytes();
     Storage.Usage usage = storage.usage();
+    quotaBytes = usage.quotaBytes();
     boolean compacted = false;
     if (usage.quotaBytes() > 0) {
       // A restored datastore may have a lower revision.
@@ -68,6 +70,11 @@ public final class QuotaCompactor {
     }
     checkedRevision = revision;
     return compacted;
+  }
+
+  /** Returns the quota at the last check, which is not positive if unknown. For any thread. */
+  long quotaBytes() {
+    return quotaBytes;
   }
 
   /** Assumes that all but the live objects is history, spread evenly over its revisions. */

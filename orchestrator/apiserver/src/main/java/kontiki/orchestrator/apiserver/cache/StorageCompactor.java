@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 public final class StorageCompactor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StorageCompactor.class);
   private static final long SYNC_TIMEOUT_MILLIS = 60_000;
+  private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
   private static final Duration QUOTA_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final Storage storage;
@@ -40,6 +41,12 @@ public final class StorageCompactor implements AutoCloseable {
       Thread.ofVirtual().name("compactor").start(this::run);
       Thread.ofVirtual().name("quota-compactor").start(this::checkQuota);
     }
+  }
+
+  /** Returns the datastore's quota, or the default one if it is not known. */
+  public long quotaBytes() {
+    long reported = quotaCompactor.quotaBytes();
+    return reported > 0 ? reported : DEFAULT_QUOTA_BYTES;
   }
 
   public void writeMetrics(MetricsWriter out) {

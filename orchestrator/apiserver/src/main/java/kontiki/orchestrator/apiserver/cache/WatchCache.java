@@ -28,7 +28,7 @@ public final class WatchCache {
   private final TreeMap<String, CachedObject> objects = new TreeMap<>();
   private final HistoryCompressor compressor = new HistoryCompressor();
   private EventRingBuffer history = new EventRingBuffer(0);
-  private NamespaceMemoryUsage usage = new NamespaceMemoryUsage();
+  private volatile UsageByNamespace usage = new UsageByNamespace(List.of());
   private long revision;
 
   /** The revision up to which the updater has applied all events. All its caches share it. */
@@ -69,7 +69,7 @@ public final class WatchCache {
         objects.put(each.key(), each);
       }
       history = new EventRingBuffer(atRevision);
-      usage = new NamespaceMemoryUsage();
+      usage = new UsageByNamespace(objects.values());
       revision = atRevision;
       epoch++;
       countChanges(1);
@@ -180,14 +180,8 @@ public final class WatchCache {
     return obsoleteBytes;
   }
 
-  /** Returns the estimated memory of a namespace's objects. */
-  public long memoryBytes(String namespace) {
-    lock.lock();
-    try {
-      return usage.of(namespace, () -> snapshot(namespace + "/").objects());
-    } finally {
-      lock.unlock();
-    }
+  ObjectSize usage(String namespace) {
+    return usage.of(namespace);
   }
 
   long historyBytes() {

@@ -132,6 +132,15 @@ public final class WatchCacheUpdater implements AutoCloseable {
         .sum();
   }
 
+  /** Returns the size of a namespace's objects, of all kinds. Takes no lock. */
+  public ObjectSize usage(String namespace) {
+    ObjectSize total = ObjectSize.NONE;
+    for (List<WatchCache> caches : cachesByPrefix.values()) {
+      total = total.plus(caches.getFirst().usage(namespace));
+    }
+    return total;
+  }
+
   /** Returns whether all caches have synced. */
   public boolean hasSynced() {
     return synced;

@@ -43,8 +43,8 @@ public final class AdmissionOptions {
       split = ",",
       paramLabel = "PLUGIN",
       description =
-          "Admission plugins to disable. The default ones are those of Kubernetes, and"
-              + " NodeRestriction.")
+          "Admission plugins to disable. The default ones are those of Kubernetes,"
+              + " NodeRestriction and NamespaceLimits.")
   private List<String> disabled = List.of();
 
   @Option(

@@ -10,6 +10,8 @@ import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimiter;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimiter.Permit;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.Storage;
@@ -29,9 +31,12 @@ public final class ObjectDeleter {
 
   private final Storage storage;
   private final AdmissionChain admission;
+  private final NamespaceLimiter limiter;
   private final InstantSource clock;
 
-  public ObjectDeleter(Storage storage, AdmissionChain admission, InstantSource clock) {
+  public ObjectDeleter(
+      Storage storage, AdmissionChain admission, NamespaceLimiter limiter, InstantSource clock) {
+    this.limiter = limiter;
     this.storage = storage;
     this.admission = admission;
     this.clock = clock;
@@ -66,7 +71,7 @@ public final class ObjectDeleter {
         return new Deletion(
             ObjectConverter.convert(planned.object(), call.type()), planned.removed());
       }
-      switch (write(planned, entry, mayBeStale)) {
+      switch (write(call, planned, entry, ObjectMetadataAccessor.isBeingDeleted(old), mayBeStale)) {
         case WriteResult.Written written -> {
           if (planned.removed()) {
             call.resource().strategy().release(null, old);
@@ -89,13 +94,20 @@ public final class ObjectDeleter {
   }
 
   /** An object that is already marked for deletion keeps its revision. */
-  private WriteResult write(Deletion planned, Storage.Entry entry, boolean mayBeStale) {
+  private WriteResult write(
+      ResourceCall call,
+      Deletion planned,
+      Storage.Entry entry,
+      boolean isMarked,
+      boolean mayBeStale) {
     if (planned.removed()) {
       return storage.delete(entry.key(), entry.revision());
     }
     byte[] bytes = StorageCodec.encode(planned.object());
     if (!Arrays.equals(bytes, entry.value())) {
-      return storage.replace(entry.key(), bytes, entry.revision(), Storage.NO_TTL);
+      try (Permit permit = limiter.admitDeletionMark(call, bytes, isMarked)) {
+        return permit.record(storage.replace(entry.key(), bytes, entry.revision(), Storage.NO_TTL));
+      }
     }
     Storage.Entry current = mayBeStale ? storage.get(entry.key()).entry() : entry;
     return entry.hasRevisionOf(current)

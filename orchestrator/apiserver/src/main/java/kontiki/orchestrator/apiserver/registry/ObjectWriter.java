@@ -19,6 +19,8 @@ import kontiki.orchestrator.apiserver.admission.AdmissionChain;
 import kontiki.orchestrator.apiserver.admission.AdmissionRequest;
 import kontiki.orchestrator.apiserver.admission.RandomNameSuffix;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimiter;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimiter.Permit;
 import kontiki.orchestrator.apiserver.status.ApiErrors;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.Storage;
@@ -47,6 +49,7 @@ public final class ObjectWriter {
   private final AdmissionChain admission;
   private final AdmissionAdapter admissionAdapter;
   private final HeapGuard heapGuard;
+  private final NamespaceLimiter limiter;
   private final InstantSource clock;
   private final RandomGenerator random;
 
@@ -54,12 +57,14 @@ public final class ObjectWriter {
       Storage storage,
       AdmissionChain admission,
       HeapGuard heapGuard,
+      NamespaceLimiter limiter,
       InstantSource clock,
       RandomGenerator random) {
     this.storage = storage;
     this.admission = admission;
     this.admissionAdapter = new AdmissionAdapter(admission, clock);
     this.heapGuard = heapGuard;
+    this.limiter = limiter;
     this.clock = clock;
     this.random = random;
   }
@@ -134,16 +139,24 @@ public final class ObjectWriter {
     List<FieldError> errors = ObjectPruningAndDefaulting.validate(call, stored, null);
     errors.addAll(strategy.validate(stored));
     rejectIfInvalid(call, ObjectMetadataAccessor.name(stored), errors);
-    admission.validate(new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, stored, null));
-    ObjectPruningAndDefaulting.warnings(call, stored, null).forEach(call::warn);
-    if (hasResourceVersion && !call.options().dryRun() && !call.options().createOnUpdate()) {
-      throw ApiErrors.unclassified("resourceVersion should not be set on objects to be created");
+    // First, because ResourceQuotas are charged and addresses allocated by writes of their own.
+    try (Permit permit = limiter.admitCreate(call, stored)) {
+      admission.validate(
+          new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, stored, null));
+      ObjectPruningAndDefaulting.warnings(call, stored, null).forEach(call::warn);
+      if (hasResourceVersion && !call.options().dryRun() && !call.options().createOnUpdate()) {
+        throw ApiErrors.unclassified("resourceVersion should not be set on objects to be created");
+      }
+      return allocateAndStore(call, stored, permit);
     }
-    Runnable undo = strategy.allocate(stored, null, call.options().dryRun());
+  }
+
+  private @Nullable JsonObject allocateAndStore(
+      ResourceCall call, JsonObject stored, Permit permit) {
+    Runnable undo = call.resource().strategy().allocate(stored, null, call.options().dryRun());
     boolean done = false;
     try {
-      JsonObject result =
-          store(call.named(ObjectMetadataAccessor.name(stored)), stored, strategy.ttlSeconds());
+      JsonObject result = store(call.named(ObjectMetadataAccessor.name(stored)), stored, permit);
       done = result != null && !call.options().dryRun();
       return result == null ? null : ObjectConverter.convert(result, call.type());
     } finally {
@@ -153,12 +166,13 @@ public final class ObjectWriter {
     }
   }
 
-  private @Nullable JsonObject store(ResourceCall call, JsonObject object, int ttlSeconds) {
+  private @Nullable JsonObject store(ResourceCall call, JsonObject object, Permit permit) {
     if (call.options().dryRun()) {
       return storage.get(call.key()).entry() == null ? object : null;
     }
     byte[] bytes = StorageCodec.encode(object);
-    return switch (storage.create(call.key(), bytes, ttlSeconds)) {
+    int ttlSeconds = call.resource().strategy().ttlSeconds();
+    return switch (permit.record(storage.create(call.key(), bytes, ttlSeconds))) {
       case WriteResult.Written written -> StorageCodec.withRevision(object, written.revision());
       case WriteResult.Conflict conflict -> null;
     };
@@ -219,7 +233,8 @@ public final class ObjectWriter {
         outcome = tryUpdate(call, entry, old, change);
       } catch (StatusException e) {
         // The cached object may be stale, so fail only on data read from the datastore.
-        if (fresh) {
+        // A throttled request is tried again by its client.
+        if (fresh || e.code() == 429) {
           throw e;
         }
         outcome = new Attempt.Retry(storage.get(call.key()).entry());
@@ -333,10 +348,17 @@ public final class ObjectWriter {
         done = !dryRun;
         return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()), false);
       }
-      if (dryRun) {
-        return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()), false);
+      WriteResult result;
+      boolean isBeingDeleted = ObjectMetadataAccessor.isBeingDeleted(old);
+      try (Permit permit = limiter.admitUpdate(call, bytes, entry.value(), isBeingDeleted)) {
+        if (dryRun) {
+          return new Attempt.Done(StorageCodec.withRevision(stored, entry.revision()), false);
+        }
+        result =
+            permit.record(
+                storage.replace(entry.key(), bytes, entry.revision(), strategy.ttlSeconds()));
       }
-      return switch (storage.replace(entry.key(), bytes, entry.revision(), strategy.ttlSeconds())) {
+      return switch (result) {
         case WriteResult.Written written -> {
           done = true;
           strategy.release(stored, old);

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.catalog.ResourceType;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -131,15 +130,6 @@ public final class ResourceRegistry {
 
   public WatchCache cache(String groupResource) {
     return resource(groupResource).cache();
-  }
-
-  /** Returns the estimated memory of a namespace's objects, of all kinds. */
-  public long memoryBytes(String namespace) {
-    return Stream.concat(resources.values().stream(), served.custom().values().stream())
-        .map(StoredResource::cache)
-        .distinct()
-        .mapToLong(cache -> cache.memoryBytes(namespace))
-        .sum();
   }
 
   public ObjectReader reader() {

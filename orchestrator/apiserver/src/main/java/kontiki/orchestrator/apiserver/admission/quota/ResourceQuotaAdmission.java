@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.ToLongFunction;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.quota.QuotaUsage;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -35,7 +34,6 @@ public final class ResourceQuotaAdmission implements AdmissionPlugin {
   private final StoredResource quotas;
   private final InstantSource clock;
   private final QuotaEvaluator evaluator;
-  private final ObjectMemoryQuota memory;
   private final List<LimitedResource> limitedResources;
   private final BiFunction<ResourceCall, JsonObject, Amounts> extendedUsageOfClaim;
 
@@ -43,12 +41,10 @@ public final class ResourceQuotaAdmission implements AdmissionPlugin {
       StoredResource quotas,
       Storage storage,
       InstantSource clock,
-      ToLongFunction<String> memoryBytes,
       BiFunction<ResourceCall, JsonObject, Amounts> extendedUsageOfClaim,
       List<LimitedResource> limitedResources) {
     this.limitedResources = limitedResources;
     this.extendedUsageOfClaim = extendedUsageOfClaim;
-    this.memory = new ObjectMemoryQuota(quotas, memoryBytes);
     this.quotas = quotas;
     this.clock = clock;
     this.evaluator = new QuotaEvaluator(storage);
@@ -59,11 +55,7 @@ public final class ResourceQuotaAdmission implements AdmissionPlugin {
     ResourceCall call = request.call();
     JsonObject object = request.object();
     String resource = call.resource().type().groupResource();
-    if (object == null || call.namespace().isEmpty()) {
-      return;
-    }
-    memory.check(call, object, request.old());
-    if (!mayIncreaseUsage(request, resource)) {
+    if (object == null || call.namespace().isEmpty() || !mayIncreaseUsage(request, resource)) {
       return;
     }
     List<ResourceQuotaSnapshot> namespaceQuotas = new ArrayList<>();

@@ -13,13 +13,16 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.ToLongFunction;
 import kontiki.orchestrator.api.catalog.ResourceCatalog;
 import kontiki.orchestrator.api.custom.ObjectSchema;
 import kontiki.orchestrator.api.quota.Amounts;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.admission.AdmissionChain;
+import kontiki.orchestrator.apiserver.admission.AdmissionSettings;
 import kontiki.orchestrator.apiserver.cache.WatchCacheUpdater;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimitSource;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimiter;
+import kontiki.orchestrator.apiserver.limits.NamespaceLimits.Capacity;
 import kontiki.orchestrator.apiserver.registry.HeapGuard;
 import kontiki.orchestrator.apiserver.registry.ObjectWriter;
 import kontiki.orchestrator.apiserver.registry.ResourceCall;
@@ -48,10 +51,7 @@ class ResourceQuotaAdmissionTest {
   /** The write path of an API server. */
   private record Server(List<StoredResource> resources, ObjectWriter writer) {
     StoredResource resource(String name) {
-      return resources.stream()
-          .filter(each -> each.type().groupResource().equals(name))
-          .findFirst()
-          .orElseThrow();
+      return named(resources, name);
     }
 
     void create(String resource, JsonObject object) {
@@ -68,24 +68,32 @@ class ResourceQuotaAdmissionTest {
     feeds.add(feed);
     feed.start();
     assertThat(feed.await(0, SYNC_TIMEOUT_MILLIS)).isTrue();
-    StoredResource quotas =
-        new Server(resources, writer(new AdmissionChain(List.of()))).resource("resourcequotas");
+    StoredResource quotas = named(resources, "resourcequotas");
     InstantSource clock = () -> Instant.parse("2030-01-01T00:00:00Z");
-    ToLongFunction<String> memory =
-        namespace ->
-            resources.stream().mapToLong(each -> each.cache().memoryBytes(namespace)).sum();
+    var limits =
+        new NamespaceLimitSource(
+            named(resources, "namespaces").cache(),
+            quotas.cache(),
+            () -> new Capacity(1 << 30, 1 << 30),
+            AdmissionSettings.DEFAULT_PLUGINS);
+    var plugin =
+        new ResourceQuotaAdmission(quotas, storage, clock, (_, _) -> Amounts.NONE, List.of());
     return new Server(
         resources,
-        writer(
-            new AdmissionChain(
-                List.of(
-                    new ResourceQuotaAdmission(
-                        quotas, storage, clock, memory, (_, _) -> Amounts.NONE, List.of())))));
+        new ObjectWriter(
+            storage,
+            new AdmissionChain(List.of(plugin)),
+            HeapGuard.ofThisProcess(),
+            new NamespaceLimiter(limits, feed, clock),
+            InstantSource.system(),
+            new Random(1)));
   }
 
-  private ObjectWriter writer(AdmissionChain admission) {
-    return new ObjectWriter(
-        storage, admission, HeapGuard.ofThisProcess(), InstantSource.system(), new Random(1));
+  private static StoredResource named(List<StoredResource> resources, String name) {
+    return resources.stream()
+        .filter(each -> each.type().groupResource().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   private String quota(String name, JsonObject hard, JsonObject used) {
@@ -141,11 +149,13 @@ class ResourceQuotaAdmissionTest {
     storage.delete(lower, storage.get(lower).entry().revision());
     awaitCaches();
     server.create("serviceaccounts", account);
+    setText(server, 15_000);
 
     String key = server.resource("configmaps").key("here", "text");
     storage.delete(key, storage.get(key).entry().revision());
     awaitCaches();
-    assertThat(server.resource("configmaps").cache().memoryBytes("here")).isZero();
+    server.create(
+        "configmaps", configMap("text").put("data", JsonObject.of("a", "x".repeat(15_000))));
   }
 
   private static void setText(Server server, int length) {
