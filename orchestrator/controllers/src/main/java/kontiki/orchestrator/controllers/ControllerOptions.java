@@ -27,6 +27,7 @@ import kontiki.orchestrator.controllers.serviceaccount.RootCaBundle;
  * @param autoscaling the HPA settings
  * @param workers how many keys each loop processes concurrently
  * @param tokenCleanUpPeriod how long a generated token Secret may be unused
+ * @param terminatedPodThreshold how many finished pods are kept; all if it is not positive
  */
 public record ControllerOptions(
     RootCaBundle rootCa,
@@ -40,7 +41,8 @@ public record ControllerOptions(
     NodeEvictionOptions evictions,
     AutoscalerOptions autoscaling,
     int workers,
-    Duration tokenCleanUpPeriod) {
+    Duration tokenCleanUpPeriod,
+    int terminatedPodThreshold) {
 
   public ControllerOptions {
     if (!tokenCleanUpPeriod.isPositive()) {

@@ -120,7 +120,8 @@ public final class ControllerSet implements ElectedProcess.Loops {
                 new ResourceClaimController(as.apply("resource-claim-controller")),
                 new DeviceTaintEvictionController(as.apply("device-taint-eviction-controller")),
                 new NodeTtlController(as.apply("ttl-controller")),
-                new PodGcController(as.apply("pod-garbage-collector")),
+                new PodGcController(
+                    as.apply("pod-garbage-collector"), options.terminatedPodThreshold()),
                 new PersistentVolumeController(
                     as.apply("persistent-volume-binder"), accounts.apply("node-disk-provisioner")),
                 new EphemeralVolumeController(as.apply("ephemeral-volume-controller")),

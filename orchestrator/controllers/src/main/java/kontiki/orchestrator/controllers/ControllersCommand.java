@@ -28,6 +28,7 @@ import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
 import kontiki.orchestrator.controllers.nodeipam.NodeIpamFlags;
 import kontiki.orchestrator.controllers.nodelifecycle.NodeEvictionOptions;
 import kontiki.orchestrator.controllers.objectmetrics.ObjectMetricsHandler;
+import kontiki.orchestrator.controllers.podgc.PodGcController;
 import kontiki.orchestrator.controllers.serviceaccount.LegacyTokenCleaner;
 import kontiki.orchestrator.controllers.serviceaccount.LegacyTokenSigner;
 import kontiki.orchestrator.controllers.serviceaccount.RootCaBundle;
@@ -178,6 +179,12 @@ public final class ControllersCommand implements Callable<Integer> {
               + " delete it after the same time again (default: 8760h).")
   private Duration tokenCleanUpPeriod = LegacyTokenCleaner.DEFAULT_PERIOD;
 
+  @Option(
+      names = "--terminated-pod-gc-threshold",
+      paramLabel = "COUNT",
+      description = "Number of terminated pods to keep; 0 or less keeps all (default: 12500).")
+  private int terminatedPodThreshold = PodGcController.DEFAULT_THRESHOLD;
+
   @Mixin private NodeEvictionOptions evictions = new NodeEvictionOptions();
   @Mixin private AutoscalerOptions autoscaling = new AutoscalerOptions();
   @Mixin private CsrSigningFlags signing = new CsrSigningFlags();
@@ -206,7 +213,8 @@ public final class ControllersCommand implements Callable<Integer> {
             evictions,
             autoscaling,
             workers,
-            tokenCleanUpPeriod);
+            tokenCleanUpPeriod,
+            terminatedPodThreshold);
     KubeConfig config = KubeConfig.load(kubeconfig);
     ComponentMetrics metrics = new ComponentMetrics();
     ApiClient client = metrics.instrument(ApiClient.unlimited(config, COMPONENT));

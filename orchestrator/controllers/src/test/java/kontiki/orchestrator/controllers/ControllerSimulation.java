@@ -36,6 +36,7 @@ import kontiki.orchestrator.controllers.certificates.CsrSigningOptions;
 import kontiki.orchestrator.controllers.loadbalancer.LoadBalancerAddressPool;
 import kontiki.orchestrator.controllers.nodeipam.PodCidrSet;
 import kontiki.orchestrator.controllers.nodelifecycle.NodeEvictionOptions;
+import kontiki.orchestrator.controllers.podgc.PodGcController;
 import kontiki.orchestrator.controllers.serviceaccount.LegacyTokenCleaner;
 import kontiki.orchestrator.controllers.serviceaccount.LegacyTokenSigner;
 import kontiki.orchestrator.controllers.serviceaccount.RootCaBundle;
@@ -132,7 +133,8 @@ final class ControllerSimulation {
             new NodeEvictionOptions(),
             new AutoscalerOptions(),
             1,
-            LegacyTokenCleaner.DEFAULT_PERIOD);
+            LegacyTokenCleaner.DEFAULT_PERIOD,
+            PodGcController.DEFAULT_THRESHOLD);
     ControllerSet set =
         new ControllerSet(
             context,

@@ -25,6 +25,7 @@ import kontiki.orchestrator.controllers.autoscaling.AutoscalerOptions;
 import kontiki.orchestrator.controllers.certificates.CsrSigner;
 import kontiki.orchestrator.controllers.certificates.CsrSigningOptions;
 import kontiki.orchestrator.controllers.nodelifecycle.NodeEvictionOptions;
+import kontiki.orchestrator.controllers.podgc.PodGcController;
 import kontiki.orchestrator.controllers.serviceaccount.LegacyTokenCleaner;
 import kontiki.orchestrator.controllers.serviceaccount.LegacyTokenSigner;
 import kontiki.orchestrator.controllers.serviceaccount.RootCaBundle;
@@ -125,7 +126,8 @@ final class EmbeddedControllers implements AutoCloseable {
         new NodeEvictionOptions(),
         new AutoscalerOptions(),
         WORKERS,
-        LegacyTokenCleaner.DEFAULT_PERIOD);
+        LegacyTokenCleaner.DEFAULT_PERIOD,
+        PodGcController.DEFAULT_THRESHOLD);
   }
 
   private SchedulerLoops scheduler() {

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * {@link #PERIOD}.
  */
 public final class PodGcController extends Controller {
+  public static final int DEFAULT_THRESHOLD = 12_500;
+
   static final Duration PERIOD = Duration.ofSeconds(20);
 
   /** How long a node must be missing before its pods are removed. */
@@ -46,9 +48,11 @@ public final class PodGcController extends Controller {
   private final Store<Node> nodeStore = cluster.nodes.store();
   private final Events events = eventRecorder("pod-garbage-collector");
   private final Map<String, Instant> missingSince = new HashMap<>();
+  private final int threshold;
 
-  public PodGcController(ControllerContext context) {
+  public PodGcController(ControllerContext context, int threshold) {
     super("pod-garbage-collector", context);
+    this.threshold = threshold;
     addLoop(new WorkLoop<>("podgc", queue, this::reconcile));
     queue.addAfter(ALL, Duration.ofSeconds(1));
     enqueueChanges(
@@ -58,8 +62,7 @@ public final class PodGcController extends Controller {
   private @Nullable Duration reconcile(String key) {
     Map<String, Node> nodesByName = new HashMap<>();
     nodeStore.list().forEach(node -> nodesByName.put(node.getMetadata().getName(), node));
-    PodGcPlan plan =
-        PodGcPlan.decide(podStore.list(), nodesByName, PodGcPlan.TERMINATED_POD_THRESHOLD);
+    PodGcPlan plan = PodGcPlan.decide(podStore.list(), nodesByName, threshold);
     Stream.concat(plan.unscheduled().stream(), plan.outOfService().stream())
         .forEach(pod -> runIsolated(pod, () -> failAndDelete(pod)));
     plan.finished().forEach(pod -> runIsolated(pod, () -> forceDelete(pod)));

@@ -20,13 +20,11 @@ import kontiki.orchestrator.controllers.nodelifecycle.NodeHealth;
  */
 record PodGcPlan(
     List<Pod> orphaned, List<Pod> unscheduled, List<Pod> outOfService, List<Pod> finished) {
-  /** How many finished pods are kept. */
-  static final int TERMINATED_POD_THRESHOLD = 12_500;
-
   /**
    * Computes the plan.
    *
    * @param nodes all nodes, by name
+   * @param threshold how many finished pods are kept; all if it is not positive
    */
   static PodGcPlan decide(List<Pod> pods, Map<String, Node> nodes, int threshold) {
     List<Pod> orphaned = new ArrayList<>();
@@ -49,7 +47,7 @@ record PodGcPlan(
     finished.sort(
         Comparator.comparing((Pod pod) -> !"Evicted".equals(pod.getStatus().getReason()))
             .thenComparing(pod -> pod.getMetadata().getCreationTimestamp()));
-    int tooMany = Math.max(0, finished.size() - threshold);
+    int tooMany = threshold <= 0 ? 0 : Math.max(0, finished.size() - threshold);
     return new PodGcPlan(
         orphaned, unscheduled, outOfService, List.copyOf(finished.subList(0, tooMany)));
   }

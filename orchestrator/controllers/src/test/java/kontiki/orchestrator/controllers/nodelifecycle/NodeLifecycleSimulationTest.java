@@ -88,7 +88,7 @@ class NodeLifecycleSimulationTest {
     Stream.of(
             new NodeLifecycleController(context, grace, new NodeEvictionOptions()),
             new TaintEvictionController(context),
-            new PodGcController(context))
+            new PodGcController(context, PodGcController.DEFAULT_THRESHOLD))
         .flatMap(controller -> controller.loops().stream())
         .forEach(loop -> actors.add(loop::step));
     Stream.of(cluster.nodes, cluster.leases, cluster.pods)

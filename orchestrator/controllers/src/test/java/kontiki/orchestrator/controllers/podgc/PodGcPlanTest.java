@@ -65,6 +65,21 @@ class PodGcPlanTest {
   }
 
   @Test
+  void thresholdOfZeroKeepsAllFinishedPods() {
+    Pod done =
+        new PodBuilder(pod("well", null))
+            .editMetadata()
+            .withCreationTimestamp(DELETED)
+            .endMetadata()
+            .withNewStatus()
+            .withPhase("Succeeded")
+            .endStatus()
+            .build();
+    assertThat(PodGcPlan.decide(List.of(done, done), NODES, 1).finished()).hasSize(1);
+    assertThat(PodGcPlan.decide(List.of(done, done), NODES, 0).finished()).isEmpty();
+  }
+
+  @Test
   void podsOnDeletedNodesAreOrphaned() {
     Pod orphan = pod("gone", null);
     assertThat(PodGcPlan.decide(List.of(orphan), NODES, 0).orphaned()).containsExactly(orphan);
