@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class QuickStartTest {
   private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(15);
 
+  private static final boolean IS_HARDENED = "1".equals(System.getenv("HARDENED"));
   private static final String LIMITED_POD =
       """
       ./kontiki ctl apply -f - <<'YAML'
@@ -58,9 +59,14 @@ class QuickStartTest {
     runInCheckout(
             blocks
                 .getFirst()
+                .replace("up --yes", IS_HARDENED ? "up --yes --hardened" : "up --yes")
                 .replace("--image nginx", "--image kontiki/kubia")
                 .replace("--port 80\n", "--port 8080\n"))
         .succeeds("You've hit web-");
+
+    if (IS_HARDENED) {
+      runInCheckout("./kontiki cis").succeeds(" 0 fail$");
+    }
 
     testbed.step("a pod's memory limit is its memory.max");
     runInCheckout(LIMITED_POD).succeeds("^" + (64 << 20) + "$");

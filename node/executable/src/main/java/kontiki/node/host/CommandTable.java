@@ -143,6 +143,11 @@ public final class CommandTable {
               "kontiki.node.setup.cli.status.DoctorCommand"),
           new Entry(
               OPERATIONS,
+              "cis",
+              "Check this host against the CIS Kubernetes Benchmark.",
+              "kontiki.node.setup.cli.cis.CisCommand"),
+          new Entry(
+              OPERATIONS,
               "image",
               "Load, list and remove images.",
               "kontiki.node.setup.cli.images.ImageCommand"),

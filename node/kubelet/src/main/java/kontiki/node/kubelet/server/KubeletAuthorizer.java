@@ -56,6 +56,10 @@ public final class KubeletAuthorizer {
     if (verb.isEmpty() || forDisks != endpoint.equals("disks")) {
       throw new KubeletHttpException(405, "405: Method Not Allowed");
     }
+    // A worker has no other credentials, and its node can already read the configuration files.
+    if (endpoint.equals("configz") && caller.user().equals("system:node:" + node)) {
+      return;
+    }
     List<String> subresources =
         switch (endpoint) {
           case "metrics" -> List.of("metrics");

@@ -194,6 +194,14 @@ class KubeletServerTest {
   }
 
   @Test
+  void onlyItsOwnNodeReadsConfigzWithoutARole() throws Exception {
+    String node = "Bearer token-of-system:node:" + KubeletUnderTest.NODE;
+    assertThat(get(https, "/configz", node)).startsWith("200");
+    assertThat(get(https, "/pods", node)).startsWith("403");
+    assertThat(get(https, "/configz", node + "-other")).startsWith("403");
+  }
+
+  @Test
   void debuggingHandlersCanBeDisabled() throws Exception {
     String token = "Bearer token-of-" + PROMETHEUS;
     try (Kubelet own = startKubelet("no-debugging", "enableDebuggingHandlers", false)) {

@@ -81,6 +81,8 @@ public final class CniConfigFiles {
       Files.deleteIfExists(standardFile);
     } else if (!Json.parseObject(wanted).equals(current)) {
       write(standardFile, wanted);
+    } else {
+      restrict(standardFile);
     }
   }
 
@@ -118,8 +120,16 @@ public final class CniConfigFiles {
     byte[] content = text.getBytes(StandardCharsets.UTF_8);
     if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
       Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
-      DurableFiles.write(file, content);
+      DurableFiles.write(file, content, DurableFiles.OWNER_ONLY);
       LOG.info("CNI configuration written: file={}", file);
+    }
+    restrict(file);
+  }
+
+  /** An earlier release, or the agent of a chained plugin, may have let all users read the file. */
+  private static void restrict(Path file) throws IOException {
+    if (!DurableFiles.OWNER_ONLY.containsAll(Files.getPosixFilePermissions(file))) {
+      Files.setPosixFilePermissions(file, DurableFiles.OWNER_ONLY);
     }
   }
 }

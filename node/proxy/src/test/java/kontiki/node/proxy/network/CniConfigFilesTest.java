@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.files.DurableFiles;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,6 +49,16 @@ class CniConfigFilesTest {
 
   private static Optional<ExternalCniPlugin> plugin(String text) {
     return Optional.of(ExternalCniPlugin.of(text.replace('\'', '"').getBytes(UTF_8)));
+  }
+
+  @Test
+  void onlyTheOwnerCanReadTheFilesAlsoAfterAnUpgrade() throws IOException {
+    for (Path file : List.of(runtime, standard)) {
+      assertThat(Files.getPosixFilePermissions(file)).isEqualTo(DurableFiles.OWNER_ONLY);
+      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+      files.write(builtIn(0), Optional.empty());
+      assertThat(Files.getPosixFilePermissions(file)).isEqualTo(DurableFiles.OWNER_ONLY);
+    }
   }
 
   @Test

@@ -103,7 +103,8 @@ public final class AdmissionOptions {
         || AdmissionSettings.OPTIONAL_PLUGINS.contains(plugin);
   }
 
-  private Set<String> plugins() {
+  /** Returns the names of the enabled plugins. */
+  public Set<String> plugins() {
     if (only != null) {
       if (!enabled.isEmpty() || !disabled.isEmpty()) {
         throw new IllegalArgumentException(

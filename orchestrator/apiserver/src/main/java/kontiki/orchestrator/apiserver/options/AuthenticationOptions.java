@@ -36,6 +36,15 @@ public final class AuthenticationOptions {
   private @Nullable Boolean anonymous;
 
   @Option(
+      names = "--anonymous-auth-paths",
+      split = ",",
+      paramLabel = "URL-PATH",
+      description =
+          "The only paths that allow anonymous requests; empty for none. The section anonymous of"
+              + " --authentication-config overrides it. Default: all.")
+  private @Nullable List<String> anonymousPaths;
+
+  @Option(
       names = "--token-auth-file",
       paramLabel = "FILE",
       description = "Static token file, with one entry per line: token,user,uid,\"group1,group2\".")
@@ -228,7 +237,14 @@ public final class AuthenticationOptions {
   }
 
   private AnonymousAccess anonymousAccess() {
-    return Boolean.FALSE.equals(anonymous) ? AnonymousAccess.DISABLED : AnonymousAccess.ENABLED;
+    if (Boolean.FALSE.equals(anonymous)) {
+      return AnonymousAccess.DISABLED;
+    }
+    if (anonymousPaths == null) {
+      return AnonymousAccess.ENABLED;
+    }
+    List<String> paths = anonymousPaths.stream().filter(path -> !path.isEmpty()).toList();
+    return new AnonymousAccess(!paths.isEmpty(), paths);
   }
 
   private TokenWebhook webhook(Path kubeconfig) {

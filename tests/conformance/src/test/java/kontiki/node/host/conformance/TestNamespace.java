@@ -58,7 +58,15 @@ final class TestNamespace implements AutoCloseable {
     this.kubeconfig = kubeconfig;
     this.admin = ApiClient.unlimited(KubeConfig.load(kubeconfig), "conformance");
     this.name = "conformance-" + ProcessHandle.current().pid() + "-" + COUNT.incrementAndGet();
-    Namespace fresh = new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build();
+    // As in Kubernetes' framework, labels override the Pod Security defaults of the cluster.
+    Namespace fresh =
+        new NamespaceBuilder()
+            .withNewMetadata()
+            .withName(name)
+            .addToLabels("pod-security.kubernetes.io/enforce", "privileged")
+            .addToLabels("pod-security.kubernetes.io/warn", "privileged")
+            .endMetadata()
+            .build();
     assertThat(admin.resource(Namespace.class).create(fresh)).isNotNull();
     await(ServiceAccount.class, "default", "exists", _ -> true);
   }

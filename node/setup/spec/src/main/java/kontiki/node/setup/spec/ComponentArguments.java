@@ -20,6 +20,9 @@ public record ComponentArguments(Map<String, List<String>> byComponent) {
   public static final ComponentArguments NONE = new ComponentArguments(Map.of());
   public static final String EXTERNAL_CLOUD_PROVIDER = "cloud-provider=external";
 
+  /** The key of {@code --hardened}. An earlier release keeps it, as it does any unknown key. */
+  private static final String HARDENED_KEY = "hardened";
+
   public ComponentArguments {
     SortedMap<String, List<String>> copy = new TreeMap<>();
     byComponent.forEach((component, flags) -> {
@@ -37,6 +40,15 @@ public record ComponentArguments(Map<String, List<String>> byComponent) {
   /** Returns whether a cloud controller manager initializes this host's nodes. */
   public boolean hasExternalCloudProvider() {
     return of("kubelet").contains(EXTERNAL_CLOUD_PROVIDER);
+  }
+
+  /** Returns whether this host's components get the {@link HardeningProfile}. */
+  public boolean isHardened() {
+    return of(HARDENED_KEY).contains("cis");
+  }
+
+  public ComponentArguments withHardened(boolean isHardened) {
+    return with(HARDENED_KEY, List.of(isHardened ? "cis" : "cis-"));
   }
 
   /** Accepts {@code name=value}, {@code --name=value}, {@code name} and {@code name-}. */

@@ -22,16 +22,23 @@ import picocli.CommandLine;
 public final class KubeletConfigDirectory {
   private final Path root;
   private final boolean isHostNode;
+  private final boolean isHardened;
   private final Path resolvConf;
 
   public KubeletConfigDirectory(ClusterSpec spec, String node) {
     this.root = spec.layout().nodeSettings().resolve(node);
     this.isHostNode = spec.network().isHostNode();
+    this.isHardened = spec.arguments().isHardened();
     this.resolvConf = spec.layout().nodeResolvConf();
   }
 
+  /** The names differ, so that {@code --hardened} changes the flags, which restarts the kubelet. */
   private Path defaults() {
-    return root.resolve("defaults.yaml");
+    return root.resolve(isHardened ? "hardened-defaults.yaml" : "defaults.yaml");
+  }
+
+  private Path kubeadmConfig() {
+    return dropIns().resolve("00-kubeadm.conf");
   }
 
   private Path dropIns() {
@@ -55,16 +62,23 @@ public final class KubeletConfigDirectory {
       // Short, because there are few other nodes to schedule on in the meantime.
       fields.put("evictionPressureTransitionPeriod", "30s");
     }
-    ClusterSpec.writeAtomically(
-        defaults(),
-        "# Rewritten at each start. Put your settings in kubelet.conf.d.\n" + document(fields));
+    if (isHardened) {
+      HardeningProfile.addKubeletDefaults(fields);
+    }
+    String text =
+        "# Rewritten at each start. Put your settings in kubelet.conf.d.\n" + document(fields);
+    DurableFiles.write(defaults(), text.getBytes(StandardCharsets.UTF_8), DurableFiles.OWNER_ONLY);
+    if (Files.exists(kubeadmConfig())) {
+      // An earlier release let all users read it.
+      Files.setPosixFilePermissions(kubeadmConfig(), DurableFiles.OWNER_ONLY);
+    }
   }
 
   /** Saves the KubeletConfiguration of {@code init} or {@code join} as the first drop-in. */
   public void saveKubeadmConfig(String document) throws IOException {
     Files.createDirectories(dropIns());
     DurableFiles.write(
-        dropIns().resolve("00-kubeadm.conf"), document.getBytes(StandardCharsets.UTF_8));
+        kubeadmConfig(), document.getBytes(StandardCharsets.UTF_8), DurableFiles.OWNER_ONLY);
   }
 
   /** Returns the YAML of a KubeletConfiguration with these fields. */

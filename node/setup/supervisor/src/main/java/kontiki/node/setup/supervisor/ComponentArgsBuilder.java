@@ -3,9 +3,9 @@ package kontiki.node.setup.supervisor;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ComponentArguments;
+import kontiki.node.setup.spec.HardeningProfile;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 
@@ -66,16 +66,18 @@ record ComponentArgsBuilder(List<String> args) {
         .add("--client-ca-file", pki.caCertificate(set));
   }
 
-  /** Returns the arguments with the user's flags, which replace flags of the same name. */
-  List<String> withOverrides(ComponentArguments overrides) {
-    List<String> flags = overrides.of(args.getFirst());
+  /**
+   * Returns the arguments with those of hardening and the user's, which replace flags of the same
+   * name.
+   */
+  List<String> withOverrides(ClusterSpec spec) {
+    List<String> flags = spec.arguments().of(args.getFirst());
     List<String> names = flags.stream().map(ComponentArguments::name).toList();
-    return Stream.concat(
-            args.stream()
-                .filter(
-                    arg -> !arg.startsWith("--") || !names.contains(ComponentArguments.name(arg))),
-            flags.stream().map(flag -> "--" + flag))
-        .toList();
+    List<String> all = new ArrayList<>(args);
+    all.removeIf(arg -> arg.startsWith("--") && names.contains(ComponentArguments.name(arg)));
+    all.addAll(new HardeningProfile(spec).flags(args.getFirst()));
+    flags.forEach(flag -> all.add("--" + flag));
+    return all;
   }
 
   ComponentArgsBuilder flag(String flag) {

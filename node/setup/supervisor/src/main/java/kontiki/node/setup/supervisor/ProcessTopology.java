@@ -355,10 +355,7 @@ public final class ProcessTopology {
   /** Returns a process that runs one component. */
   private ProcessSpec dedicatedProcess(ComponentConfig component, JvmRole role) {
     return process(
-        component.name(),
-        List.of(component),
-        role,
-        component.arguments().withOverrides(spec.arguments()));
+        component.name(), List.of(component), role, component.arguments().withOverrides(spec));
   }
 
   /** Returns one process with this name in shared mode, or else one per component. */
@@ -372,7 +369,7 @@ public final class ProcessTopology {
       if (args.size() > 1) {
         args.add(ComponentLauncher.SEPARATOR);
       }
-      args.addAll(component.arguments().withOverrides(spec.arguments()));
+      args.addAll(component.arguments().withOverrides(spec));
     }
     return List.of(process(name, components, role, args));
   }

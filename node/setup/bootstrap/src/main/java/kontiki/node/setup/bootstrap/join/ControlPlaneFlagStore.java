@@ -15,10 +15,11 @@ import kontiki.orchestrator.client.Resource;
  * Stores the control-plane component flags from {@code init} in the ConfigMap {@code
  * kubeadm-config}. Control planes that join start with these flags, so that all API servers use the
  * same audit and authentication settings. All nodes that join inherit the kubelet's cloud provider,
- * and the proxy mode {@code none}.
+ * the proxy mode {@code none} and {@code --hardened}.
  */
 public final class ControlPlaneFlagStore {
   private static final String KEY = "componentArguments";
+  private static final String HARDENED = "hardened";
   private static final String PROXY_DISABLED = "proxy-disabled";
   private static final List<String> COMPONENTS =
       List.of("etcd", "apiserver", "controllers", "scheduler");
@@ -32,14 +33,25 @@ public final class ControlPlaneFlagStore {
     }
     String text = new String(Json.writeIndented(shared.toJson()), StandardCharsets.UTF_8);
     configMaps(api).mergePatch(KubeadmConfigMap.NAME, Map.of("data", Map.of(KEY, text)));
+    writeHardened(api, arguments);
   }
 
-  /** Returns the flags that a joining node inherits. A worker inherits only the cloud provider. */
+  public static void writeHardened(ApiClient api, ComponentArguments arguments) {
+    Map<String, String> data = Map.of(HARDENED, Boolean.toString(arguments.isHardened()));
+    configMaps(api).mergePatch(KubeadmConfigMap.NAME, Map.of("data", data));
+  }
+
+  /**
+   * Returns the flags that a joining node inherits. A worker inherits only the cloud provider and
+   * hardening.
+   */
   public static ComponentArguments read(ApiClient api, boolean isControlPlane) {
-    String text = configMaps(api).get(KubeadmConfigMap.NAME).getData().getOrDefault(KEY, "{}");
+    Map<String, String> data = configMaps(api).get(KubeadmConfigMap.NAME).getData();
+    String text = data.getOrDefault(KEY, "{}");
     ComponentArguments shared =
         ComponentArguments.of(Json.parseObject(text.getBytes(StandardCharsets.UTF_8)));
-    return isControlPlane ? shared : cloudProviderOf(shared);
+    return (isControlPlane ? shared : cloudProviderOf(shared))
+        .withHardened(Boolean.parseBoolean(data.get(HARDENED)));
   }
 
   public static void writeProxyMode(ApiClient api, ProxyMode mode) {

@@ -18,6 +18,7 @@ import kontiki.node.setup.host.processes.ProcessIdentity;
 import kontiki.node.setup.spec.CertificatePlanner;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.HardeningProfile;
 import kontiki.node.setup.spec.HostClusters;
 import kontiki.node.setup.spec.ProgressMarker;
 import kontiki.node.setup.spec.Release;
@@ -112,6 +113,9 @@ public final class ClusterReconfigurer {
     boolean changesComponents = from.ingress().gateway() != to.ingress().gateway();
     if (changesComponents) {
       SupervisorProcess.stop(from);
+    }
+    if (from.arguments().isHardened() != to.arguments().isHardened()) {
+      new HardeningProfile(to).prepare();
     }
     HostNetworkLock.run(
         layout,

@@ -261,6 +261,7 @@ public final class JoinCommand extends HostCommand {
       if (ProgressMarker.SETUP.isSet(cluster.layout())) {
         steps.addAll(new ControlPlaneJoin(printer).finish(cluster));
       }
+      steps.addAll(components.publish(cluster));
       dryRun.runOrPrint(steps, out());
       return;
     }

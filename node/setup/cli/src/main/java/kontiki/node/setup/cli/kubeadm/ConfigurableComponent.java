@@ -81,9 +81,14 @@ public enum ConfigurableComponent {
         .findFirst();
   }
 
+  /** Returns a new parser for the component's whole command line. */
+  public CommandLine fullParser() {
+    return new CommandLine(command.get()).setExpandAtFiles(false);
+  }
+
   /** Returns a new parser for the component's command line, with no required flags. */
   CommandLine parser() {
-    CommandLine line = new CommandLine(command.get()).setExpandAtFiles(false);
+    CommandLine line = fullParser();
     CommandSpec spec = line.getCommandSpec();
     for (OptionSpec option : List.copyOf(spec.options())) {
       if (option.required()) {

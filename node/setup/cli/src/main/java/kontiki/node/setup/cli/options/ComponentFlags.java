@@ -4,10 +4,15 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.base.cli.Step;
+import kontiki.node.setup.bootstrap.join.ControlPlaneFlagStore;
 import kontiki.node.setup.cli.kubeadm.ComponentFlagValidator;
 import kontiki.node.setup.cli.kubeadm.ConfigurableComponent;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ComponentArguments;
+import kontiki.node.setup.spec.KubeconfigGenerator;
+import kontiki.orchestrator.client.ApiClient;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -72,6 +77,18 @@ public final class ComponentFlags {
           "Taints that this host's nodes register with, such as gpu=true:NoSchedule. Repeatable.")
   private List<String> taints = new ArrayList<>();
 
+  @Option(
+      names = "--hardened",
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description = {
+        "Apply the settings of the CIS Kubernetes Benchmark, which 'kontiki cis' checks. It is"
+            + " saved for later starts, and hosts that join inherit it; --hardened=false turns it"
+            + " off."
+      })
+  private @Nullable Boolean hardened;
+
   @Mixin private JvmOptionsFlag jvmOptions = new JvmOptionsFlag();
 
   private List<String> flagsFor(ConfigurableComponent component) {
@@ -97,7 +114,8 @@ public final class ComponentFlags {
    * @throws ParameterException if a component would not start with them
    */
   public ClusterSpec applyTo(ClusterSpec cluster) {
-    ComponentArguments arguments = cluster.arguments();
+    ComponentArguments arguments =
+        hardened == null ? cluster.arguments() : cluster.arguments().withHardened(hardened);
     boolean isNew = !Files.exists(cluster.layout().spec());
     for (ConfigurableComponent component : ConfigurableComponent.values()) {
       // Saved flags are not validated again: a missing file must not stop the node from starting at
@@ -140,6 +158,27 @@ public final class ComponentFlags {
       throw new ParameterException(
           spec.commandLine(), JvmOptionsFlag.NAME + ": " + invalid.getMessage(), invalid);
     }
+  }
+
+  /** Returns the step with which a control plane tells hosts that join later of a new choice. */
+  public List<Step> publish(ClusterSpec cluster) {
+    if (hardened == null || !cluster.hasControlPlane() || !cluster.network().isHostNode()) {
+      return List.of();
+    }
+    return List.of(
+        new Step(
+            "publish-hardening",
+            "Save --hardened in the ConfigMap kubeadm-config, for hosts that join.",
+            () -> {
+              try (ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
+                ControlPlaneFlagStore.writeHardened(api, cluster.arguments());
+              }
+              spec.commandLine()
+                  .getOut()
+                  .println(
+                      "Hosts that join inherit --hardened=%1$s. On the cluster's other hosts, run '%2$s --hardened=%1$s'."
+                          .formatted(hardened, cluster.slot().command("up")));
+            }));
   }
 
   private static List<String> registrationFlags(ComponentArguments arguments) {

@@ -22,8 +22,7 @@ import kontiki.node.setup.maintenance.carotation.CaSyncLoop;
 import kontiki.node.setup.maintenance.upgrade.UpgradeRequestWatcher;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
-import kontiki.node.setup.spec.KubeletConfigDirectory;
-import kontiki.node.setup.spec.LocalNode;
+import kontiki.node.setup.spec.HardeningProfile;
 import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.supervisor.CertificateRenewer;
 import kontiki.node.setup.supervisor.ClusterSpecWatcher;
@@ -85,10 +84,8 @@ public final class SuperviseCommand implements Callable<Integer> {
                   networkSpec.node(),
                   networkSpec.addresses(),
                   clock);
-      // An upgrade starts only the supervisor, and the new kubelets need their new defaults.
-      for (LocalNode node : spec.localNodes()) {
-        new KubeletConfigDirectory(spec, node.name()).prepare();
-      }
+      // An upgrade starts only the supervisor, and the new components need their new defaults.
+      new HardeningProfile(spec).prepare();
       if (spec.runsNodes()) {
         SupervisorContainerdSync.start(spec);
       }

@@ -225,6 +225,7 @@ public final class UpCommand extends HostCommand {
       steps.add(new Step("replace-supervisor", effect, () -> SupervisorProcess.replace(cluster)));
     }
     podNetwork.mode().ifPresent(mode -> steps.add(changePodNetwork(cluster, mode)));
+    steps.addAll(components.publish(cluster));
     return steps;
   }
 
@@ -257,6 +258,7 @@ public final class UpCommand extends HostCommand {
       return steps;
     }
     podNetwork.mode().ifPresent(mode -> steps.add(changePodNetwork(cluster, mode)));
+    steps.addAll(components.publish(cluster));
     List<Step> resize = resize(cluster, printer);
     if (resize.isEmpty()) {
       steps.add(steps.removeLast().andThen(() -> printNextSteps(cluster, printer)));

@@ -15,6 +15,7 @@ import java.util.Random;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.proxy.network.PodNetworkModeWatcher;
 import kontiki.node.setup.bootstrap.join.ControlPlaneFlagStore;
+import kontiki.node.setup.cli.join.JoinCommand;
 import kontiki.node.setup.cli.kubeadm.ComponentFlagValidator;
 import kontiki.node.setup.cli.kubeadm.ConfigurableComponent;
 import kontiki.node.setup.spec.ClusterSpec;
@@ -251,5 +252,27 @@ class ComponentFlagsTest {
       assertThat(ControlPlaneFlagStore.read(api, true).byComponent())
           .isEqualTo(Map.of("kubelet", flag, "controllers", flag));
     }
+  }
+
+  @Test
+  void joiningHostsInheritHardeningUnlessTheyOptOut() {
+    ClusterSpec hardened = choose(cluster(), "--hardened");
+    assertThat(choose(hardened)).isEqualTo(hardened);
+    assertThat(choose(hardened, "--hardened=false")).isEqualTo(cluster());
+
+    try (ApiClient api = new ApiClient(new MemoryApi(InstantSource.system(), new Random(1)))) {
+      PodNetworkModeWatcher.write(api, PodNetworkMode.CLOUD);
+      ControlPlaneFlagStore.write(api, hardened.arguments());
+      assertThat(ControlPlaneFlagStore.read(api, false)).isEqualTo(hardened.arguments());
+      assertThat(ControlPlaneFlagStore.read(api, true)).isEqualTo(hardened.arguments());
+      ControlPlaneFlagStore.writeHardened(api, cluster().arguments());
+      assertThat(ControlPlaneFlagStore.read(api, true)).isEqualTo(cluster().arguments());
+    }
+  }
+
+  @Test
+  void hardenedDoesNotTakeTheAddressOfJoinAsItsValue() {
+    var parsed = new CommandLine(new JoinCommand()).parseArgs("--hardened", "192.0.2.1:6443");
+    assertThat(parsed.matchedPositional(0).stringValues()).containsExactly("192.0.2.1:6443");
   }
 }

@@ -66,6 +66,12 @@ public record ProcessIdentity(long pid, long startTicks) {
         .findFirst();
   }
 
+  /** Returns the command line that the process was started with; empty if it has exited. */
+  public List<String> commandLine() {
+    byte[] words = readProcFile(pid, "cmdline").getBytes(StandardCharsets.ISO_8859_1);
+    return isAlive() ? List.of(new String(words, StandardCharsets.UTF_8).split("\0")) : List.of();
+  }
+
   /** Sends SIGTERM. */
   public void terminate() {
     if (isAlive()) {

@@ -177,7 +177,10 @@ public final class HostRestorer {
   /** Returns the flags of {@code join} that give a worker the settings that it had. */
   private static List<String> savedFlags(ClusterSpec worker) {
     List<String> flags = new ArrayList<>(List.of("--proxy-mode=" + worker.proxyMode().flagValue()));
-    for (var saved : worker.arguments().byComponent().entrySet()) {
+    if (worker.arguments().isHardened()) {
+      flags.add("--hardened");
+    }
+    for (var saved : worker.arguments().withHardened(false).byComponent().entrySet()) {
       String name = saved.getKey();
       String flag = name.equals(JvmRole.ARGUMENTS_KEY) ? "--jvm-options=" : "--" + name + "-arg=";
       // A worker inherits the cloud provider from its cluster.
