@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LiveClusterExtension.class)
 class DaemonSetsTest {
   private static final String HASH = "controller-revision-hash";
-  private static final String ABSENT = "kontiki/absent:1";
+  private static final String ABSENT = "127.0.0.1:1/absent:1";
 
   @Test
   @DisplayName("Daemon set should run and stop simple daemon")

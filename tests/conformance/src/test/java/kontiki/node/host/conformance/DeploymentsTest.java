@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(LiveClusterExtension.class)
 class DeploymentsTest {
   private static final String REVISION = "deployment.kubernetes.io/revision";
-  private static final String ABSENT = "kontiki/absent:1";
+  private static final String ABSENT = "127.0.0.1:1/absent:1";
 
   @Test
   @DisplayName("Deployment RollingUpdateDeployment should delete old pods and create new ones")
