@@ -18,7 +18,7 @@ class ComponentArgsBuilderTest {
   /** Parses the flags as the scheduler does, which rejects an inconsistent timing. */
   private static LeaderElector.Timing timing(ClusterSpec spec) {
     List<String> words =
-        new ComponentArgsBuilder("scheduler").leaderElection(spec).withOverrides(spec.arguments());
+        new ComponentArgsBuilder("scheduler").leaderElection(spec).withOverrides(spec);
     return CommandLine.populateCommand(
             new LeaderElectionFlags(), words.stream().skip(1).toArray(String[]::new))
         .settings("kube-scheduler")
