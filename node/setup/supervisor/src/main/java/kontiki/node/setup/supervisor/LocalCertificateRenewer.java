@@ -92,7 +92,10 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
       List<FileTime> embeddedTimes = embeddedFileTimes();
       if (!embeddedTimes.equals(lastEmbeddedTimes) && !now.isBefore(nextKubeconfigAttempt)) {
         nextKubeconfigAttempt = now.plus(KUBECONFIG_RETRY_DELAY);
-        writeKubeconfigs();
+        Optional<ClusterSpec> spec = ClusterSpec.read(layout.spec());
+        if (spec.isPresent()) {
+          writeKubeconfigs(spec.get(), pki);
+        }
         lastEmbeddedTimes = embeddedTimes;
         nextKubeconfigAttempt = now;
       }
@@ -140,15 +143,13 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
     }
   }
 
-  private void writeKubeconfigs() throws IOException {
-    Optional<ClusterSpec> spec = ClusterSpec.read(layout.spec());
-    if (spec.isPresent()) {
-      KubeconfigGenerator kubeconfigs = new KubeconfigGenerator(pki, spec.get().network());
-      kubeconfigs.write(spec.get());
-      Optional<Path> file = spec.get().kubeconfig();
-      if (file.isPresent()) {
-        new UserKubeconfig(file.get()).renew(kubeconfigs.admin());
-      }
+  /** Writes the cluster's kubeconfigs, and its entries in the user's, from the current files. */
+  public static void writeKubeconfigs(ClusterSpec spec, PkiDirectory pki) throws IOException {
+    KubeconfigGenerator kubeconfigs = new KubeconfigGenerator(pki, spec.network());
+    kubeconfigs.write(spec);
+    Optional<Path> file = spec.kubeconfig();
+    if (file.isPresent()) {
+      new UserKubeconfig(file.get()).renew(kubeconfigs.admin());
     }
   }
 }

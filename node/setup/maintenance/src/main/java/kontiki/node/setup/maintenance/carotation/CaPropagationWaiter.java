@@ -19,6 +19,7 @@ import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.supervisor.ClusterLocator;
+import kontiki.node.setup.supervisor.LocalCertificateRenewer;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.ListOptions;
@@ -61,6 +62,9 @@ public final class CaPropagationWaiter implements CaConsumers {
                 + spec.slot().command("up")
                 + "', then run this command again to resume");
       }
+      if (set == CertificateSet.API_SERVER) {
+        updateKubeconfigs(spec, directory, progress);
+      }
       try (ApiClient api = KubeconfigGenerator.connectAsAdmin(spec)) {
         List<String> unmanaged = new ArrayList<>();
         if (spec.network().isHostNode()) {
@@ -83,6 +87,16 @@ public final class CaPropagationWaiter implements CaConsumers {
       }
     }
     Thread.sleep(RELOAD_DELAY);
+  }
+
+  /** The supervisor does this too, but possibly after the next phase has locked them out. */
+  private static void updateKubeconfigs(
+      ClusterSpec spec, PkiDirectory directory, Consumer<String> progress) {
+    try {
+      LocalCertificateRenewer.writeKubeconfigs(spec, directory);
+    } catch (IOException e) {
+      progress.accept("warning: a kubeconfig stays outdated: " + e.getMessage());
+    }
   }
 
   @Override
