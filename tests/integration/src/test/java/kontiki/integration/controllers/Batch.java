@@ -48,7 +48,8 @@ final class Batch {
                 story,
                 new StoryClient(ours, namespace),
                 new StoryClient(upstream, namespace),
-                isReplay));
+                isReplay,
+                isReplay && batch.runs.size() % 2 == 1));
       }
       int step = 0;
       while (batch.play(step)) {
@@ -67,12 +68,8 @@ final class Batch {
     if (step == StoryGenerator.RESTART_STEP) {
       sides.forEach(Side::killControllers);
     }
-    inParallel(
-        live,
-        run -> {
-          run.ours.perform(run.story.steps().get(step));
-          run.upstream.perform(run.story.steps().get(step));
-        });
+    inParallel(live, run -> run.performFirstActions(step));
+    inParallel(live, run -> run.performRemainingActions(step));
     if (step == StoryGenerator.RESTART_STEP) {
       inParallel(sides, Side::startControllers);
     }

@@ -39,9 +39,12 @@ final class StoryClient {
     observer = side.observer(namespace);
   }
 
-  void perform(List<String> actions) {
+  void startStep() {
     observer.startStep();
     refusals.clear();
+  }
+
+  void perform(List<String> actions) {
     for (String action : actions) {
       Matcher parts = ACTION.matcher(action);
       assertThat(parts.matches()).as("%s is an action", action).isTrue();

@@ -23,6 +23,7 @@ final class StoryRun {
   final StoryClient upstream;
 
   private final boolean isReplay;
+  private final boolean isSlow;
   private final List<Map<String, String>> upstreamFacts = new ArrayList<>();
   private final List<Difference> differences = new ArrayList<>();
   private final Set<String> reportedEvents = new HashSet<>();
@@ -32,12 +33,33 @@ final class StoryRun {
   private int ourChanges;
   private int upstreamChanges;
 
-  /** A replay goes on after a difference, since only the outcomes on Kubernetes count. */
-  StoryRun(Story story, StoryClient ours, StoryClient upstream, boolean isReplay) {
+  /**
+   * @param isReplay whether to go on after a difference, since only the outcomes on Kubernetes
+   *     count
+   * @param isSlow whether the controllers get time to react to a step's first action alone
+   */
+  StoryRun(Story story, StoryClient ours, StoryClient upstream, boolean isReplay, boolean isSlow) {
     this.story = story;
     this.ours = ours;
     this.upstream = upstream;
     this.isReplay = isReplay;
+    this.isSlow = isSlow;
+  }
+
+  void performFirstActions(int step) {
+    List<String> actions = story.steps().get(step);
+    for (StoryClient client : List.of(ours, upstream)) {
+      client.startStep();
+      client.perform(isSlow ? actions.stream().limit(1).toList() : actions);
+    }
+  }
+
+  void performRemainingActions(int step) {
+    if (isSlow) {
+      List<String> actions = story.steps().get(step).stream().skip(1).toList();
+      ours.perform(actions);
+      upstream.perform(actions);
+    }
   }
 
   boolean hasStep(int step) {

@@ -60,8 +60,30 @@ final class DisruptionBudgetCheck {
           0);
     }
     status.put("disruptionsAllowed", allowed - 1);
+    if (allowed == 1) {
+      markExhausted(status, now);
+    }
     disrupted.put(pod, Timestamps.seconds(now));
     return budget;
+  }
+
+  private static void markExhausted(JsonObject status, Instant now) {
+    JsonObject condition =
+        status.objects("conditions").stream()
+            .filter(each -> each.string("type", "").equals("DisruptionAllowed"))
+            .findFirst()
+            .orElse(null);
+    if (condition == null) {
+      condition = JsonObject.of("type", "DisruptionAllowed");
+      status.ensureList("conditions").append(condition);
+    }
+    if (!condition.string("status", "").equals("False")) {
+      condition.put("status", "False");
+      condition.put("lastTransitionTime", Timestamps.seconds(now));
+    }
+    condition.put("reason", "InsufficientPods");
+    condition.put("message", "");
+    condition.put("observedGeneration", status.integer("observedGeneration", 0));
   }
 
   /** Returns the retryable error for a budget that has just changed, or whose pods have. */

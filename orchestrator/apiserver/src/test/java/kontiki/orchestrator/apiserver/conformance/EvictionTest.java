@@ -89,6 +89,10 @@ class EvictionTest {
     evict(api, first, "").ok();
     assertThat(api.get(budget).at("status", "disruptionsAllowed")).isEqualTo(0L);
     assertThat(api.get(budget).objectAt("status", "disruptedPods").has("first")).isTrue();
+    assertThat(api.get(budget).objectAt("status").objects("conditions"))
+        .extracting(
+            each -> each.string("type") + "=" + each.string("status") + " " + each.string("reason"))
+        .containsExactly("DisruptionAllowed=False InsufficientPods");
     JsonObject going = api.get(first);
     assertThat(going.at("metadata", "deletionTimestamp")).isNotNull();
     assertThat(going.objectAt("status").objects("conditions"))

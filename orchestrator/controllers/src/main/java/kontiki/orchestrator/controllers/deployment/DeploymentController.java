@@ -93,6 +93,9 @@ public final class DeploymentController extends Controller {
       return null;
     }
     List<ReplicaSet> owned = claimReplicaSets(deployment);
+    if (owned.isEmpty() && deployment.isMarkedForDeletion() && deployment.hasFinalizer("orphan")) {
+      return null; // Its pods keep running, so it must not report that they are unavailable.
+    }
     List<Pod> pods = owned.stream().flatMap(set -> podStore.ownedBy(set).stream()).toList();
     DeploymentPlan plan = DeploymentPlan.decide(deployment, owned, pods);
     Optional<ReplicaSet> newest = plan.newest();
