@@ -9,6 +9,7 @@
     <lint>none</lint>
   </properties>
   <dependencies>
+    <dependency><groupId>kontiki</groupId><artifactId>pki-base</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
   </dependencies>
   <build>

@@ -3,9 +3,11 @@ package kontiki.node.csi;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import kontiki.base.process.SecretValueRedactor;
 import kontiki.node.cri.UnixSockets;
 import kontiki.node.csi.pb.NodeExpandVolumeRequest;
 import kontiki.node.csi.pb.NodeGetCapabilitiesRequest;
@@ -61,7 +63,7 @@ public final class CsiDriverClient implements CsiNodeService, AutoCloseable {
 
   @Override
   public void stage(NodeStageVolumeRequest request) throws CsiException {
-    call(MUTATION_TIMEOUT_SECONDS, stub -> stub.nodeStageVolume(request));
+    callWithSecrets(request.getSecretsMap(), stub -> stub.nodeStageVolume(request));
   }
 
   @Override
@@ -71,7 +73,7 @@ public final class CsiDriverClient implements CsiNodeService, AutoCloseable {
 
   @Override
   public void publish(NodePublishVolumeRequest request) throws CsiException {
-    call(MUTATION_TIMEOUT_SECONDS, stub -> stub.nodePublishVolume(request));
+    callWithSecrets(request.getSecretsMap(), stub -> stub.nodePublishVolume(request));
   }
 
   @Override
@@ -81,12 +83,25 @@ public final class CsiDriverClient implements CsiNodeService, AutoCloseable {
 
   @Override
   public void expand(NodeExpandVolumeRequest request) throws CsiException {
-    call(MUTATION_TIMEOUT_SECONDS, stub -> stub.nodeExpandVolume(request));
+    callWithSecrets(request.getSecretsMap(), stub -> stub.nodeExpandVolume(request));
   }
 
   @Override
   public NodeGetVolumeStatsResponse stats(NodeGetVolumeStatsRequest request) throws CsiException {
     return call(QUERY_TIMEOUT_SECONDS, stub -> stub.nodeGetVolumeStats(request));
+  }
+
+  /** A driver's error can quote its request or a mount command, and becomes an event. */
+  private void callWithSecrets(
+      Map<String, String> secrets, Function<NodeGrpc.NodeBlockingStub, ?> call)
+      throws CsiException {
+    try {
+      call(MUTATION_TIMEOUT_SECONDS, call);
+    } catch (CsiException failure) {
+      throw failure.withMessage(
+          SecretValueRedactor.redact(
+              String.valueOf(failure.getMessage()), secrets.values().stream()));
+    }
   }
 
   private <T> T call(int seconds, Function<NodeGrpc.NodeBlockingStub, T> call) throws CsiException {

@@ -14,6 +14,10 @@ public final class CsiException extends IOException {
     this.code = code;
   }
 
+  CsiException withMessage(String message) {
+    return new CsiException(code, message);
+  }
+
   /** Returns whether the driver reported that the volume does not exist. */
   public boolean isNotFound() {
     return code == Status.Code.NOT_FOUND;

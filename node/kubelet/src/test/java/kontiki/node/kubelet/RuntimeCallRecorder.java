@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,12 +19,14 @@ public final class RuntimeCallRecorder {
   private static final Set<String> NOT_CANCELLABLE =
       Set.of("runPodSandbox", "createContainer", "startContainer");
 
+  private static final String ERROR = "failed precondition";
+
   private final CriRuntime target;
   private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
   private final Queue<Hold> holds = new ConcurrentLinkedQueue<>();
   private final Set<Call> failing = ConcurrentHashMap.newKeySet();
 
-  private final Set<String> failingMethods = ConcurrentHashMap.newKeySet();
+  private final Map<String, String> errorsByMethod = new ConcurrentHashMap<>();
 
   private record Call(String method, List<Object> arguments) {}
 
@@ -62,8 +65,12 @@ public final class RuntimeCallRecorder {
 
   /** Fails all calls of a method, until the result is run. */
   public Runnable failAll(String method) {
-    failingMethods.add(method);
-    return () -> failingMethods.remove(method);
+    return failAll(method, ERROR);
+  }
+
+  public Runnable failAll(String method, String error) {
+    errorsByMethod.put(method, error);
+    return () -> errorsByMethod.remove(method);
   }
 
   /** Returns the arguments of each call of a method so far. */
@@ -85,10 +92,10 @@ public final class RuntimeCallRecorder {
 
   private Object call(Method method, Object[] arguments) throws Throwable {
     Call call = new Call(method.getName(), List.of(arguments));
-    boolean fails = failing.contains(call) || failingMethods.contains(call.method);
+    String error = failing.contains(call) ? ERROR : errorsByMethod.get(call.method);
     calls.add(call);
-    if (fails) {
-      throw new CriException(CriException.Reason.FAILED, "failed precondition");
+    if (error != null) {
+      throw new CriException(CriException.Reason.FAILED, error);
     }
     try {
       for (Hold hold : holds) {

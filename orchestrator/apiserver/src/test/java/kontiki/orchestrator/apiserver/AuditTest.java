@@ -100,6 +100,16 @@ class AuditTest {
   }
 
   @Test
+  void metadataLevelOmitsAnErrorThatQuotesASecret() throws Exception {
+    Path log = directory.resolve("audit.log");
+    try (TestApiServer server = start(log, Mode.BLOCKING);
+        TestClient client = new TestClient(server)) {
+      client.post("/api/v1/namespaces/default/secrets", "{'data':{'k':hunter22}}").rejected(400);
+    }
+    assertThat(Files.readString(log)).contains("BadRequest").doesNotContain("hunter22");
+  }
+
+  @Test
   void fullDiskRejectsRequestsOnlyInStrictMode() throws Exception {
     try (TestApiServer server = start(Path.of("/dev/full"), Mode.BLOCKING);
         TestClient client = new TestClient(server)) {

@@ -98,7 +98,10 @@ public final class Pem {
       case "EC PRIVATE KEY" -> KeyCodec.sec1(block.der(), origin);
       case "ENCRYPTED PRIVATE KEY" ->
           throw new PkiException(origin + ": the key is encrypted: decrypt it with `openssl pkey`");
-      default -> throw new PkiException(origin + ": unsupported key type " + block.label());
+      case "OPENSSH PRIVATE KEY", "DSA PRIVATE KEY" ->
+          throw new PkiException(origin + ": unsupported key type " + block.label());
+      // Any other label is text from a key file, and the message can become an event.
+      default -> throw new PkiException(origin + ": unsupported key type");
     };
   }
 

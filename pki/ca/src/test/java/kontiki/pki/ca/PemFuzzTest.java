@@ -1,6 +1,7 @@
 package kontiki.pki.ca;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.security.KeyPair;
 import java.time.Instant;
@@ -22,6 +23,12 @@ class PemFuzzTest {
         certificate, text -> CertificateSubject.of(Pem.certificates(text, "it").getFirst()).user());
     damage(CertificateAuthority.encode(keys), text -> Pem.privateKey(text, "it"));
     damage(KeyRequest.of("a", "b", List.of("c")).pem(), CertificateRequest::parse);
+  }
+
+  @Test
+  void unknownLabelIsNotQuoted() {
+    String pem = PemBlocks.encode("hunter22 PRIVATE KEY", new byte[1]);
+    assertThatThrownBy(() -> Pem.privateKey(pem, "it")).hasMessage("it: unsupported key type");
   }
 
   private static void damage(String pem, Consumer<String> read) {

@@ -172,7 +172,7 @@ final class ContainerStatusGenerator {
 
   private ContainerState terminated(ContainerInstance run) {
     String terminationMessage = inputs.terminationMessages().getOrDefault(run.id(), "");
-    String message = terminationMessage.isEmpty() ? run.message() : terminationMessage;
+    String message = terminationMessage.isEmpty() ? runtimeMessage(run) : terminationMessage;
     String reason = run.reason();
     if (reason.isEmpty()) {
       reason = run.exitCode() == 0 ? "Completed" : "Error";
@@ -187,6 +187,14 @@ final class ContainerStatusGenerator {
         .withFinishedAt(time(run.finishedAt()))
         .endTerminated()
         .build();
+  }
+
+  private String runtimeMessage(ContainerInstance run) {
+    Container container =
+        run.message().isEmpty()
+            ? null
+            : PodSpecContainers.named(inputs.pod().getSpec(), run.name());
+    return container == null ? run.message() : StartErrorRedactor.redact(run.message(), container);
   }
 
   private @Nullable ContainerInstance previous(ContainerInstance run) {

@@ -1,13 +1,17 @@
 package kontiki.node.kubelet.pod;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +55,25 @@ final class CheckpointedObjectCache<T> {
     return cached == null
         ? null
         : new CachedValue<>(Json.read(cached.value, type), cached.expiresAt);
+  }
+
+  /** Returns the smallest values of these keys that together fit the limit, even expired ones. */
+  synchronized List<T> smallest(Set<String> keys, int maxBytes) {
+    List<byte[]> found =
+        keys.stream()
+            .flatMap(key -> Stream.ofNullable(entries.get(key)))
+            .map(CachedValue::value)
+            .sorted(Comparator.comparingInt(json -> json.length))
+            .toList();
+    List<T> values = new ArrayList<>();
+    int total = 0;
+    for (byte[] json : found) {
+      total += json.length;
+      if (total <= maxBytes) {
+        values.add(Json.read(json, type));
+      }
+    }
+    return values;
   }
 
   synchronized void put(String key, T value, Instant expiresAt) {

@@ -42,13 +42,19 @@ final class ContainerLifecycle {
 
   private final CriRuntime runtime;
   private final ProbeAndHookRunner handlers;
+  private final PodOutputRedactor redactor;
   private final PodEventSink events;
   private final InstantSource clock;
 
   ContainerLifecycle(
-      CriRuntime runtime, ProbeAndHookRunner handlers, PodEventSink events, InstantSource clock) {
+      CriRuntime runtime,
+      ProbeAndHookRunner handlers,
+      PodOutputRedactor redactor,
+      PodEventSink events,
+      InstantSource clock) {
     this.runtime = runtime;
     this.handlers = handlers;
+    this.redactor = redactor;
     this.events = events;
     this.clock = MonotonicClock.of(clock);
   }
@@ -81,7 +87,7 @@ final class ContainerLifecycle {
           new PodActions.Kill(target.containerId(), name, "FailedPostStartHook", null),
           target.podIp());
       throw new PodRuntimeManager.StartFailure(
-          "PostStartHookError", "PostStartHook failed: " + result.message());
+          "PostStartHookError", "PostStartHook failed: " + redactor.redact(pod, result.message()));
     }
   }
 

@@ -150,6 +150,11 @@ public final class KubeletApiObjectCache implements KubeletApiObjectLookup {
   }
 
   @Override
+  public List<Secret> cachedSecrets(Set<String> keys, int maxBytes) {
+    return secrets.smallest(keys, maxBytes);
+  }
+
+  @Override
   public Optional<Node> node(String name) {
     return find(nodes, Node.class, "", name);
   }

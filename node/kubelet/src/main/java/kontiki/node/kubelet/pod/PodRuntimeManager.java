@@ -27,6 +27,7 @@ import kontiki.node.kubelet.plan.PodRuntimeState;
 import kontiki.node.kubelet.plan.PodSpecContainers;
 import kontiki.node.kubelet.plan.PodStatusInputs;
 import kontiki.node.kubelet.plan.SandboxInstance;
+import kontiki.node.kubelet.plan.StartErrorRedactor;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.ContainerConfigBuilder;
 import kontiki.node.kubelet.runtime.ContainerConfigException;
@@ -202,7 +203,7 @@ record PodRuntimeManager(
             .map(PodStatusInputs.StatusReason::message)
             .or(() -> ephemeral ? KubeletPodSpecLimits.checkLimits(pod) : Optional.empty());
     if (rejection.isPresent()) {
-      throw startFailure(pod, name, "CreateContainerConfigError", rejection.get());
+      throw startFailure(pod, container, "CreateContainerConfigError", rejection.get());
     }
     String id;
     try {
@@ -231,15 +232,15 @@ record PodRuntimeManager(
                         sandboxConfig(pod, request.sandbox().attempt(), ids));
                   });
     } catch (ContainerConfigException | IOException unusable) {
-      throw startFailure(pod, name, "CreateContainerConfigError", unusable.getMessage());
+      throw startFailure(pod, container, "CreateContainerConfigError", unusable.getMessage());
     } catch (CriException failure) {
-      throw startFailure(pod, name, "CreateContainerError", failure.getMessage());
+      throw startFailure(pod, container, "CreateContainerError", failure.getMessage());
     }
     events.normal(pod, name, "Created", "Created container: " + name);
     try {
       runtime.startContainer(id);
     } catch (CriException failure) {
-      throw startFailure(pod, name, "RunContainerError", failure.getMessage());
+      throw startFailure(pod, container, "RunContainerError", failure.getMessage());
     }
     logs.containerStarted(pod, name, request.start().attempt(), id);
     events.normal(pod, name, "Started", "Started container " + name);
@@ -271,10 +272,11 @@ record PodRuntimeManager(
     }
   }
 
-  private StartFailure startFailure(Pod pod, String name, String reason, @Nullable String detail) {
-    checkInterrupted("starting " + name);
-    String message = withoutId(detail);
-    events.warning(pod, name, "Failed", "Error: " + message);
+  private StartFailure startFailure(
+      Pod pod, Container container, String reason, @Nullable String detail) {
+    checkInterrupted("starting " + container.getName());
+    String message = StartErrorRedactor.redact(withoutId(detail), container);
+    events.warning(pod, container.getName(), "Failed", "Error: " + message);
     return new StartFailure(reason, message);
   }
 

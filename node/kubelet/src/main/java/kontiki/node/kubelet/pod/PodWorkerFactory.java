@@ -31,6 +31,7 @@ final class PodWorkerFactory {
   private final ContainerLifecycle lifecycle;
   private final PodAdmissionManager admissions;
   private final ProbeAndHookRunner handlers;
+  private final PodOutputRedactor redactor;
   private final ImagePullManager pulls;
   private final VolumeManager volumes;
   private final TerminationMessageReader terminationMessages;
@@ -48,7 +49,9 @@ final class PodWorkerFactory {
     reader =
         new RuntimeStateReader(
             deps.runtime(), IpFamily.of(config.nodeIp()), config.settings().cgroups().driver());
-    lifecycle = new ContainerLifecycle(deps.runtime(), handlers, deps.events(), deps.clock());
+    redactor = new PodOutputRedactor(deps.objects());
+    lifecycle =
+        new ContainerLifecycle(deps.runtime(), handlers, redactor, deps.events(), deps.clock());
     admissions =
         new PodAdmissionManager(
             runtime,
@@ -163,7 +166,7 @@ final class PodWorkerFactory {
                         mailbox.desired().pod(),
                         unhealthy.container(),
                         unhealthy.reason(),
-                        unhealthy.message()),
+                        redactor.redact(mailbox.desired().pod(), unhealthy.message())),
             probeCounts,
             pod);
     var starter =

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.base.process.SecretValueRedactor;
 import kontiki.node.cri.pb.Device;
 import kontiki.node.cri.pb.Mount;
 import kontiki.node.cri.pb.MountPropagation;
@@ -46,7 +48,7 @@ final class ContainerMountBuilder {
   /** The mounts of volumes whose files the kubelet writes, by their normalized container paths. */
   private final Map<String, VolumeSubPath> objectVolumes = new HashMap<>();
 
-  private record VolumeSubPath(Path volume, String subPath) {}
+  private record VolumeSubPath(Path volume, String subPath, boolean isExpanded) {}
 
   ContainerMountBuilder(
       PodPaths paths,
@@ -73,7 +75,11 @@ final class ContainerMountBuilder {
             "volume \"%s\" of container \"%s\" is not in the pod's volumes"
                 .formatted(mount.getName(), container.getName()));
       }
-      VolumeSubPath part = new VolumeSubPath(volume, subPath(mount, variables, budget));
+      VolumeSubPath part =
+          new VolumeSubPath(
+              volume,
+              subPath(mount, variables, budget),
+              !nullToEmpty(mount.getSubPathExpr()).isEmpty());
       if (anyVolume(mount.getName(), ContainerMountBuilder::isObjectVolume)) {
         objectVolumes.put(normalized(mount.getMountPath()), part);
       }
@@ -136,7 +142,7 @@ final class ContainerMountBuilder {
     } catch (IOException failure) {
       throw new ContainerConfigException(
           "cannot create the mount point %s inside the volume at %s: %s"
-              .formatted(path, outer, failure));
+              .formatted(path, outer, describe(failure, part)));
     }
   }
 
@@ -258,8 +264,16 @@ final class ContainerMountBuilder {
               .formatted(
                   nullToEmpty(mount.getSubPath()) + nullToEmpty(mount.getSubPathExpr()),
                   mount.getName(),
-                  failure));
+                  describe(failure, part)));
     }
+  }
+
+  /** The failure names an element of the subPath, which can be expanded from a Secret. */
+  private static String describe(IOException failure, VolumeSubPath part) {
+    Stream<String> names =
+        RawFileNameBytes.of(part.isExpanded ? part.subPath : "").elements().stream()
+            .flatMap(name -> Stream.of(name.text(), name.toString()));
+    return SecretValueRedactor.redact(failure.toString(), names);
   }
 
   private static MountPropagation propagation(String name) {

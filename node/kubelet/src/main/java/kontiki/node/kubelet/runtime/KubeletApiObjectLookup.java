@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,16 @@ public interface KubeletApiObjectLookup {
   Optional<ConfigMap> configMap(String namespace, String name);
 
   Optional<Secret> secret(String namespace, String name);
+
+  /**
+   * Returns the smallest of these Secrets as they were last read, without a request.
+   *
+   * @param keys as {@code namespace/name}
+   * @param maxBytes the limit on their total size as JSON
+   */
+  default List<Secret> cachedSecrets(Set<String> keys, int maxBytes) {
+    return List.of();
+  }
 
   Optional<Node> node(String name);
 

@@ -2,6 +2,7 @@ package kontiki.node.kubelet.csi;
 
 import static kontiki.node.kubelet.csi.VolumeFixture.ownership;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -80,6 +81,21 @@ class CsiVolumeManagerTest {
     assertThat(capacity()).hasToString("3Gi");
     node.prepare(pod);
     assertThat(driver.calls("v")).containsExactly("publish", "expand", "expand");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"stage, nodeStage", "publish, nodePublish"})
+  void driverErrorLacksTheSecretsOfItsRequest(String call, String field) throws IOException {
+    FakeCsiDriver driver = node.driver(NAME, "{}", Type.STAGE_UNSTAGE_VOLUME);
+    node.createBoundClaim(NAME, "v", "{}");
+    new StorageObjectFactory(node.client(), NAME).secret("v", field, "hunter22");
+    driver.during(
+        call,
+        () -> {
+          throw new IOException("mount -o password=hunter22,ro failed");
+        });
+    assertThatThrownBy(() -> node.prepare(node.pod("p", "v", "{}")))
+        .hasMessageContaining("password=[redacted],ro");
   }
 
   private Quantity capacity() {

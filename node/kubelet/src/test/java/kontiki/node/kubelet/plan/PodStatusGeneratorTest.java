@@ -9,11 +9,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodIP;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import kontiki.node.kubelet.KubeletUnderTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -90,6 +92,34 @@ class PodStatusGeneratorTest {
         .filteredOn(condition -> condition.getType().endsWith("Ready"))
         .extracting(PodCondition::getReason)
         .containsExactly(reason, reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"secretRef, /bin/$(V)", "configMapRef, /bin/value"})
+  void startErrorLacksAVariableThatMayComeFromASecret(String source, String program) {
+    String spec = "{containers: [{name: c, command: [/bin/$(V)], envFrom: [{%s: {name: s}}]}]}";
+    Pod pod = pod(3);
+    pod.setSpec(KubeletUnderTest.yaml(PodSpec.class, spec.formatted(source)));
+    String error = "exec: \"%s\": permission denied";
+    runs.add(
+        new ContainerInstance(
+            "id",
+            "s",
+            "c",
+            0,
+            ContainerInstance.State.EXITED,
+            NOW,
+            null,
+            NOW,
+            128,
+            "StartError",
+            error.formatted("/bin/value"),
+            "i",
+            "i",
+            "",
+            null,
+            null));
+    assertThat(status(pod).toString()).contains(error.formatted(program));
   }
 
   private PodStatus status(Pod pod) {

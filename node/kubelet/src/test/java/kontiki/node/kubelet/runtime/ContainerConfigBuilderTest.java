@@ -71,6 +71,22 @@ class ContainerConfigBuilderTest {
   }
 
   @Test
+  void subPathErrorLacksTheExpandedVariable() {
+    Container container =
+        mounting("Disabled")
+            .edit()
+            .addNewEnv()
+            .withName("V")
+            .withValue("dir/a\nhunter22" + "x".repeat(300))
+            .endEnv()
+            .build();
+    container.getVolumeMounts().getFirst().setSubPathExpr("$(V)");
+    assertThatThrownBy(() -> of(container, false))
+        .hasMessageContainingAll("subPath \"$(V)\"", "[redacted]: errno 36")
+        .hasMessageNotContaining("hunter22");
+  }
+
+  @Test
   void passesProfilesAndLabelsToRuntime() {
     Container container = new ContainerBuilder().withName("c").withImage("i").build();
     assertThat(of(container, false).getLinux().getSecurityContext().hasApparmor())

@@ -219,10 +219,21 @@ public final class AuditContext {
     return log.write(line);
   }
 
+  /** Errors of parsers, patches and policies can quote a body that this level must not log. */
+  private boolean mayQuoteSecret(int code) {
+    return (code == 400 || code == 422 || code == 500)
+        && !isEnabled(Level.REQUEST)
+        && "secrets".equals(event.stringAt("objectRef", "resource"));
+  }
+
   private JsonObject status(int code) {
     JsonObject status = failure == null ? new JsonObject() : failure.deepCopy();
     status.remove("kind");
     status.remove("apiVersion");
+    if (mayQuoteSecret(code)) {
+      status.remove("message");
+      status.remove("details");
+    }
     status.ensureObject("metadata");
     return status.put("code", (long) code);
   }
