@@ -44,6 +44,7 @@ commands:
   ctl top pod: {"": probe-output}
   status: {--nodes: kubelet, -o json: kubelet}
   doctor: {--bundle=/var/lib/bundle.zip: Wrote}
+  cis: {"": anonymous, -o json: anonymous}
   image ls: {"": kubia}
   registry show: {"": "127.0.0.1:5000"}
   secrets status: {"": (?i)secrets}
