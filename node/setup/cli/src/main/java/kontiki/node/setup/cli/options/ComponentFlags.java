@@ -160,7 +160,7 @@ public final class ComponentFlags {
     }
   }
 
-  /** Returns the step with which a control plane tells hosts that join later of a new choice. */
+  /** Returns the step that stores a changed hardening setting for hosts that join later. */
   public List<Step> publish(ClusterSpec cluster) {
     if (hardened == null || !cluster.hasControlPlane() || !cluster.network().isHostNode()) {
       return List.of();
