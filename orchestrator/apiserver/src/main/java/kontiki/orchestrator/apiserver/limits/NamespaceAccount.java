@@ -14,8 +14,8 @@ import kontiki.orchestrator.apiserver.status.StatusException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the writes of one namespace against its limits. A write counts from its admission until
- * the watch caches have it, so concurrent writes through one API server cannot exceed a limit
+ * Checks the writes of one namespace against its limits. An allowed write counts as pending until
+ * it is in the watch cache, so concurrent writes through one API server cannot exceed a limit
  * together. Not thread-safe.
  */
 final class NamespaceAccount {
