@@ -77,6 +77,14 @@ public abstract class Controller {
     }
   }
 
+  /**
+   * Returns whether the object is being deleted without its dependents. Its pods keep running, so
+   * its status must not report that they are gone.
+   */
+  protected static boolean isOrphaning(HasMetadata object) {
+    return object.isMarkedForDeletion() && object.hasFinalizer("orphan");
+  }
+
   /** Returns the event recorder for a component, such as {@code replicaset-controller}. */
   protected final Events eventRecorder(String component) {
     return recorders.computeIfAbsent(component, context.events());

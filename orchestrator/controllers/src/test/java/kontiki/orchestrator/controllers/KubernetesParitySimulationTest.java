@@ -8,11 +8,14 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.NamespaceCondition;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.ListOptions;
+import kontiki.orchestrator.client.Owners;
 import kontiki.orchestrator.client.Pods;
 import kontiki.orchestrator.client.Resource;
 import org.junit.jupiter.api.BeforeEach;
@@ -128,6 +132,26 @@ class KubernetesParitySimulationTest {
   }
 
   @Test
+  void reservedVolumeMustHaveTheAttributesClassOfItsPvc() {
+    String spec = "'accessModes':['ReadWriteOnce'],'storageClassName':''";
+    Resource<PersistentVolume> volumes = sim.client.resource(PersistentVolume.class);
+    volumes.create(
+        ControllerSimulation.read(
+            PersistentVolume.class,
+            "{'metadata':{'name':'v'},'spec':{%s,'capacity':{'storage':'1Gi'},'claimRef':{'namespace':'default','name':'data'}}}"
+                .formatted(spec)));
+    sim.create(
+        PersistentVolumeClaim.class,
+        "{'metadata':{'name':'data'},'spec':{%s,'volumeAttributesClassName':'fast','resources':{'requests':{'storage':'1Gi'}}}}"
+            .formatted(spec));
+    sim.settle(() -> true);
+    assertThat(volumes.get("v").getStatus().getPhase()).isEqualTo("Available");
+
+    volumes.mergePatch("v", Map.of("spec", Map.of("volumeAttributesClassName", "fast")));
+    sim.settle(() -> volumes.get("v").getStatus().getPhase().equals("Bound"));
+  }
+
+  @Test
   void takenPodNameDoesNotStopTheRestOfItsBatch() {
     sim.create(Pod.class, "{'metadata':{'name':'db-1'},'spec':{'containers':[{'name':'c'}]}}");
     sim.create(
@@ -161,6 +185,23 @@ class KubernetesParitySimulationTest {
     maps.update(item);
     sim.settle(() -> maps.find("root").isEmpty());
     assertThat(maps.get("item").getMetadata().getOwnerReferences()).isEmpty();
+  }
+
+  @Test
+  void podsThatAreBeingOrphanedStayAvailable() {
+    sim.create(Deployment.class, "{'metadata':{'name':'web'},'spec':{%s}}".formatted(WORKLOAD));
+    sim.settle(() -> sim.activePods().stream().anyMatch(Pods::isReady));
+    Pod pod = sim.activePods().getFirst();
+    String set = Owners.controllerOf(pod).orElseThrow().getName();
+
+    // The garbage collector has orphaned the pod, but cannot remove its finalizer yet.
+    sim.in(ReplicaSet.class).delete(set, DeleteOptions.DEFAULT.propagating("Orphan"));
+    pod.getMetadata().setOwnerReferences(List.of());
+    sim.pods().update(pod);
+    sim.forbid(path -> path.endsWith("/replicasets/" + set));
+    sim.settle(() -> true);
+
+    assertThat(sim.in(Deployment.class).get("web").getStatus().getAvailableReplicas()).isOne();
   }
 
   @Test

@@ -148,6 +148,13 @@ class PvcSimulationTest {
   }
 
   @Test
+  void provisionedVolumeGetsTheAttributesClassOfItsPvc() {
+    claim("data", "n1", "{'volumeAttributesClassName':'fast'}");
+    assertThat(volumes.get(awaitBound("data")).getSpec().getVolumeAttributesClassName())
+        .isEqualTo("fast");
+  }
+
+  @Test
   void cloneWaitsForSource() {
     claim("data", "n1", CLONE);
     assertRejected("ProvisioningFailed", "\"source\"");

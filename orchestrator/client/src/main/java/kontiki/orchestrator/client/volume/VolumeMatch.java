@@ -25,6 +25,7 @@ public final class VolumeMatch {
     return volumes.stream()
         .filter(volume -> isFor(volume, claim) && !isBeingDeleted(volume))
         .filter(volume -> bytes(volume) >= Claims.bytes(claim) && sameMode(volume, claim))
+        .filter(volume -> sameAttributesClass(volume, claim))
         .filter(volume ->
             volume.getSpec().getAccessModes().containsAll(claim.getSpec().getAccessModes()))
         .findFirst();
@@ -64,9 +65,7 @@ public final class VolumeMatch {
     if (!storageClass(volume).equals(Claims.storageClass(claim))) {
       return Optional.of("storageClassName does not match");
     }
-    if (!Objects.equals(
-        Objects.requireNonNullElse(volume.getSpec().getVolumeAttributesClassName(), ""),
-        Objects.requireNonNullElse(claim.getSpec().getVolumeAttributesClassName(), ""))) {
+    if (!sameAttributesClass(volume, claim)) {
       return Optional.of("volumeAttributesClassName does not match");
     }
     if (!sameMode(volume, claim)) {
@@ -106,6 +105,11 @@ public final class VolumeMatch {
   public static boolean sameMode(PersistentVolume volume, PersistentVolumeClaim claim) {
     return Claims.volumeMode(volume.getSpec().getVolumeMode())
         .equals(Claims.volumeMode(claim.getSpec().getVolumeMode()));
+  }
+
+  private static boolean sameAttributesClass(PersistentVolume volume, PersistentVolumeClaim claim) {
+    return Objects.requireNonNullElse(volume.getSpec().getVolumeAttributesClassName(), "")
+        .equals(Objects.requireNonNullElse(claim.getSpec().getVolumeAttributesClassName(), ""));
   }
 
   public static String storageClass(PersistentVolume volume) {

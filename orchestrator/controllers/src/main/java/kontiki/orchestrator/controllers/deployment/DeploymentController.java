@@ -92,10 +92,10 @@ public final class DeploymentController extends Controller {
           "This deployment is selecting all pods. A non-empty selector is required.");
       return null;
     }
-    List<ReplicaSet> owned = claimReplicaSets(deployment);
-    if (owned.isEmpty() && deployment.isMarkedForDeletion() && deployment.hasFinalizer("orphan")) {
-      return null; // Its pods keep running, so it must not report that they are unavailable.
+    if (isOrphaning(deployment)) {
+      return null;
     }
+    List<ReplicaSet> owned = claimReplicaSets(deployment);
     List<Pod> pods = owned.stream().flatMap(set -> podStore.ownedBy(set).stream()).toList();
     DeploymentPlan plan = DeploymentPlan.decide(deployment, owned, pods);
     Optional<ReplicaSet> newest = plan.newest();

@@ -42,8 +42,10 @@ record JobOutcome(boolean success, String reason, String message) {
     return new JobOutcome(false, reason, message);
   }
 
+  /** A pod that was deleted as surplus, or for a suspension, has no finalizer and does not count. */
   private static Optional<JobOutcome> byFailurePolicy(JobState state) {
     return state.pods.stream()
+        .filter(pod -> JobPods.isTracked(pod) || !Pods.isTerminating(pod))
         .filter(state.rules::isFailed)
         .map(state.rules::matchFailurePolicy)
         .filter(result -> result.action() == PodFailurePolicyResult.Action.FAIL_JOB)

@@ -176,6 +176,10 @@ record LocalPvProvisioningPlanner(
         .withAccessModes(claim.getSpec().getAccessModes())
         .withVolumeMode("Filesystem")
         .withStorageClassName(storageClass.getMetadata().getName())
+        .withVolumeAttributesClassName(
+            Optional.ofNullable(claim.getSpec().getVolumeAttributesClassName())
+                .filter(attributes -> !attributes.isEmpty())
+                .orElse(null))
         .withPersistentVolumeReclaimPolicy(storageClass.getReclaimPolicy())
         .withClaimRef(VolumeMatch.reference(claim))
         .withNewCsi()

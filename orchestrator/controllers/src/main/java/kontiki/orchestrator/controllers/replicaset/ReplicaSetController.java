@@ -70,6 +70,9 @@ public final class ReplicaSetController<T extends HasMetadata> extends Controlle
       return null;
     }
     T owner = found.get();
+    if (isOrphaning(owner)) {
+      return null;
+    }
     ReplicaSet set = kind.asReplicaSet().apply(owner);
     boolean expectationsSatisfied = podControl.satisfiesExpectations(owner);
     List<Pod> candidates = podStore.inNamespace(set.getMetadata().getNamespace());

@@ -85,6 +85,9 @@ public final class StatefulSetController extends Controller {
       return null;
     }
     StatefulSet set = found.get();
+    if (isOrphaning(set)) {
+      return null;
+    }
     if (history.adopt(sets, set, set.getSpec().getSelector())) {
       return RevisionHistory.CACHE_DELAY;
     }

@@ -206,6 +206,10 @@ class JobPlanTest {
                 .endPodFailurePolicy());
     Pod runs = pod("b", "Running").build();
     assertThat(conditions(decide(job, failed("a", 41), runs))).isEmpty();
+    Pod surplus = failed("a", 42);
+    surplus.getMetadata().setFinalizers(List.of());
+    surplus.getMetadata().setDeletionTimestamp(Timestamps.format(NOW));
+    assertThat(conditions(decide(job, surplus, runs))).isEmpty();
     JobPlan plan = decide(job, failed("a", 42), runs);
     assertThat(conditions(plan)).containsExactly("FailureTarget");
     assertThat(plan.status().getConditions().get(0).getReason()).isEqualTo("PodFailurePolicy");
