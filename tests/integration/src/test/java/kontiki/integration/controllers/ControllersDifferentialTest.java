@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ class ControllersDifferentialTest {
   private static final int BATCH_SIZE = Integer.getInteger("batch", 170);
   private static final int COPIES = Replay.Timing.values().length;
   private static final Path REPORT = Path.of("target/controller-differences.txt");
+  private static final Path WRITES = Path.of("target/controller-writes.txt");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -37,17 +39,16 @@ class ControllersDifferentialTest {
   @Timeout(value = 3, unit = TimeUnit.HOURS)
   void kontikiDoesNothingThatKubernetesNeverDoes() throws Exception {
     Path kubernetes = LoopbackControlPlane.requireKubernetes().orElseThrow();
-    List<Story> stories = stories();
-    Map<Story, List<Difference>> found = new LinkedHashMap<>();
-    for (List<Story> batch : batches(stories)) {
-      Batch.compare(directory, kubernetes, batch)
-          .forEach(run -> found.put(run.story(), new ArrayList<>(run.differences())));
-    }
-    report(found, stories.size());
+    String earlier = System.getProperty("report");
+    Map<Story, List<Difference>> found =
+        earlier == null ? compare(kubernetes) : Report.parse(Files.readString(Path.of(earlier)));
+    found.replaceAll(
+        (story, differences) -> new ArrayList<>(Difference.unlisted(story, differences)));
+    report(found);
 
     for (int round = 0; round < Integer.getInteger("replays", 3) && !found.isEmpty(); round++) {
       removeRaces(kubernetes, found);
-      report(found, stories.size());
+      report(found);
     }
 
     assertThat(
@@ -56,6 +57,18 @@ class ControllersDifferentialTest {
                 .map(one -> one.getKey().name() + ": " + one.getValue().getFirst()))
         .as("differences, as KONTIKI | KUBERNETES; %s has all", REPORT.toAbsolutePath())
         .isEmpty();
+  }
+
+  private Map<Story, List<Difference>> compare(Path kubernetes) throws Exception {
+    Map<Story, List<Difference>> found = new LinkedHashMap<>();
+    Files.deleteIfExists(WRITES);
+    for (List<Story> batch : batches(stories())) {
+      for (StoryRun run : Batch.compare(directory, kubernetes, batch)) {
+        found.put(run.story(), run.differences());
+        Files.write(WRITES, run.writes(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      }
+    }
+    return found;
   }
 
   private void removeRaces(Path kubernetes, Map<Story, List<Difference>> found) throws Exception {
@@ -87,7 +100,7 @@ class ControllersDifferentialTest {
   private static List<Story> stories() throws IOException {
     String file = System.getProperty("story");
     if (file != null) {
-      return Story.parseReport(Files.readString(Path.of(file)));
+      return List.copyOf(Report.parse(Files.readString(Path.of(file))).keySet());
     }
     long seed = Long.getLong("stories.seed", 1);
     System.out.println("stories.seed=" + seed);
@@ -99,15 +112,9 @@ class ControllersDifferentialTest {
   }
 
   /** Drops the stories without a difference, and writes the others to the report. */
-  private static void report(Map<Story, List<Difference>> found, int total) throws IOException {
+  private static void report(Map<Story, List<Difference>> found) throws IOException {
     found.values().removeIf(List::isEmpty);
-    System.out.printf("%d of %d stories differ%n", found.size(), total);
-    List<String> lines = new ArrayList<>();
-    found.forEach((story, differences) -> {
-      lines.add("== " + story.name());
-      lines.add(story.until(differences.getLast().step()).toString());
-      differences.forEach(one -> lines.add("  after step " + one.step() + ": " + one));
-    });
-    Files.write(REPORT, lines);
+    System.out.printf("%d stories differ%n", found.size());
+    Files.writeString(REPORT, Report.format(found));
   }
 }

@@ -27,15 +27,39 @@ record Difference(int step, String key, String ours, String upstream) {
   }
 
   /** A verdict that only Kubernetes allows is no difference: Kontiki may be more careful. */
-  boolean isAllowed() {
+  boolean isAllowed(Story story) {
     return (key.startsWith("verdict ") && ours.equals("-"))
-        || LISTED.stream().anyMatch(pattern -> pattern.matcher(toString()).matches());
+        || LISTED.stream()
+            .anyMatch(pattern ->
+                pattern
+                    .matcher(pattern.pattern().contains(" => ") ? after(story) : toString())
+                    .matches());
+  }
+
+  /** Returns those of a story's differences, in the order of its steps, that are not listed. */
+  static List<Difference> unlisted(Story story, List<Difference> all) {
+    int end =
+        all.stream()
+            .filter(one -> !one.isAllowed(story) && one.endsStory(story))
+            .mapToInt(Difference::step)
+            .min()
+            .orElse(Integer.MAX_VALUE);
+    // No listed difference excuses a rollout that wrongly looks finished.
+    return all.stream()
+        .filter(one -> !one.isAllowed(story))
+        .filter(one ->
+            one.step < end || (one.step == end && one.key.startsWith("verdict Deployment/")))
+        .toList();
   }
 
   /** Returns whether it is a listed difference after which the sides go separate ways. */
   boolean endsStory(Story story) {
-    String text = story.until(step).toString().replace("\n", " ") + " => step " + step + " " + this;
+    String text = after(story);
     return ENDING.stream().anyMatch(pattern -> pattern.matcher(text).matches());
+  }
+
+  private String after(Story story) {
+    return story.until(step).toString().replace("\n", " ") + " => step " + step + " " + this;
   }
 
   boolean isState() {

@@ -2,6 +2,7 @@ package kontiki.integration.controllers;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -30,6 +32,7 @@ final class Observer {
   private final Map<String, JsonObject> objects = new HashMap<>();
   private final Map<String, JsonObject> events = new HashMap<>();
   private final List<Change> changes = new ArrayList<>();
+  private final List<Change> eventsOfStep = new ArrayList<>();
   private Map<String, JsonObject> atStart = Map.of();
   private SortedMap<String, String> facts;
   private long lastChangeNanos = System.nanoTime();
@@ -42,6 +45,7 @@ final class Observer {
     facts = null;
     if (object.stringOrEmpty("kind").equals("Event")) {
       events.put(uid(object), object);
+      eventsOfStep.add(new Change(type, object));
       return;
     }
     lastChangeNanos = System.nanoTime();
@@ -58,6 +62,7 @@ final class Observer {
     facts = null;
     atStart = Map.copyOf(objects);
     changes.clear();
+    eventsOfStep.clear();
     atStart.values().forEach(object -> changes.add(new Change("EXISTING", object)));
   }
 
@@ -96,6 +101,37 @@ final class Observer {
       events.values().forEach(event -> facts.put(eventKey(event), "seen"));
     }
     return facts;
+  }
+
+  /** Returns a line for each write of this step, in order, with the fields that it changed. */
+  synchronized List<String> writes() {
+    Map<String, Map<String, String>> previous = new HashMap<>();
+    return Stream.concat(changes.stream(), eventsOfStep.stream())
+        .sorted(
+            Comparator.comparingLong(change ->
+                Long.parseLong(change.object.stringOrEmpty("metadata", "resourceVersion"))))
+        .map(change -> describe(change, previous))
+        .toList();
+  }
+
+  private String describe(Change change, Map<String, Map<String, String>> previous) {
+    JsonObject object = change.object;
+    if (object.stringOrEmpty("kind").equals("Event")) {
+      return eventKey(object);
+    }
+    SortedMap<String, String> fields = normalizer.fields(object);
+    Map<String, String> before = previous.put(uid(object), fields);
+    SortedMap<String, String> changed = new TreeMap<>();
+    if (before == null) {
+      changed.putAll(fields.subMap(".status", ".statut"));
+    } else {
+      before.keySet().forEach(key -> changed.put(key, "-"));
+      changed.putAll(fields);
+      changed.entrySet().removeAll(before.entrySet());
+    }
+    changed.keySet().removeIf(key -> key.matches(".*\\.last(Transition|Update)Time"));
+    return "%s %s/%s %s"
+        .formatted(change.type, object.string("kind"), object.at("metadata", "name"), changed);
   }
 
   private void addChange(Change change) {

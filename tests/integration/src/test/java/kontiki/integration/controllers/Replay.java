@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 
 /** A copy of a story on Kubernetes alone, which looks for the other outcomes of its races. */
@@ -41,11 +42,15 @@ final class Replay implements Play {
   private static final Duration QUIET = Duration.ofMillis(500);
   private static final Duration MAX_REACTION = Duration.ofSeconds(3);
 
+  /** The controllers of Kubernetes start one after the other. */
+  private static final Duration CONTROLLER_START = Duration.ofSeconds(8);
+
   final Copy copy;
 
   private final StoryClient client;
   private final SplittableRandom random;
   private final List<Map<String, String>> factsByStep = new ArrayList<>();
+  private final AtomicBoolean isRestarting = new AtomicBoolean();
   private Map<String, String> facts = Map.of();
   private int changes;
   private int changesAtRetry;
@@ -72,6 +77,7 @@ final class Replay implements Play {
 
   void startStep(int step) {
     client.startStep();
+    isRestarting.set(step == StoryGenerator.RESTART_STEP);
     boolean isDelayed = copy.steps.contains(step);
     if (copy.hasSlowControllers() && isDelayed != copy.steps.contains(step - 1)) {
       client.perform(
@@ -83,7 +89,7 @@ final class Replay implements Play {
   /** A third of the controllers write only after the others have reacted. Thread-safe. */
   void delayWrite(String user) {
     if (new SplittableRandom(user.hashCode() + (long) copy.number).nextInt(3) == 0) {
-      awaitReaction(QUIET.multipliedBy(3));
+      awaitReaction(isRestarting.getAndSet(false) ? CONTROLLER_START : QUIET.multipliedBy(3));
     }
   }
 

@@ -24,18 +24,6 @@ record Story(String name, List<List<String>> steps) {
             .toList());
   }
 
-  /**
-   * Reads the stories of a report, each of which follows a line "== NAME", or one story without it.
-   */
-  static List<Story> parseReport(String text) {
-    String named = text.startsWith("== ") ? text : "== story\n" + text;
-    return Stream.of(named.replaceAll("(?m)^  after step .*", "").split("(?m)^== ", -1))
-        .filter(part -> !part.isBlank())
-        .map(part -> part.split("\n", 2))
-        .map(nameAndSteps -> parse(nameAndSteps[0], nameAndSteps[1]))
-        .toList();
-  }
-
   Story until(int step) {
     return new Story(name, steps.subList(0, step + 1));
   }

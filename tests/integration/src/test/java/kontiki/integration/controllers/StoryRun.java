@@ -15,6 +15,7 @@ final class StoryRun implements Play {
   private final StoryClient ours;
   private final StoryClient upstream;
   private final List<Difference> differences = new ArrayList<>();
+  private final List<String> writes = new ArrayList<>();
   private final Set<String> reportedEvents = new HashSet<>();
   private List<Object> lastSeen = List.of();
   private List<Difference> pending = List.of();
@@ -78,7 +79,7 @@ final class StoryRun implements Play {
             .map(key ->
                 new Difference(
                     step, key, left.getOrDefault(key, "-"), right.getOrDefault(key, "-")))
-            .filter(difference -> !difference.isAllowed())
+            .filter(difference -> !difference.isAllowed(story))
             .toList();
     // An event that repeats until it is throttled must not prolong the step.
     return isFirst || ourChanges + upstreamChanges > changesBefore;
@@ -103,15 +104,9 @@ final class StoryRun implements Play {
         differences.add(rest);
       }
       hasDiverged = true;
-    } else if (pending.stream().anyMatch(one -> one.endsStory(story))) {
-      // No listed difference excuses a rollout that wrongly looks finished.
-      pending.stream()
-          .filter(one -> one.key().startsWith("verdict Deployment/"))
-          .forEach(differences::add);
-      hasDiverged = true;
     } else {
-      differences.addAll(pending);
-      hasDiverged = pending.stream().anyMatch(Difference::isState);
+      differences.addAll(Difference.unlisted(story, pending));
+      hasDiverged = pending.stream().anyMatch(one -> one.isState() || one.endsStory(story));
     }
     pending.stream()
         .map(Difference::key)
@@ -123,7 +118,13 @@ final class StoryRun implements Play {
     differences.stream()
         .filter(difference -> difference.step() == step)
         .limit(1)
-        .forEach(first -> System.out.printf("  %s: %s%n", story.name(), first));
+        .forEach(first -> {
+          System.out.printf("  %s: %s%n", story.name(), first);
+          writes.add("== %s, step %d, Kontiki".formatted(story.name(), step));
+          writes.addAll(ours.observer.writes());
+          writes.add("== %s, step %d, Kubernetes".formatted(story.name(), step));
+          writes.addAll(upstream.observer.writes());
+        });
   }
 
   private boolean isRestless() {
@@ -132,5 +133,10 @@ final class StoryRun implements Play {
 
   List<Difference> differences() {
     return differences;
+  }
+
+  /** Returns what both sides wrote in the steps that differed. */
+  List<String> writes() {
+    return writes;
   }
 }
