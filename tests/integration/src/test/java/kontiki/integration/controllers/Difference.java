@@ -47,8 +47,8 @@ record Difference(int step, String key, String ours, String upstream) {
     // No listed difference excuses a rollout that wrongly looks finished.
     return all.stream()
         .filter(one -> !one.isAllowed(story))
-        .filter(one ->
-            one.step < end || (one.step == end && one.key.startsWith("verdict Deployment/")))
+        .filter(
+            one -> one.step < end || (one.step == end && one.key.startsWith("verdict Deployment/")))
         .toList();
   }
 

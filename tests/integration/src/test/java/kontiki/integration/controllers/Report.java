@@ -11,7 +11,8 @@ final class Report {
   /** A key can contain ": " too, but only if its values are this simple. */
   private static final Pattern DIFFERENCE =
       Pattern.compile(
-          "(?m)^  after step (\\d+): (.*(?=: (?:seen|-|\\d+) \\| (?:seen|-|\\d+)$)|.*?): (.*?) \\| (.*)$");
+          "(?m)^  after step (\\d+): (.*(?=: (?:seen|-|\\d+) \\| (?:seen|-|\\d+)$)|.*?): (.*?) \\|"
+              + " (.*)$");
 
   private Report() {}
 
@@ -27,7 +28,8 @@ final class Report {
   /** Also reads one story without a name. */
   static Map<Story, List<Difference>> parse(String text) {
     Map<Story, List<Difference>> found = new LinkedHashMap<>();
-    for (String part : (text.startsWith("== ") ? text : "== story\n" + text).split("(?m)^== ", -1)) {
+    for (String part :
+        (text.startsWith("== ") ? text : "== story\n" + text).split("(?m)^== ", -1)) {
       if (!part.isBlank()) {
         String[] nameAndSteps = DIFFERENCE.matcher(part).replaceAll("").split("\n", 2);
         List<Difference> differences = new ArrayList<>();

@@ -42,7 +42,9 @@ record JobOutcome(boolean success, String reason, String message) {
     return new JobOutcome(false, reason, message);
   }
 
-  /** A pod that was deleted as surplus, or for a suspension, has no finalizer and does not count. */
+  /**
+   * A pod that was deleted as surplus, or for a suspension, has no finalizer and does not count.
+   */
   private static Optional<JobOutcome> byFailurePolicy(JobState state) {
     return state.pods.stream()
         .filter(pod -> JobPods.isTracked(pod) || !Pods.isTerminating(pod))
