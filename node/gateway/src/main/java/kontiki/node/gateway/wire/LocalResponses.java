@@ -81,6 +81,7 @@ final class LocalResponses {
   static FullHttpResponse of(RoutingDecision.Preflight preflight) {
     FullHttpResponse response =
         new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NO_CONTENT);
+    ServerHeaders.addMissing(response.headers());
     ProxyHeaders.applyChanges(response.headers(), preflight.headers());
     return response;
   }
@@ -95,6 +96,7 @@ final class LocalResponses {
             request.method().equals(HttpMethod.HEAD)
                 ? Unpooled.EMPTY_BUFFER
                 : Unpooled.wrappedBuffer(body));
+    ServerHeaders.addMissing(response.headers());
     ProxyHeaders.applyChanges(response.headers(), headers);
     response
         .headers()

@@ -108,6 +108,7 @@ final class ProxyHeaders {
             ? Optional.ofNullable(response.headers().get(HttpHeaderNames.UPGRADE))
             : Optional.empty();
     HttpHeaders headers = withoutHopByHop(response.headers());
+    ServerHeaders.addMissing(headers);
     applyChanges(headers, changes.response());
     HttpResponse next = new DefaultHttpResponse(HttpVersion.HTTP_1_1, response.status(), headers);
     if (upgrade.isPresent()) {

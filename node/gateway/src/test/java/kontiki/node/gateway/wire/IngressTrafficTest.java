@@ -1,5 +1,7 @@
 package kontiki.node.gateway.wire;
 
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -84,6 +86,25 @@ class IngressTrafficTest {
             + " HTTP/1.1\nHost: h\nConnection: close\n"
             + Stream.of(headers).map(header -> header + "\n").collect(Collectors.joining())
             + "\n");
+  }
+
+  @Test
+  void addsServerAndDateUnlessThePodSentThem() throws IOException {
+    cluster.ingress("a/web", "h/app*");
+    String own = "Server: own\r\nDate: Sun, 06 Nov 1994 08:49:37 GMT\r\n";
+    try (RawBackend pod =
+        new RawBackend(
+            head -> "HTTP/1.1 204 OK\r\n" + (head.contains("/own") ? own : "") + "\r\n")) {
+      serve(pod.address());
+      assertThat(get("/app/own")).contains(own).doesNotContain("server:", "date:");
+      for (String path : List.of("/app", "/no-route")) {
+        String response = get(path);
+        assertThat(response).contains("server: kontiki\r\n");
+        String date = response.replaceFirst("(?s).*\r\ndate: (\\w{3}, \\d\\d [^\r]*GMT).*", "$1");
+        assertThat(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from))
+            .isBetween(Instant.now().minusSeconds(60), Instant.now());
+      }
+    }
   }
 
   private static String basic(String credentials) {
