@@ -36,6 +36,7 @@ commands:
   ctl tree: {deployment/command-line-plain: replicaset}
   ctl why: {pod/command-plain: kn1}
   ctl reach: {"outside https://tls-label-plain.test/": tls-label}
+  ctl check-ingress: {"": tls-label, -o json: tls-label}
   ctl claims: {"": csi-stage}
   ctl wait: {pod/command-plain --for=condition=Ready --timeout=1s: command-plain}
   ctl rollout status: {deployment/command-line-plain --timeout=1s: Waiting|deadline}

@@ -6,6 +6,7 @@ import java.util.Optional;
 import kontiki.base.platform.Platform;
 import kontiki.kvstore.cli.KvCommand;
 import kontiki.kvstore.server.RestoreCommand;
+import kontiki.node.reach.CheckIngressCommand;
 import kontiki.node.reach.ReachCommand;
 import kontiki.node.setup.cli.componentflags.KubernetesFlagPreprocessor;
 import kontiki.node.setup.maintenance.carotation.CaPropagationWaiter;
@@ -42,9 +43,10 @@ public final class CommandTable {
           name,
           switch (name) {
             case "kv" -> spec((KvCommand) command, arguments);
-            // "reach" needs components that the ctl module does not depend on.
+            // These two need components that the ctl module does not depend on.
             case "ctl" ->
                 new CommandLine(new CtlCommand(List.of(arguments)))
+                    .addSubcommand(new CheckIngressCommand())
                     .addSubcommand(new ReachCommand());
             case "pki" -> new PkiCommand(new CaPropagationWaiter(), new LocalClusterAccess());
             default -> command;

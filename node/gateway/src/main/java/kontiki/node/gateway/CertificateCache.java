@@ -1,22 +1,29 @@
 package kontiki.node.gateway;
 
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
 import io.netty.handler.ssl.SslContext;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import kontiki.node.gateway.gatewayapi.ListenerGroup;
 import kontiki.node.gateway.gatewayapi.TlsSecretState;
+import kontiki.node.gateway.objects.IngressProblem;
+import kontiki.node.gateway.objects.ObjectProblem;
 import kontiki.node.gateway.route.GatewayClientCertPolicy;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.wire.SniCertificateSelector;
+import kontiki.orchestrator.client.Store;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiException;
 import kontiki.pki.ca.SelfSignedCertificates;
@@ -65,6 +72,31 @@ final class CertificateCache {
   TlsSecretState state(String name) {
     Entry entry = entry(name);
     return new TlsSecretState(entry.lastValid.isPresent(), entry.problem);
+  }
+
+  /**
+   * Returns the problems of the Secrets that were used since {@link #dropUnused}, on those that
+   * exist and on the Ingresses that name them.
+   */
+  List<ObjectProblem> problems(List<Ingress> ingresses) {
+    Map<String, IngressProblem> bySecret = new HashMap<>();
+    List<ObjectProblem> all = new ArrayList<>();
+    entries.forEach((name, entry) -> {
+      if (entry.problem.isPresent() && used.contains(new ListenerGroup.TlsSettings(name))) {
+        IngressProblem problem =
+            new IngressProblem(IngressProblem.Reason.INVALID_CERTIFICATE, entry.problem.get());
+        bySecret.put(name, problem);
+        secrets.apply(name).ifPresent(secret -> all.add(new ObjectProblem(secret, problem)));
+      }
+    });
+    for (Ingress ingress : ingresses) {
+      ingress.getSpec().getTls().stream()
+          .flatMap(tls -> Stream.ofNullable(tls.getSecretName()))
+          .map(name -> bySecret.get(Store.key(ingress.getMetadata().getNamespace(), name)))
+          .filter(Objects::nonNull)
+          .forEach(problem -> all.add(new ObjectProblem(ingress, problem)));
+    }
+    return all;
   }
 
   /**

@@ -11,10 +11,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import kontiki.node.gateway.gatewayapi.GatewayApiInformers;
 import kontiki.node.gateway.gatewayapi.GatewayApiSnapshot;
 import kontiki.node.gateway.gatewayapi.GatewayApiStatusWriter;
@@ -24,11 +24,12 @@ import kontiki.node.gateway.gatewayapi.GatewayHostnameClaimStore;
 import kontiki.node.gateway.gatewayapi.GatewayServices;
 import kontiki.node.gateway.gatewayapi.TranslationContext;
 import kontiki.node.gateway.gatewayapi.TranslationResult;
+import kontiki.node.gateway.objects.AllowedNamespacesAnnotation;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.objects.IngressClasses;
 import kontiki.node.gateway.objects.IngressHostReader;
-import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.objects.ObjectProblem;
 import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RouteTable;
@@ -72,7 +73,6 @@ final class GatewayController implements AutoCloseable {
   private final GatewayCaBundlePoller cas;
   private final GatewayApiStatusWriter statuses;
   private final EventRecorder events;
-  private final TlsSecretEventReporter secretEvents;
   private final Optional<DedicatedAddressController> dedicatedAddresses;
   private final IngressRoutePlanner ingressRoutes;
   private final ClusterInternalDestinations network;
@@ -112,7 +112,6 @@ final class GatewayController implements AutoCloseable {
     statuses = new GatewayApiStatusWriter(api, clock);
     ingressRoutes =
         new IngressRoutePlanner(api, events, clock, wait -> loop.queue().addAfter(ROUTES, wait));
-    secretEvents = new TlsSecretEventReporter(events);
     claims = new GatewayHostnameClaimStore(api, clock);
     dedicatedAddresses =
         node.map(own ->
@@ -208,18 +207,19 @@ final class GatewayController implements AutoCloseable {
             isComplete,
             history ->
                 translator.translate(backends, IngressHostReader.claims(served, own), history));
-    List<RouteEntry> routes = ingressRoutes.plan(all, own, translation.owners(), backends);
-    Map<HostPattern, String> ingressSecrets =
-        IngressHostReader.certificates(served, translation.owners());
+    SniCertificateSelector selector =
+        certificateCache.selectorFor(
+            translation.shared(), IngressHostReader.certificates(served, translation.owners()));
+    List<RouteEntry> routes =
+        ingressRoutes.plan(all, own, translation.owners(), backends, problems(served, objects));
     router = translation.shared().router(routes);
-    certificates = certificateCache.selectorFor(translation.shared(), ingressSecrets);
+    certificates = selector;
     if (read.isPresent()) {
       dedicatedAddresses.ifPresent(addresses ->
           addresses.serve(
               translation.dedicatedAddresses().stream().map(this::desiredGateway).toList()));
     }
     statuses.write(translation.statuses());
-    secretEvents.report(served, Set.copyOf(ingressSecrets.values()), certificateCache::state);
     certificateCache.dropUnused();
     hasSynced = true;
     LOG.debug(
@@ -228,6 +228,16 @@ final class GatewayController implements AutoCloseable {
         routes.size(),
         (System.nanoTime() - startNanos) / 1_000);
     return null;
+  }
+
+  /** Returns the problems of certificates and of the annotation that shares objects. */
+  private List<ObjectProblem> problems(List<Ingress> served, GatewayApiSnapshot objects) {
+    List<ObjectProblem> problems = certificateCache.problems(served);
+    problems.addAll(cas.problems());
+    Stream.of(served, classes.store().list(), services.store().list(), objects.gateways())
+        .<HasMetadata>flatMap(List::stream)
+        .forEach(one -> AllowedNamespacesAnnotation.problem(one).ifPresent(problems::add));
+    return problems;
   }
 
   private GatewayApiTranslator translator(GatewayApiSnapshot objects) {

@@ -1,6 +1,6 @@
 package kontiki.node.gateway;
 
-import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Map;
 import kontiki.base.time.MonotonicClock;
 import kontiki.node.gateway.objects.IngressProblem;
+import kontiki.node.gateway.objects.ObjectProblem;
 import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Records the problems of Ingresses as events: when a problem appears, and again before its event
+ * Records the problems of objects as events: when a problem appears, and again before its event
  * expires. Events are rate-limited per namespace, so that one namespace cannot starve the others.
  * Not thread-safe.
  */
@@ -23,7 +24,7 @@ final class IngressEventReporter {
 
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private record Key(String ingress, String uid, IngressProblem problem) {}
+  private record Key(String object, String uid, IngressProblem problem) {}
 
   private final Events events;
   private final InstantSource clock;
@@ -39,10 +40,10 @@ final class IngressEventReporter {
   /**
    * Records the events that are due.
    *
-   * @param problems all current problems, by {@code namespace/name}
+   * @param problems all current problems
    * @return the maximum delay until the next call
    */
-  Duration report(List<Ingress> ingresses, Map<String, List<IngressProblem>> problems) {
+  Duration report(List<ObjectProblem> problems) {
     Instant now = clock.instant();
     if (!now.isBefore(recentSince.plus(SECOND))) {
       recent.clear();
@@ -50,20 +51,23 @@ final class IngressEventReporter {
     }
     Map<Key, Instant> current = new HashMap<>();
     boolean isBehind = false;
-    for (Ingress ingress : ingresses) {
-      for (IngressProblem problem : problems.getOrDefault(Store.key(ingress), List.of())) {
-        Key key =
-            new Key(Store.key(ingress), String.valueOf(ingress.getMetadata().getUid()), problem);
-        Instant last = written.get(key);
-        if (last != null && now.isBefore(last.plus(REPEAT_INTERVAL))) {
-          current.put(key, last);
-        } else if (recent.merge(Store.namespaceOf(key.ingress), 1, Integer::sum)
-            <= MAX_PER_NAMESPACE_AND_SECOND) {
-          events.warning(ingress, problem.reason().toString(), problem.message());
-          current.put(key, now);
-        } else {
-          isBehind = true;
-        }
+    for (ObjectProblem found : problems) {
+      ObjectMeta metadata = found.object().getMetadata();
+      IngressProblem problem = found.problem();
+      Key key =
+          new Key(
+              found.object().getKind() + " " + Store.key(found.object()),
+              String.valueOf(metadata.getUid()),
+              problem);
+      Instant last = current.getOrDefault(key, written.get(key));
+      if (last != null && now.isBefore(last.plus(REPEAT_INTERVAL))) {
+        current.put(key, last);
+      } else if (recent.merge(String.valueOf(metadata.getNamespace()), 1, Integer::sum)
+          <= MAX_PER_NAMESPACE_AND_SECOND) {
+        events.warning(found.object(), problem.reason().toString(), problem.message());
+        current.put(key, now);
+      } else {
+        isBehind = true;
       }
     }
     written = current;

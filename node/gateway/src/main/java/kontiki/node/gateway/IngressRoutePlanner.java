@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.IngressClasses;
 import kontiki.node.gateway.objects.IngressPlan;
+import kontiki.node.gateway.objects.ObjectProblem;
 import kontiki.node.gateway.route.HostnameNamespaceOwners;
 import kontiki.node.gateway.route.RouteEntry;
 import kontiki.orchestrator.client.ApiClient;
@@ -30,15 +32,21 @@ final class IngressRoutePlanner implements AutoCloseable {
     this.requeueAfter = requeueAfter;
   }
 
-  /** Builds the routes. Must not be called concurrently. */
+  /**
+   * Builds the routes. Must not be called concurrently.
+   *
+   * @param known further problems to report
+   */
   List<RouteEntry> plan(
       List<Ingress> all,
       IngressClasses classes,
       HostnameNamespaceOwners owners,
-      BackendResolver backends) {
+      BackendResolver backends,
+      List<ObjectProblem> known) {
     IngressPlan plan =
         IngressPlan.of(all, new IngressPlan.Context(classes, owners, backends, secrets));
-    Duration nextEvent = events.report(all, plan.problems());
+    Duration nextEvent =
+        events.report(Stream.concat(plan.allProblems(all).stream(), known.stream()).toList());
     requeueAfter.accept(secrets.endRound() ? LOADING_POLL_INTERVAL : nextEvent);
     return plan.routes();
   }

@@ -3,7 +3,6 @@ package kontiki.node.gateway;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Secret;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
 import io.fabric8.kubernetes.api.model.gatewayapi.v1.Gateway;
@@ -27,7 +26,6 @@ import kontiki.node.gateway.gatewayapi.ListenerGroup;
 import kontiki.node.gateway.gatewayapi.TlsSecretState;
 import kontiki.node.gateway.gatewayapi.TranslationContext;
 import kontiki.node.gateway.gatewayapi.TranslationResult;
-import kontiki.node.gateway.objects.AuthSecrets;
 import kontiki.node.gateway.objects.BackendResolver;
 import kontiki.node.gateway.objects.ClusterInternalDestinations;
 import kontiki.node.gateway.objects.IngressHostReader;
@@ -54,6 +52,13 @@ import tools.jackson.databind.JsonNode;
 public final class RouteExplainer {
   private static final int HTTP_PORT = 80;
   private static final int HTTPS_PORT = 443;
+
+  /** The problems that keep a whole Ingress or host from being served. */
+  private static final Set<IngressProblem.Reason> CAUSES =
+      Set.of(
+          IngressProblem.Reason.BLOCKED,
+          IngressProblem.Reason.HOST_CONFLICT,
+          IngressProblem.Reason.CLASS_NOT_SERVED);
 
   /** One possible result of a request. A route has one for each backend with a weight. */
   public record Outcome(RoutingDecision decision, Optional<RouteBackend> backend) {}
@@ -121,7 +126,7 @@ public final class RouteExplainer {
         IngressPlan.of(
             objects.ingresses,
             new IngressPlan.Context(
-                objects.classes, translation.owners(), backends, this::authSecret));
+                objects.classes, translation.owners(), backends, source::authSecret));
     ingressSecrets = IngressHostReader.certificates(served, translation.owners());
   }
 
@@ -151,16 +156,6 @@ public final class RouteExplainer {
                 found.stream()
                     .filter(one -> "kubernetes.io/tls".equals(one.getType()))
                     .findFirst()));
-  }
-
-  /** A Secret that cannot be read is assumed to be valid. */
-  private AuthSecrets.State authSecret(String key) {
-    return new AuthSecrets.State.Loaded(
-        source
-            .get(Secret.class, key)
-            .orElseGet(() -> List.of(new SecretBuilder().addToData("auth", "").build()))
-            .stream()
-            .findFirst());
   }
 
   /** Returns the gateway's shared addresses, which are usually those of its node. */
@@ -316,11 +311,7 @@ public final class RouteExplainer {
   private Stream<String> warnings(HasMetadata ingress) {
     return plan.problems().getOrDefault(Store.key(ingress), List.of()).stream()
         .sorted(Comparator.comparing(IngressProblem::reason))
-        .filter(problem ->
-            switch (problem.reason()) {
-              case BLOCKED, HOST_CONFLICT, CLASS_NOT_SERVED -> true;
-              case ANNOTATION_IGNORED, USERS_IGNORED, BACKEND_UNAVAILABLE, PATH_CONFLICT -> false;
-            })
+        .filter(problem -> CAUSES.contains(problem.reason()))
         .map(IngressProblem::message);
   }
 

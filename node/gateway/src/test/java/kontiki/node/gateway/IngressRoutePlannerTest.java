@@ -10,13 +10,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import kontiki.node.gateway.objects.AuthSecrets;
 import kontiki.node.gateway.objects.IngressFixture;
-import kontiki.node.gateway.objects.IngressProblem;
+import kontiki.node.gateway.objects.ObjectProblem;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.DeleteOptions;
 import kontiki.orchestrator.client.Events;
@@ -50,15 +49,15 @@ class IngressRoutePlannerTest implements Events {
       all.add(cluster.ingress("a/web" + i, "h" + i + "/*", "server-snippet=x"));
     }
     all.add(cluster.ingress("b/web", "b/*", "server-snippet=x"));
-    Map<String, List<IngressProblem>> problems = cluster.plan().problems();
+    List<ObjectProblem> problems = cluster.plan().allProblems(all);
     IngressEventReporter events = new IngressEventReporter(this, () -> now);
-    now = now.plus(events.report(all, problems));
+    now = now.plus(events.report(problems));
     assertThat(written).hasSize(limit + 1).contains("b/web");
-    events.report(all, problems);
+    events.report(problems);
     assertThat(written).hasSize(limit + 2).doesNotHaveDuplicates();
     written.clear();
     now = now.plus(IngressEventReporter.REPEAT_INTERVAL);
-    events.report(all, problems);
+    events.report(problems);
     assertThat(written).contains("b/web");
   }
 

@@ -22,6 +22,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
@@ -29,7 +30,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SNIHostName;
@@ -329,20 +329,24 @@ class TlsSecretsTest {
         .isEqualTo(
             "Secret default/tls: the key does not belong to the certificate; its last valid"
                 + " certificate stays in use");
+    assertThat(certificateCache.problems(List.of()))
+        .map(one -> one.object().getKind() + " " + one.problem().reason())
+        .containsExactly("Secret InvalidCertificate");
     assertServed();
   }
 
   @Test
   void reportsUnusableSecretOnceOnItsIngress() {
     WarningQueue seen = new WarningQueue();
-    TlsSecretEventReporter events = new TlsSecretEventReporter(seen);
+    IngressEventReporter events = new IngressEventReporter(seen, InstantSource.system());
     List<Ingress> ingresses =
         read(
             Ingress.class,
             "{'metadata': {'namespace': 'default', 'name': 'i'}, 'spec': {'tls': [{'secretName':"
                 + " 'none'}]}}");
-    events.report(ingresses, Set.of("default/none"), certificateCache::state);
-    events.report(ingresses, Set.of("default/none"), certificateCache::state);
+    certificateCache.state("default/none");
+    events.report(certificateCache.problems(ingresses));
+    events.report(certificateCache.problems(ingresses));
     assertThat(seen.warnings())
         .containsExactly(
             "i InvalidCertificate Secret default/none does not exist, or its type is not"

@@ -195,6 +195,7 @@ final class GatewayCheck {
                   "")
               .about(route)
               .and(decision(route, first.next(), backend));
+      case RoutingDecision.Limit first -> decision(route, first.next(), backend);
       case RoutingDecision.Redirect redirect ->
           Trace.unknown(
                   Stage.ROUTE,

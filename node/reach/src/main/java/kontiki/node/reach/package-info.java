@@ -1,3 +1,3 @@
-/** The command ctl reach. It follows a connection through the gateway's and the proxy's rules. */
+/** The commands ctl reach and ctl check-ingress, which run the gateway's and the proxy's rules. */
 @org.jspecify.annotations.NullMarked
 package kontiki.node.reach;

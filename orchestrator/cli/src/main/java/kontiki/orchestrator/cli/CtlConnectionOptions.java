@@ -1,6 +1,7 @@
 package kontiki.orchestrator.cli;
 
 import java.io.IOException;
+import java.util.Optional;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
@@ -32,6 +33,11 @@ public final class CtlConnectionOptions {
   /** Returns whether the namespace was given by a flag rather than by the context. */
   public boolean hasExplicitNamespace() {
     return namespace != null && !namespace.isEmpty();
+  }
+
+  /** Returns the namespace that was given by a flag. */
+  public Optional<String> explicitNamespace() {
+    return Optional.ofNullable(namespace).filter(name -> !name.isEmpty());
   }
 
   /** Sets the namespace of a new object if the flag was given, as kubectl does. */

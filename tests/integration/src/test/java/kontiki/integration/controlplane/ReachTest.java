@@ -195,6 +195,34 @@ class ReachTest {
   }
 
   @Test
+  void checkIngressReadsTheCluster() throws Exception {
+    post("/api/v1/namespaces", "{'metadata':{'name':'old'}}");
+    post(
+        NETWORKING + "ingressclasses",
+        "{'metadata':{'name':'nginx'},'spec':{'controller':'k8s.io/ingress-nginx'}}");
+    post(
+        "/api/v1/namespaces/old/configmaps",
+        "{'metadata':{'name':'c','labels':{'app.kubernetes.io/name':'ingress-nginx'}},'data':{'hsts':'true'}}");
+    post(
+        NETWORKING + "namespaces/old/ingresses",
+        """
+        {'metadata':{'name':'admin','annotations':{'%1$sauth-type':'basic','%1$sauth-secret':'users'}},
+         'spec':{'ingressClassName':'nginx','rules':[{'host':'old.test'}]}}
+        """
+            .formatted("nginx.ingress.kubernetes.io/"));
+    admin.awaitCaches();
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+    assertThat(Main.run(writer, writer, "ctl", "check-ingress", "--kubeconfig=" + kubeconfig))
+        .as("%s", output)
+        .isEqualTo(3);
+    assertThat(output.toString())
+        .contains("BLOCKED  Ingress old/admin", "the Secret users does not exist")
+        .contains("SAME     Ingress shop/web", "SKIPPED  Ingress shop/foreign")
+        .contains("DIFFERS  ConfigMap old/c");
+  }
+
+  @Test
   void whatATenantMayNotReadIsUnknown() throws Exception {
     String rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/shop/";
     post(

@@ -27,6 +27,7 @@ final class CommandReference {
   private static final Set<String> OWN_PAGE =
       Set.of(
           "kontiki ctl bench",
+          "kontiki ctl check-ingress",
           "kontiki ctl create",
           "kontiki ctl logs",
           "kontiki ctl reach",

@@ -1,13 +1,17 @@
 package kontiki.node.gateway.gatewayapi;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import kontiki.node.gateway.objects.IngressProblem;
+import kontiki.node.gateway.objects.ObjectProblem;
 import kontiki.orchestrator.api.value.Names;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -31,8 +35,8 @@ public final class GatewayCaBundlePoller implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GatewayCaBundlePoller.class);
 
   /** The data of a ConfigMap, and whether it consists of certificates. */
-  private record Content(String pem, boolean isValid) {
-    static final Content NONE = new Content("", false);
+  private record Content(String pem, boolean isValid, Optional<String> uid) {
+    static final Content NONE = new Content("", false, Optional.empty());
   }
 
   private final ApiClient api;
@@ -61,6 +65,25 @@ public final class GatewayCaBundlePoller implements AutoCloseable {
     return contents.entrySet().stream()
         .filter(entry -> entry.getValue().isValid)
         .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().pem));
+  }
+
+  /** Returns a problem for each ConfigMap that exists but cannot be used. */
+  public List<ObjectProblem> problems() {
+    return contents.entrySet().stream()
+        .filter(entry -> !entry.getValue().isValid && entry.getValue().uid.isPresent())
+        .map(entry ->
+            new ObjectProblem(
+                new ConfigMapBuilder()
+                    .withNewMetadata()
+                    .withNamespace(Store.namespaceOf(entry.getKey()))
+                    .withName(Store.nameOf(entry.getKey()))
+                    .withUid(entry.getValue().uid.orElseThrow())
+                    .endMetadata()
+                    .build(),
+                IngressProblem.Reason.INVALID_CERTIFICATE,
+                "The gateway cannot use these CAs. The key %s must have PEM certificates of at most %d bytes"
+                    .formatted(CaBundleResolver.KEY, MAX_BYTES)))
+        .toList();
   }
 
   /**
@@ -100,13 +123,13 @@ public final class GatewayCaBundlePoller implements AutoCloseable {
       return Content.NONE;
     }
     try {
-      String pem =
-          api.resource(ConfigMap.class)
-              .inNamespace(Store.namespaceOf(key))
-              .find(Store.nameOf(key))
-              .flatMap(GatewayCaBundlePoller::pem)
-              .orElse("");
-      return pem.equals(before.pem) ? before : new Content(pem, isValid(key, pem));
+      Optional<ConfigMap> map =
+          api.resource(ConfigMap.class).inNamespace(Store.namespaceOf(key)).find(Store.nameOf(key));
+      String pem = map.flatMap(GatewayCaBundlePoller::pem).orElse("");
+      return new Content(
+          pem,
+          pem.equals(before.pem) ? before.isValid : isValid(key, pem),
+          map.map(one -> one.getMetadata().getUid()));
     } catch (ApiException failure) {
       LOG.warn("cannot read CAs, will retry configMap={} reason=\"{}\"", key, failure.getMessage());
       return before;

@@ -11,9 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import kontiki.node.gateway.password.HtpasswdHash;
+import java.util.stream.Stream;
 import kontiki.node.gateway.route.CidrLists;
+import kontiki.node.gateway.route.HeaderTemplate;
 import kontiki.node.gateway.route.HostPattern;
+import kontiki.node.gateway.route.HttpModifiers.Operation;
 import kontiki.node.gateway.route.HttpSyntax;
 import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteBackend;
@@ -43,10 +45,8 @@ record AccessAnnotations(
   RouteAccessRestrictions read(
       BasicAuthUserReader files, BackendResolver backends, boolean isUrlFromClass) {
     annotations.strict("satisfy", text -> oneOf(text, "all"));
-    Optional<List<Cidr>> allowlist =
-        annotations.strict("allowlist-source-range", AccessAnnotations::allowed);
-    Optional<List<Cidr>> whitelist =
-        annotations.strict("whitelist-source-range", AccessAnnotations::allowed);
+    Optional<List<Cidr>> allowlist = allowed("allowlist-source-range");
+    Optional<List<Cidr>> whitelist = allowed("whitelist-source-range");
     if (allowlist.isPresent() && whitelist.isPresent() && !allowlist.equals(whitelist)) {
       problems.block("allowlist-source-range and whitelist-source-range differ. Keep one of them");
     }
@@ -57,13 +57,16 @@ record AccessAnnotations(
         external(backends, isUrlFromClass));
   }
 
-  private static List<Cidr> ranges(String text) {
+  static List<Cidr> ranges(String text) {
     return list(text, MAX_RANGES, CidrLists::parseEntry);
   }
 
-  private static List<Cidr> allowed(String text) {
-    List<Cidr> ranges = ranges(text);
-    require(!ranges.isEmpty(), "it names no address; write 0.0.0.0/0,::/0 to allow all");
+  private Optional<List<Cidr>> allowed(String name) {
+    Optional<List<Cidr>> ranges = annotations.allowed(name, MAX_RANGES, CidrLists::parseEntry);
+    if (ranges.filter(List::isEmpty).isPresent()) {
+      problems.block(
+          "the annotation %s names no address; write 0.0.0.0/0,::/0 to allow all".formatted(name));
+    }
     return ranges;
   }
 
@@ -90,14 +93,9 @@ record AccessAnnotations(
   }
 
   private RouteAccessRestrictions.BasicAuth basic(String realm, BasicAuthUserReader.Users users) {
-    if (users.unusable() > 0) {
-      problems.add(
-          IngressProblem.Reason.USERS_IGNORED,
-          ("%d users in the auth-secret cannot sign in: their password hash has an unknown format,"
-               + " a bcrypt cost above %d or more than %d rounds. Regenerate it with htpasswd -B")
-              .formatted(
-                  users.unusable(), HtpasswdHash.MAX_BCRYPT_COST, HtpasswdHash.MAX_SHA_ROUNDS));
-    }
+    users
+        .problem()
+        .ifPresent(message -> problems.add(IngressProblem.Reason.USERS_IGNORED, message));
     return new RouteAccessRestrictions.BasicAuth(realm, users.hashes());
   }
 
@@ -139,10 +137,19 @@ record AccessAnnotations(
                       text -> list(text, MAX_HEADERS, AccessAnnotations::headerName))
                   .orElse(List.of()),
               annotations.strict("auth-signin", text -> signIn(text, parameter)),
-              annotations
-                  .strict("auth-request-redirect", UrlTemplate::new)
-                  .orElse(new UrlTemplate("$request_uri")));
+              requestHeaders());
         });
+  }
+
+  private List<HeaderTemplate> requestHeaders() {
+    String redirect =
+        annotations
+            .strict("auth-request-redirect", text -> new UrlTemplate(text).text())
+            .orElse("$request_uri");
+    return Stream.concat(
+            Stream.of(HeaderTemplate.of(Operation.SET, "x-auth-request-redirect", redirect)),
+            NginxSnippet.read(annotations, NginxSnippet.Scope.AUTH).request().stream())
+        .toList();
   }
 
   private static String parameterName(String text) {
@@ -192,7 +199,7 @@ record AccessAnnotations(
             namespace, host.replaceAll("[\\[\\]]", ""), port, isTls, isUrlFromClass);
     if (BackendResolver.isMisconfigured(backend)) {
       problems.add(
-          IngressProblem.Reason.BACKEND_UNAVAILABLE,
+          BackendResolver.reason(backend),
           "All requests to this Ingress get 500 because of its auth-url: "
               + backend.unavailableReason());
     }

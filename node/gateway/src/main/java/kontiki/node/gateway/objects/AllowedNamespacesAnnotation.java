@@ -1,8 +1,11 @@
 package kontiki.node.gateway.objects;
 
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +27,32 @@ public final class AllowedNamespacesAnnotation {
         .map(String::strip)
         .filter(name -> !name.isEmpty())
         .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Returns a problem if the annotation is misspelt, or has entries that allow nothing. */
+  public static Optional<ObjectProblem> problem(HasMetadata object) {
+    Map<String, String> all =
+        Objects.requireNonNullElse(object.getMetadata().getAnnotations(), Map.of());
+    Stream<String> misspelt =
+        all.keySet().stream()
+            .filter(key -> key.startsWith("kontiki.io/allow") && key.contains("namespace"))
+            .filter(key -> !key.equals(ANNOTATION))
+            .map(key -> "The annotation " + key + " has no effect. Write " + ANNOTATION);
+    Stream<String> invalid =
+        namespaces(all).stream()
+            .filter(name ->
+                !name.equals(HostnameNamespaceOwners.ALL) && !Names.dnsLabel(name).isEmpty())
+            .map(name ->
+                "The entry '%s' of %s has no effect. Write * or namespaces, separated by commas"
+                    .formatted(name, ANNOTATION));
+    Stream<String> excess =
+        Stream.ofNullable(all.get(ANNOTATION))
+            .filter(text -> text.chars().filter(c -> c == ',').count() >= MAX_NAMESPACES)
+            .map(_ -> "Only the first " + MAX_NAMESPACES + " entries of " + ANNOTATION + " apply");
+    return Stream.of(misspelt, invalid, excess)
+        .flatMap(Stream::sorted)
+        .findFirst()
+        .map(text -> new ObjectProblem(object, IngressProblem.Reason.ANNOTATION_IGNORED, text));
   }
 
   /** Returns the kubectl command that shares a Service with one more namespace. */

@@ -44,6 +44,8 @@ public final class BackendResolver {
   static final int MAX_ENDPOINTS = 5_000;
 
   private static final String NO_READY_POD = "the service of this route has no ready pod";
+  private static final String NO_SERVICE = "the service of this route does not exist";
+  private static final String NO_PORT = "the service of this route has no such port";
 
   private final Function<String, Optional<Service>> services;
   private final Function<String, List<EndpointSlice>> slices;
@@ -115,6 +117,13 @@ public final class BackendResolver {
   public static boolean isMisconfigured(RouteBackend backend) {
     return !backend.unavailableReason().isEmpty()
         && !backend.unavailableReason().equals(NO_READY_POD);
+  }
+
+  /** Returns the reason for the event about a misconfigured backend. */
+  static IngressProblem.Reason reason(RouteBackend backend) {
+    return Set.of(NO_SERVICE, NO_PORT).contains(backend.unavailableReason())
+        ? IngressProblem.Reason.BACKEND_UNAVAILABLE
+        : IngressProblem.Reason.BACKEND_NOT_ALLOWED;
   }
 
   /** Adds TLS. Certificates are not verified unless a BackendTLSPolicy applies. */
@@ -265,14 +274,14 @@ public final class BackendResolver {
   private RouteBackend create(String label, String namespace, String name, String requested) {
     Service service = services.apply(Store.key(namespace, name)).orElse(null);
     if (service == null || service.getSpec() == null) {
-      return RouteBackend.unavailable(label, "the service of this route does not exist");
+      return RouteBackend.unavailable(label, NO_SERVICE);
     }
     if (isExternalName(service)) {
       return externalName(label, service, requested);
     }
     Optional<ServicePort> port = port(service, requested);
     if (port.isEmpty()) {
-      return RouteBackend.unavailable(label, "the service of this route has no such port");
+      return RouteBackend.unavailable(label, NO_PORT);
     }
     String protocol = Objects.requireNonNullElse(port.get().getAppProtocol(), "");
     Optional<BackendTlsRules.Rule> rule =

@@ -5,6 +5,7 @@ import static kontiki.node.gateway.objects.NginxAnnotationReader.require;
 import io.fabric8.kubernetes.api.model.Secret;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -20,7 +21,17 @@ final class BasicAuthUserReader {
   static final int MAX_BYTES = 128 << 10;
 
   /** {@code unusable} counts the entries whose hash is unknown or too expensive. */
-  record Users(Map<String, HtpasswdHash> hashes, int unusable) {}
+  record Users(Map<String, HtpasswdHash> hashes, int unusable) {
+    Optional<String> problem() {
+      return unusable == 0
+          ? Optional.empty()
+          : Optional.of(
+              ("%d users in the auth-secret cannot sign in: their password hash has an unknown"
+                   + " format, a bcrypt cost above %d or more than %d rounds. Regenerate it with"
+                   + " htpasswd -B")
+                  .formatted(unusable, HtpasswdHash.MAX_BCRYPT_COST, HtpasswdHash.MAX_SHA_ROUNDS));
+    }
+  }
 
   private record Key(String name, boolean isMap) {}
 
@@ -28,6 +39,7 @@ final class BasicAuthUserReader {
   private final AuthSecrets secrets;
   private final Set<String> names = new HashSet<>();
   private final Map<Key, Users> parsed = new HashMap<>();
+  private final Map<Key, ObjectProblem> problems = new HashMap<>();
 
   BasicAuthUserReader(String namespace, AuthSecrets secrets) {
     this.namespace = namespace;
@@ -52,7 +64,24 @@ final class BasicAuthUserReader {
             .secret()
             .orElseThrow(
                 () -> new IllegalArgumentException("the Secret " + name + " does not exist"));
-    return Optional.of(parsed.computeIfAbsent(new Key(name, isMap), key -> parse(secret, isMap)));
+    Key key = new Key(name, isMap);
+    try {
+      Users users = parsed.computeIfAbsent(key, _ -> parse(secret, isMap));
+      users.problem().ifPresent(message -> report(key, secret, message));
+      return Optional.of(users);
+    } catch (IllegalArgumentException e) {
+      report(key, secret, "Ingresses with this auth-secret are blocked: " + e.getMessage());
+      throw e;
+    }
+  }
+
+  private void report(Key key, Secret secret, String message) {
+    problems.put(key, new ObjectProblem(secret, IngressProblem.Reason.USERS_IGNORED, message));
+  }
+
+  /** Returns the problems of the Secrets that were read. */
+  Collection<ObjectProblem> problems() {
+    return problems.values();
   }
 
   private static Users parse(Secret secret, boolean isMap) {

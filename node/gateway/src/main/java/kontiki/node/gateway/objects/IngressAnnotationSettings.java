@@ -5,12 +5,15 @@ import static kontiki.node.gateway.objects.NginxAnnotationReader.oneOf;
 import static kontiki.node.gateway.objects.NginxAnnotationReader.require;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import kontiki.node.gateway.route.CookieAffinity;
 import kontiki.node.gateway.route.CorsPolicy;
+import kontiki.node.gateway.route.HeaderTemplate;
 import kontiki.node.gateway.route.HttpModifiers;
 import kontiki.node.gateway.route.HttpSyntax;
+import kontiki.node.gateway.route.RateLimit;
 import kontiki.node.gateway.route.RequestRewrite;
 import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteAction;
@@ -18,12 +21,14 @@ import kontiki.node.gateway.route.RouteBackend;
 import kontiki.node.gateway.route.RoutePolicy;
 import kontiki.node.gateway.route.RouteTimeouts;
 import kontiki.node.gateway.route.UrlTemplate;
+import kontiki.orchestrator.api.value.Cidr;
 
 /** The route settings from the ingress-nginx annotations of one Ingress. Immutable. */
 final class IngressAnnotationSettings {
   private static final int MAX_CORS_ENTRIES = 256;
   private static final long NGINX_BODY_BYTES = 1 << 20;
   private static final long NGINX_CORS_SECONDS = 1_728_000;
+  private static final int NGINX_BURST_FACTOR = 5;
   private static final List<String> NGINX_CORS_METHODS =
       List.of("GET", "PUT", "POST", "DELETE", "PATCH", "OPTIONS");
   private static final List<String> NGINX_CORS_HEADERS =
@@ -55,8 +60,23 @@ final class IngressAnnotationSettings {
   private final Optional<CorsPolicy> cors;
   private final Optional<Cookie> cookie;
   private final RouteTimeouts timeouts;
+  private final Optional<RateLimit> rateLimit;
+  private final List<HeaderTemplate> requestHeaders = new ArrayList<>();
+  private final List<HeaderTemplate> responseHeaders = new ArrayList<>();
+  private final List<NginxSnippet.Location> locations;
 
-  IngressAnnotationSettings(NginxAnnotationReader annotations, RouteAccessRestrictions access) {
+  /**
+   * Reads all remaining annotations, and reports those that are not supported.
+   *
+   * @param ingress {@code namespace/name}
+   * @param isNginx whether the defaults of ingress-nginx apply
+   */
+  IngressAnnotationSettings(
+      String ingress,
+      boolean isNginx,
+      NginxAnnotationReader annotations,
+      RouteAccessRestrictions access,
+      IngressProblemCollector problems) {
     this.access = access;
     // If the value is invalid, the paths are blocked as regular expressions, which they probably
     // are.
@@ -72,10 +92,7 @@ final class IngressAnnotationSettings {
         annotations
             .lenient("proxy-body-size", NginxAnnotationReader::bytes)
             .orElse(annotations.has("proxy-body-size") ? NGINX_BODY_BYTES : 0);
-    protocol =
-        annotations
-            .strict("backend-protocol", text -> oneOf(text, "HTTP", "HTTPS", "GRPC", "GRPCS"))
-            .orElse("HTTP");
+    protocol = protocol(annotations, problems);
     rewriteTarget =
         annotations
             .strict("rewrite-target", UrlTemplate::new)
@@ -97,6 +114,33 @@ final class IngressAnnotationSettings {
             timeout(annotations, "connect"),
             timeout(annotations, "read"),
             timeout(annotations, "send"));
+    rateLimit = rateLimit(annotations, ingress);
+    if (isNginx && access.basic().isPresent()) {
+      requestHeaders.add(HeaderTemplate.of(HttpModifiers.Operation.REMOVE, "authorization", ""));
+    }
+    NginxSnippet server = NginxSnippet.read(annotations, NginxSnippet.Scope.SERVER);
+    NginxSnippet own = NginxSnippet.read(annotations, NginxSnippet.Scope.LOCATION);
+    locations = server.locations();
+    requestHeaders.addAll(own.request());
+    responseHeaders.addAll(server.response());
+    responseHeaders.addAll(own.response());
+    UnsupportedAnnotations.report(annotations.unread(), isNginx, problems);
+  }
+
+  private static String protocol(
+      NginxAnnotationReader annotations, IngressProblemCollector problems) {
+    boolean passesThrough =
+        annotations.lenient("ssl-passthrough", NginxAnnotationReader::bool).orElse(false);
+    if (passesThrough) {
+      problems.add(
+          IngressProblem.Reason.ANNOTATION_IGNORED,
+          "Despite ssl-passthrough, the gateway terminates TLS, like ingress-nginx without"
+              + " --enable-ssl-passthrough. The host needs a certificate under tls, and pods see no"
+              + " client certificates");
+    }
+    return annotations
+        .strict("backend-protocol", text -> oneOf(text, "HTTP", "HTTPS", "GRPC", "GRPCS"))
+        .orElse(passesThrough ? "HTTPS" : "HTTP");
   }
 
   private static Optional<Duration> timeout(NginxAnnotationReader annotations, String kind) {
@@ -133,26 +177,24 @@ final class IngressAnnotationSettings {
 
   private static Optional<CorsPolicy> cors(NginxAnnotationReader annotations) {
     if (!annotations.lenient("enable-cors", NginxAnnotationReader::bool).orElse(false)) {
-      annotations.skip("cors-");
       return Optional.empty();
     }
     return Optional.of(
         new CorsPolicy(
             CorsPolicy.Dialect.NGINX,
             annotations
-                .strict(
-                    "cors-allow-origin",
-                    text -> list(text, MAX_CORS_ENTRIES, IngressAnnotationSettings::origin))
+                .allowed("cors-allow-origin", MAX_CORS_ENTRIES, IngressAnnotationSettings::origin)
                 .orElse(List.of("*")),
             annotations.strict("cors-allow-credentials", NginxAnnotationReader::bool).orElse(true),
             annotations
-                .strict("cors-allow-methods", IngressAnnotationSettings::tokens)
+                .allowed("cors-allow-methods", MAX_CORS_ENTRIES, HttpSyntax::token)
                 .orElse(NGINX_CORS_METHODS),
             annotations
-                .strict("cors-allow-headers", IngressAnnotationSettings::tokens)
+                .allowed("cors-allow-headers", MAX_CORS_ENTRIES, HttpSyntax::token)
                 .orElse(NGINX_CORS_HEADERS),
             annotations
-                .lenient("cors-expose-headers", IngressAnnotationSettings::tokens)
+                .lenient(
+                    "cors-expose-headers", text -> list(text, MAX_CORS_ENTRIES, HttpSyntax::token))
                 .orElse(List.of()),
             annotations
                 .lenient("cors-max-age", NginxAnnotationReader::seconds)
@@ -167,8 +209,20 @@ final class IngressAnnotationSettings {
     return origin;
   }
 
-  private static List<String> tokens(String text) {
-    return list(text, MAX_CORS_ENTRIES, HttpSyntax::token);
+  private static Optional<RateLimit> rateLimit(NginxAnnotationReader annotations, String ingress) {
+    int perSecond = annotations.count("limit-rps").orElse(0);
+    int perMinute = annotations.count("limit-rpm").orElse(0);
+    int concurrent = annotations.count("limit-connections").orElse(0);
+    int burstFactor = annotations.count("limit-burst-multiplier").orElse(NGINX_BURST_FACTOR);
+    List<Cidr> exempt =
+        annotations
+            .lenient("limit-allowlist", AccessAnnotations::ranges)
+            .or(() -> annotations.lenient("limit-whitelist", AccessAnnotations::ranges))
+            .orElse(List.of());
+    return perSecond == 0 && perMinute == 0 && concurrent == 0
+        ? Optional.empty()
+        : Optional.of(
+            new RateLimit(ingress, perSecond, perMinute, burstFactor, concurrent, exempt));
   }
 
   private static Optional<Cookie> cookie(NginxAnnotationReader annotations) {
@@ -234,7 +288,17 @@ final class IngressAnnotationSettings {
 
   RoutePolicy policy(boolean hostHasTls) {
     return new RoutePolicy(
-        cors, access, alwaysRedirects || (redirectsWithTls && hostHasTls), maxBodyBytes);
+        cors,
+        access,
+        alwaysRedirects || (redirectsWithTls && hostHasTls),
+        maxBodyBytes,
+        rateLimit,
+        responseHeaders);
+  }
+
+  /** Returns the locations of the server-snippet. */
+  List<NginxSnippet.Location> locations() {
+    return locations;
   }
 
   /** Returns the action of a redirect annotation. A redirected path needs no backend. */
@@ -245,18 +309,20 @@ final class IngressAnnotationSettings {
             .map(url -> new RouteAction.TemplateRedirect(302, url, true)));
   }
 
-  /** The path is as written in the rule, or empty for a default backend. */
-  RouteAction forward(String path, boolean isRegex, RouteBackend backend) {
+  /** Applies the backend-protocol. */
+  RouteBackend withProtocol(RouteBackend backend) {
     RouteBackend secured = protocol.endsWith("S") ? BackendResolver.withTls(backend) : backend;
+    return protocol.startsWith("GRPC") ? secured.withProtocol(true, secured.tls()) : secured;
+  }
+
+  /** The path is as written in the rule, or empty for a default backend. */
+  RouteAction forward(String path, boolean isRegex, List<RouteAction.WeightedBackend> backends) {
     String cookiePath = !isRegex && isAttribute(path) ? path : "/";
     return new RouteAction.Forward(
-        List.of(
-            new RouteAction.WeightedBackend(
-                1,
-                protocol.startsWith("GRPC") ? secured.withProtocol(true, secured.tls()) : secured)),
+        backends,
         HttpModifiers.NONE,
         timeouts,
-        new RequestRewrite(rewriteOf(path), upstreamHost, forwardedPrefix),
+        new RequestRewrite(rewriteOf(path), upstreamHost, forwardedPrefix, requestHeaders),
         cookie.map(one ->
             new CookieAffinity(
                 one.name, "; Path=" + one.path.orElse(cookiePath) + one.attributes, one.isSecure)));

@@ -3,11 +3,15 @@ package kontiki.node.gateway.objects;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
+import io.fabric8.kubernetes.api.model.networking.v1.IngressClassBuilder;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -45,6 +49,36 @@ public final class IngressClasses {
 
   public static IngressClasses of(Collection<IngressClass> classes) {
     return new IngressClasses(classes);
+  }
+
+  /**
+   * Returns the classes as they would be once the gateway has replaced ingress-nginx. A class that
+   * an Ingress names, but that does not exist, is taken to be one of ingress-nginx, as is a missing
+   * default class.
+   */
+  public static IngressClasses afterMigration(
+      Collection<IngressClass> existing, Collection<Ingress> ingresses) {
+    List<IngressClass> all = new ArrayList<>();
+    boolean hasDefault = existing.stream().anyMatch(IngressClasses::isDefault);
+    for (Ingress ingress : ingresses) {
+      String name = className(ingress).orElse("");
+      all.add(
+          new IngressClassBuilder()
+              .withNewMetadata()
+              .withName(name)
+              .addToAnnotations(DEFAULT, Boolean.toString(name.isEmpty() && !hasDefault))
+              .endMetadata()
+              .withNewSpec()
+              .withController(name.equals("kontiki") ? CONTROLLER : NGINX_CONTROLLER)
+              .endSpec()
+              .build());
+    }
+    all.addAll(existing);
+    all.replaceAll(one ->
+        hasController(one, NGINX_CONTROLLER)
+            ? one.edit().editMetadata().addToAnnotations(SERVE, "true").endMetadata().build()
+            : one);
+    return of(all);
   }
 
   /** Returns whether a class is marked as the default. */
@@ -86,25 +120,65 @@ public final class IngressClasses {
 
   /** Returns whether the defaults of ingress-nginx apply. */
   boolean isNginx(Ingress ingress) {
-    return servedClass(ingress)
-        .filter(one ->
-            one.getMetadata().getName().equals("nginx") || hasController(one, NGINX_CONTROLLER))
-        .isPresent();
+    return servedClass(ingress).filter(IngressClasses::isNginx).isPresent();
+  }
+
+  private static boolean isNginx(IngressClass one) {
+    return one.getMetadata().getName().equals("nginx") || hasController(one, NGINX_CONTROLLER);
+  }
+
+  /** Returns the annotations of a class that its Ingresses inherit. */
+  private static Map<String, String> defaults(IngressClass one) {
+    Map<String, String> defaults = new HashMap<>(isNginx(one) ? NGINX_DEFAULTS : Map.of());
+    ownAnnotations(one)
+        .forEach((key, value) -> {
+          if (key.startsWith(NginxAnnotationReader.PREFIX)
+              || key.equals(AllowedNamespacesAnnotation.ANNOTATION)) {
+            defaults.put(key, value);
+          }
+        });
+    return defaults;
+  }
+
+  /** Returns the problems of the classes' own annotations. */
+  List<ObjectProblem> problems(BackendResolver backends) {
+    List<ObjectProblem> all = new ArrayList<>();
+    for (IngressClass one : classes.values()) {
+      if (isServed(one)) {
+        IngressProblemCollector problems = new IngressProblemCollector();
+        NginxAnnotationReader annotations = new NginxAnnotationReader(defaults(one), problems);
+        // Each Ingress looks for an auth-secret in its own namespace.
+        BasicAuthUserReader noFiles =
+            new BasicAuthUserReader("default", _ -> new AuthSecrets.State.Loading());
+        var access =
+            new AccessAnnotations("default", Set.of(), annotations, problems)
+                .read(noFiles, backends, true);
+        var _ = new IngressAnnotationSettings("", isNginx(one), annotations, access, problems);
+        for (IngressProblem problem : problems.list()) {
+          all.add(
+              new ObjectProblem(
+                  one,
+                  problem.reason(),
+                  "An Ingress with only the annotations of this class gets this warning. "
+                      + problem.message()));
+        }
+      } else if (!ownAnnotations(one).getOrDefault(SERVE, "false").equals("false")) {
+        all.add(
+            new ObjectProblem(
+                one,
+                IngressProblem.Reason.ANNOTATION_IGNORED,
+                "The annotation %s has no effect. It must be true, on a class with the controller %s"
+                    .formatted(SERVE, NGINX_CONTROLLER)));
+      }
+    }
+    return all;
   }
 
   /** Returns the annotations of an Ingress, merged over the defaults of its class. */
   Map<String, String> annotations(Ingress ingress) {
     Map<String, String> own = ownAnnotations(ingress);
-    Map<String, String> merged = new HashMap<>(isNginx(ingress) ? NGINX_DEFAULTS : Map.of());
-    servedClass(ingress)
-        .map(IngressClasses::ownAnnotations)
-        .orElse(Map.of())
-        .forEach((key, value) -> {
-          if (key.startsWith(NginxAnnotationReader.PREFIX)
-              || key.equals(AllowedNamespacesAnnotation.ANNOTATION)) {
-            merged.put(key, value);
-          }
-        });
+    Map<String, String> merged =
+        servedClass(ingress).map(IngressClasses::defaults).orElseGet(HashMap::new);
     if (own.containsKey(ALLOWLIST) || own.containsKey(WHITELIST)) {
       merged.remove(ALLOWLIST);
       merged.remove(WHITELIST);

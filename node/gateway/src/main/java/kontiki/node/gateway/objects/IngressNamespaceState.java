@@ -28,6 +28,18 @@ final class IngressNamespaceState {
   }
 
   /**
+   * @throws IllegalArgumentException if the expression is invalid, or exceeds a limit
+   */
+  RouteRegex compile(String expression) {
+    NginxAnnotationReader.require(!expression.isEmpty(), "it is empty");
+    NginxAnnotationReader.require(
+        !isOverBudget(), "the regular expressions of this namespace are too large");
+    RouteRegex compiled = RouteRegex.compile(expression);
+    expressionSize += compiled.size();
+    return compiled;
+  }
+
+  /**
    * @throws IllegalArgumentException if the expression is invalid or too large
    */
   PathMatcher compile(String path, String expression) {

@@ -70,6 +70,28 @@ record IngressPathTranslator(
     }
   }
 
+  /** Returns the matcher for a location of a server-snippet. An invalid one blocks the Ingress. */
+  PathMatcher location(NginxSnippet.Location location) {
+    String path = location.path();
+    if (!location.modifier().startsWith("~")) {
+      return location.modifier().equals("=")
+          ? PathMatcher.exact(path)
+          : PathMatcher.startsWith(path);
+    }
+    try {
+      // On its own first, so that an unbalanced parenthesis cannot pair with the added ones.
+      RouteRegex.compile(path);
+      String flags = location.modifier().equals("~*") ? "i" : "";
+      return new PathMatcher(
+          PathMatcher.Kind.PATTERN,
+          path,
+          Optional.of(shared.compile("(?s" + flags + ").*(?:" + path + ").*")));
+    } catch (IllegalArgumentException e) {
+      problems.block("a location of its server-snippet cannot be used: " + e.getMessage());
+      return PathMatcher.ALL;
+    }
+  }
+
   /** Other controllers have their own patterns, such as {@code /admin/*}. */
   PathMatcher blockedPath(Entry entry, PathMatcher path) {
     boolean isPattern =

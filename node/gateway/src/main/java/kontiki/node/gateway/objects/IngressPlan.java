@@ -17,8 +17,12 @@ import kontiki.orchestrator.client.Store;
  *
  * @param routes ordered by Ingress, oldest first
  * @param problems by {@code namespace/name}, for the Ingresses that have any
+ * @param related the problems of IngressClasses and of password Secrets
  */
-public record IngressPlan(List<RouteEntry> routes, Map<String, List<IngressProblem>> problems) {
+public record IngressPlan(
+    List<RouteEntry> routes,
+    Map<String, List<IngressProblem>> problems,
+    List<ObjectProblem> related) {
 
   /** The objects that Ingresses refer to. */
   public record Context(
@@ -40,24 +44,38 @@ public record IngressPlan(List<RouteEntry> routes, Map<String, List<IngressProbl
                   List.of(new IngressProblem(IngressProblem.Reason.CLASS_NOT_SERVED, reason))));
     }
     Map<String, IngressNamespaceState> namespaces = new HashMap<>();
+    Map<CanaryIngress.Slot, List<CanaryIngress.Offer>> canaries = new HashMap<>();
     List<IngressTranslator> translators = new ArrayList<>();
     for (Ingress ingress : IngressHostReader.served(all, context.classes)) {
       IngressNamespaceState namespace =
           namespaces.computeIfAbsent(
               ingress.getMetadata().getNamespace(),
               name -> new IngressNamespaceState(name, context.secrets));
-      translators.add(new IngressTranslator(ingress, namespace, context));
+      translators.add(new IngressTranslator(ingress, namespace, canaries, context));
     }
     translators.forEach(IngressTranslator::readAnnotations);
     List<RouteEntry> routes = new ArrayList<>();
     Map<IngressTranslator.PathKey, String> taken = new HashMap<>();
+    translators.forEach(translator -> routes.addAll(translator.routes(taken)));
     for (IngressTranslator translator : translators) {
-      routes.addAll(translator.routes(taken));
       List<IngressProblem> found = translator.problems();
       if (!found.isEmpty()) {
         problems.put(translator.key(), found);
       }
     }
-    return new IngressPlan(routes, problems);
+    List<ObjectProblem> related = context.classes.problems(context.backends);
+    namespaces.values().forEach(state -> related.addAll(state.passwordFiles.problems()));
+    return new IngressPlan(routes, problems, related);
+  }
+
+  /** Returns the problems of these Ingresses, and the related ones. */
+  public List<ObjectProblem> allProblems(Collection<Ingress> ingresses) {
+    List<ObjectProblem> all = new ArrayList<>(related);
+    for (Ingress ingress : ingresses) {
+      problems
+          .getOrDefault(Store.key(ingress), List.of())
+          .forEach(problem -> all.add(new ObjectProblem(ingress, problem)));
+    }
+    return all;
   }
 }

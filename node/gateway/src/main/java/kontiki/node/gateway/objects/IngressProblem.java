@@ -1,7 +1,7 @@
 package kontiki.node.gateway.objects;
 
 /**
- * A warning event about an Ingress.
+ * A warning event about an Ingress, or about another object that the gateway reads.
  *
  * @param message is truncated and reduced to printable ASCII, since it may quote user input
  */
@@ -12,8 +12,14 @@ public record IngressProblem(Reason reason, String message) {
   public enum Reason {
     BLOCKED("Blocked"),
     ANNOTATION_IGNORED("AnnotationIgnored"),
+    /** ingress-nginx would ignore the annotation too. */
+    ANNOTATION_UNUSED("AnnotationUnused"),
+    CANARY_UNUSED("CanaryUnused"),
+    INVALID_CERTIFICATE("InvalidCertificate"),
     USERS_IGNORED("UsersIgnored"),
     BACKEND_UNAVAILABLE("BackendUnavailable"),
+    /** The backend may exist, but the gateway refuses to use it. */
+    BACKEND_NOT_ALLOWED("BackendUnavailable"),
     HOST_CONFLICT("HostConflict"),
     PATH_CONFLICT("PathConflict"),
     CLASS_NOT_SERVED("ClassNotServed");

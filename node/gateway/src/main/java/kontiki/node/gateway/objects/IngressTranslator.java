@@ -55,6 +55,10 @@ final class IngressTranslator {
     boolean isLiteral() {
       return type.equals("Exact") || type.equals("Prefix");
     }
+
+    String describe() {
+      return path.isEmpty() ? "default backend" : "path " + path;
+    }
   }
 
   private final Ingress ingress;
@@ -66,9 +70,21 @@ final class IngressTranslator {
   private final Set<HostPattern> hosts = new LinkedHashSet<>();
   private final List<Entry> entries = new ArrayList<>();
   private @Nullable IngressAnnotationSettings settings;
+  private final Map<CanaryIngress.Slot, List<CanaryIngress.Offer>> canaries;
+  private final Map<String, String> allAnnotations;
   private boolean isCanary;
+  private @Nullable CanaryIngress canary;
 
-  IngressTranslator(Ingress ingress, IngressNamespaceState shared, IngressPlan.Context context) {
+  /**
+   * @param canaries shared by all Ingresses; each canary adds its paths, oldest first
+   */
+  IngressTranslator(
+      Ingress ingress,
+      IngressNamespaceState shared,
+      Map<CanaryIngress.Slot, List<CanaryIngress.Offer>> canaries,
+      IngressPlan.Context context) {
+    this.canaries = canaries;
+    this.allAnnotations = context.classes().annotations(ingress);
     this.ingress = ingress;
     this.namespace = ingress.getMetadata().getNamespace();
     this.shared = shared;
@@ -80,22 +96,31 @@ final class IngressTranslator {
     return Store.key(ingress);
   }
 
+  /** Call this after all Ingresses have built their routes. */
   List<IngressProblem> problems() {
+    if (canary != null) {
+      entries.forEach(canary::reportIfUnused);
+    }
     return problems.list();
   }
 
   void readAnnotations() {
     try {
       readRules();
-      NginxAnnotationReader annotations =
-          new NginxAnnotationReader(context.classes().annotations(ingress), problems);
+      NginxAnnotationReader annotations = new NginxAnnotationReader(allAnnotations, problems);
       isCanary = annotations.strict("canary", NginxAnnotationReader::bool).orElse(false);
+      if (!isWithinLimits()) {
+        return;
+      }
       if (isCanary) {
-        problems.add(
-            Reason.ANNOTATION_IGNORED,
-            "Canary Ingresses are not supported, so this one gets no requests. Use an HTTPRoute"
-                + " with weights");
-      } else if (isWithinLimits()) {
+        CanaryIngress read = new CanaryIngress(namespace, annotations, shared, problems);
+        for (Entry entry : entries) {
+          canaries
+              .computeIfAbsent(CanaryIngress.Slot.of(entry), _ -> new ArrayList<>())
+              .add(new CanaryIngress.Offer(read, backend(entry.backend)));
+        }
+        canary = read;
+      } else {
         readSettings(annotations);
       }
     } catch (RuntimeException e) {
@@ -165,8 +190,11 @@ final class IngressTranslator {
             && entries.stream().allMatch(entry -> entry.path.length() <= MAX_PATH_LENGTH);
     if (!isWithin) {
       problems.block(
-          "an Ingress may have %d paths of %d characters. Its hosts are blocked until it is smaller"
-              .formatted(MAX_PATHS, MAX_PATH_LENGTH));
+          "an Ingress may have %d paths of %d characters. %s until it is smaller"
+              .formatted(
+                  MAX_PATHS,
+                  MAX_PATH_LENGTH,
+                  isCanary ? "This canary is unused" : "Its hosts are blocked"));
     }
     return isWithin;
   }
@@ -178,8 +206,12 @@ final class IngressTranslator {
                 shared.passwordFiles,
                 context.backends(),
                 context.classes().inherits(ingress, "auth-url"));
-    IngressAnnotationSettings read = new IngressAnnotationSettings(annotations, access);
-    UnsupportedAnnotations.report(annotations.unread(), problems);
+    IngressAnnotationSettings read =
+        new IngressAnnotationSettings(key(), matchers.isNginx(), annotations, access, problems);
+    if (hosts.size() * read.locations().size() > MAX_PATHS) {
+      problems.block(
+          "the locations of its server-snippet, times its hosts, are more than " + MAX_PATHS);
+    }
     entries.stream()
         .filter(entry -> read.needsRegex(entry.path))
         .forEach(entry -> shared.regexHosts.add(entry.host));
@@ -218,6 +250,7 @@ final class IngressTranslator {
   private List<RouteEntry> routes(IngressAnnotationSettings read, Map<PathKey, String> taken) {
     // An invalid path blocks the earlier ones too.
     List<PathMatcher> paths = entries.stream().map(entry -> matchers.path(entry, read)).toList();
+    List<PathMatcher> locations = read.locations().stream().map(matchers::location).toList();
     List<RouteEntry> routes = new ArrayList<>();
     if (problems.isBlocked()) {
       for (int i = 0; i < paths.size(); i++) {
@@ -229,6 +262,12 @@ final class IngressTranslator {
       }
       return routes;
     }
+    for (int i = 0; i < locations.size(); i++) {
+      for (HostPattern host : hosts) {
+        routes.add(
+            route(host, locations.get(i), read.locations().get(i).action(), RoutePolicy.NONE));
+      }
+    }
     read.appRoot()
         .ifPresent(action ->
             hosts.forEach(host ->
@@ -236,17 +275,19 @@ final class IngressTranslator {
     for (int i = 0; i < paths.size(); i++) {
       Entry entry = entries.get(i);
       PathMatcher path = paths.get(i);
-      if (!taken.computeIfAbsent(PathKey.of(entry.host, path), slot -> key()).equals(key())) {
+      boolean isOwner =
+          taken.computeIfAbsent(PathKey.of(entry.host, path), slot -> key()).equals(key());
+      if (!isOwner) {
         problems.add(
             Reason.PATH_CONFLICT,
             "An older Ingress has the %s on the host %s and gets its requests, so the backend and annotations of this one do not apply there"
-                .formatted(
-                    entry.path.isEmpty() ? "default backend" : "path " + entry.path, entry.host));
+                .formatted(entry.describe(), entry.host));
       }
       RouteAction action =
           read.redirect(entry.path)
               .orElseGet(() ->
-                  read.forward(entry.path, path.expression().isPresent(), backend(entry.backend)));
+                  read.forward(
+                      entry.path, path.expression().isPresent(), backends(entry, read, isOwner)));
       RoutePolicy policy = policy(read, entry.host);
       routes.add(route(entry.host, path, action, policy));
       if (!policy.access().equals(RouteAccessRestrictions.OPEN)) {
@@ -256,6 +297,21 @@ final class IngressTranslator {
       }
     }
     return routes;
+  }
+
+  private List<RouteAction.WeightedBackend> backends(
+      Entry entry, IngressAnnotationSettings read, boolean isOwner) {
+    RouteBackend main = read.withProtocol(backend(entry.backend));
+    CanaryIngress.Slot slot = CanaryIngress.Slot.of(entry);
+    return (isOwner ? canaries.getOrDefault(slot, List.of()) : List.<CanaryIngress.Offer>of())
+        .stream()
+            .filter(offer -> offer.canary().mayJoin(slot, namespace))
+            .findFirst()
+            .map(offer -> {
+              offer.canary().reportOwnSettings(key(), allAnnotations);
+              return offer.canary().join(slot, main, read.withProtocol(offer.backend()));
+            })
+            .orElseGet(() -> List.of(new RouteAction.WeightedBackend(1, main)));
   }
 
   private RoutePolicy policy(IngressAnnotationSettings read, HostPattern host) {
@@ -275,7 +331,7 @@ final class IngressTranslator {
     var service = named.getService();
     if (service == null || service.getPort() == null) {
       problems.add(
-          Reason.BACKEND_UNAVAILABLE,
+          Reason.BACKEND_NOT_ALLOWED,
           "A resource backend gets no requests: only Services are supported");
       return RouteBackend.unavailable(
           key(), "the backend of this route is not a service; only services are supported");
@@ -292,7 +348,7 @@ final class IngressTranslator {
                     : port);
     if (BackendResolver.isMisconfigured(backend)) {
       problems.add(
-          Reason.BACKEND_UNAVAILABLE,
+          BackendResolver.reason(backend),
           "Requests for the Service "
               + service.getName()
               + " fail: "

@@ -1,5 +1,6 @@
 package kontiki.node.gateway.objects;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -65,9 +66,43 @@ final class NginxAnnotationReader {
     }
   }
 
-  /** Marks as read the annotations that, as in ingress-nginx, have no effect given the others. */
-  void skip(String namePrefix) {
-    unread.keySet().removeIf(key -> key.startsWith(PREFIX + namePrefix));
+  /** Reads a tuning value that is a whole number. */
+  Optional<Integer> count(String name) {
+    return lenient(
+        name,
+        text -> {
+          require(text.matches("[0-9]{1,9}"), "it must be a whole number");
+          return Integer.parseInt(text);
+        });
+  }
+
+  /**
+   * Reads a list of what is allowed. An invalid entry is left out, which allows less. If no entry
+   * is valid, the Ingress is blocked.
+   */
+  <T> Optional<List<T>> allowed(String name, int maxEntries, Function<String, T> parser) {
+    return strict(
+        name,
+        text -> {
+          List<String> entries = list(text, maxEntries, entry -> entry);
+          List<T> valid = new ArrayList<>();
+          List<String> errors = new ArrayList<>();
+          for (String entry : entries) {
+            try {
+              valid.add(parser.apply(entry));
+            } catch (IllegalArgumentException e) {
+              errors.add("'" + entry + "' is invalid: " + e.getMessage());
+            }
+          }
+          if (!errors.isEmpty()) {
+            require(!valid.isEmpty(), errors.getFirst());
+            problems.add(
+                IngressProblem.Reason.ANNOTATION_IGNORED,
+                "Only %d of the %d entries of %s apply. %s"
+                    .formatted(valid.size(), entries.size(), PREFIX + name, errors.getFirst()));
+          }
+          return valid;
+        });
   }
 
   SortedMap<String, String> unread() {

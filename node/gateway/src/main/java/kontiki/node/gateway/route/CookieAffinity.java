@@ -1,7 +1,6 @@
 package kontiki.node.gateway.route;
 
 import java.net.InetSocketAddress;
-import java.util.Arrays;
 import java.util.Optional;
 import kontiki.orchestrator.api.value.Sha256;
 
@@ -16,12 +15,8 @@ public record CookieAffinity(String cookieName, String attributes, boolean alway
 
   /** Returns the pod that the request's cookie identifies, if the backend still has it. */
   public Optional<InetSocketAddress> pod(RoutingRequestAttributes request, RouteBackend backend) {
-    String start = cookieName + "=";
-    return Arrays.stream(request.headers().apply("cookie").orElse("").split("[;,]", -1))
-        .map(String::strip)
-        .filter(cookie -> cookie.startsWith(start))
-        .findFirst()
-        .map(cookie -> cookie.substring(start.length()))
+    return request
+        .cookie(cookieName)
         .flatMap(id -> backend.endpoints().stream().filter(pod -> id(pod).equals(id)).findFirst());
   }
 

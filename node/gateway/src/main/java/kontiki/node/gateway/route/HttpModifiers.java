@@ -17,6 +17,8 @@ public record HttpModifiers(
   public enum Operation {
     SET,
     ADD,
+    /** Adds a header only to a response that reports success or redirects. */
+    ADD_ON_SUCCESS,
     REMOVE
   }
 

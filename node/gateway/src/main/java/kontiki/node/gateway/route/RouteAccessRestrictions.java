@@ -34,14 +34,14 @@ public record RouteAccessRestrictions(
    *
    * @param responseHeaders the headers to copy from its response to the request
    * @param signIn where a client is redirected after a 401
-   * @param requestRedirect the value of {@code X-Auth-Request-Redirect}
+   * @param requestHeaders the changes to the headers that it gets
    */
   public record ExternalAuth(
       Server server,
       String method,
       List<String> responseHeaders,
       Optional<UrlTemplate> signIn,
-      UrlTemplate requestRedirect) {}
+      List<HeaderTemplate> requestHeaders) {}
 
   /** Where the requests for external authentication go. */
   public sealed interface Server {

@@ -7,8 +7,17 @@ import java.util.OptionalInt;
 /** What a route does with its requests. */
 public sealed interface RouteAction {
 
-  /** A backend and its weight. Its changes apply only to it, after those of the route. */
-  record WeightedBackend(int weight, RouteBackend backend, HttpModifiers changes) {
+  /**
+   * A backend and its weight. Its changes apply only to it, after those of the route.
+   *
+   * @param canary present only on the second of two backends
+   */
+  record WeightedBackend(
+      int weight, RouteBackend backend, HttpModifiers changes, Optional<CanaryRule> canary) {
+    public WeightedBackend(int weight, RouteBackend backend, HttpModifiers changes) {
+      this(weight, backend, changes, Optional.empty());
+    }
+
     public WeightedBackend(int weight, RouteBackend backend) {
       this(weight, backend, HttpModifiers.NONE);
     }
@@ -35,6 +44,22 @@ public sealed interface RouteAction {
 
     public Forward(List<WeightedBackend> backends, HttpModifiers changes, RouteTimeouts timeouts) {
       this(backends, changes, timeouts, RequestRewrite.NONE, Optional.empty());
+    }
+
+    /** Returns the backend that a session or a canary's rule selects, whatever the weights are. */
+    Optional<WeightedBackend> selectedBackend(RoutingRequestAttributes request) {
+      if (backends.size() != 2 || backends.getLast().canary().isEmpty()) {
+        return Optional.empty();
+      }
+      return backends.stream()
+          .filter(one -> affinity.flatMap(cookie -> cookie.pod(request, one.backend())).isPresent())
+          .findFirst()
+          .or(() ->
+              backends
+                  .getLast()
+                  .canary()
+                  .flatMap(rule -> rule.selects(request))
+                  .map(isCanary -> backends.get(isCanary ? 1 : 0)));
     }
 
     /** Picks a backend by weight, using a random number. Returns empty if all weights are zero. */

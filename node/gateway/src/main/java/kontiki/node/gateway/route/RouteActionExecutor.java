@@ -2,6 +2,7 @@ package kontiki.node.gateway.route;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import kontiki.node.gateway.route.HttpModifiers.HeaderChange;
 
 /** Applies the policy and the action of a route to a request that matched it. */
@@ -15,8 +16,7 @@ final class RouteActionExecutor {
   static RoutingDecision evaluate(
       RouteEntry route, RoutingRequestAttributes request, String target, int random) {
     RoutePolicy policy = route.policy();
-    List<HeaderChange> headers =
-        policy.cors().map(cors -> cors.responseHeaders(request)).orElse(List.of());
+    List<HeaderChange> headers = responseHeaders(policy, request);
     if (policy.redirectsToHttps()
         && !request.peer().https()
         && !ACME_CHALLENGE.matches(request.requestPath())) {
@@ -42,9 +42,25 @@ final class RouteActionExecutor {
                   redirect.status(), redirect.location(request, path), headers);
           case RouteAction.Forward forward -> forward(route, forward, request, random, headers);
         };
-    return policy.access().needsAuthentication()
-        ? new RoutingDecision.Authenticate(route.namespace(), policy.access(), headers, decision)
-        : decision;
+    if (policy.access().needsAuthentication()) {
+      decision =
+          new RoutingDecision.Authenticate(route.namespace(), policy.access(), headers, decision);
+    }
+    return policy.rateLimit().isEmpty()
+            || CidrLists.anyContains(policy.rateLimit().get().exempt(), request.peer().address())
+        ? decision
+        : new RoutingDecision.Limit(policy.rateLimit().get(), headers, decision);
+  }
+
+  private static List<HeaderChange> responseHeaders(
+      RoutePolicy policy, RoutingRequestAttributes request) {
+    List<HeaderChange> cors =
+        policy.cors().map(one -> one.responseHeaders(request)).orElse(List.of());
+    return policy.responseHeaders().isEmpty()
+        ? cors
+        : Stream.concat(
+                cors.stream(), HeaderTemplate.expand(policy.responseHeaders(), request).stream())
+            .toList();
   }
 
   private static RoutingDecision forward(
@@ -53,7 +69,8 @@ final class RouteActionExecutor {
       RoutingRequestAttributes request,
       int random,
       List<HeaderChange> headers) {
-    Optional<RouteAction.WeightedBackend> share = forward.pickBackend(random);
+    Optional<RouteAction.WeightedBackend> share =
+        forward.selectedBackend(request).or(() -> forward.pickBackend(random));
     if (share.isEmpty()) {
       return new RoutingDecision.Reject(500, "the route has no backend", headers);
     }

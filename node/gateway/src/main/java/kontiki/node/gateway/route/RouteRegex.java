@@ -35,6 +35,10 @@ public record RouteRegex(Pattern pattern) {
     return pattern.matches(text);
   }
 
+  boolean occursIn(String text) {
+    return pattern.matcher(text).find();
+  }
+
   boolean matchesStart(String text) {
     return pattern.matcher(text).lookingAt();
   }

@@ -14,10 +14,16 @@ public sealed interface RoutingDecision {
       case Authenticate first ->
           new Authenticate(
               first.namespace, first.access, join(first.headers, more), first.next.with(more));
+      case Limit first -> new Limit(first.limit, join(first.headers, more), first.next.with(more));
       case Redirect to -> new Redirect(to.status, to.location, join(to.headers, more));
       case Preflight preflight -> new Preflight(join(preflight.headers, more));
       case Reject reject -> new Reject(reject.status, reject.message, join(reject.headers, more));
     };
+  }
+
+  /** Returns the decision for a client that is within its rate limits. */
+  default RoutingDecision withinLimit() {
+    return this instanceof Limit first ? first.next : this;
   }
 
   private static List<HttpModifiers.HeaderChange> join(
@@ -48,6 +54,14 @@ public sealed interface RoutingDecision {
       RouteAccessRestrictions access,
       List<HttpModifiers.HeaderChange> headers,
       RoutingDecision next)
+      implements RoutingDecision {}
+
+  /**
+   * The client must be within its limits before the next decision applies.
+   *
+   * @param headers for the response if it is not
+   */
+  record Limit(RateLimit limit, List<HttpModifiers.HeaderChange> headers, RoutingDecision next)
       implements RoutingDecision {}
 
   /** Redirects the client. */

@@ -1,5 +1,6 @@
 package kontiki.node.gateway.route;
 
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -89,6 +90,16 @@ public record RoutingRequestAttributes(
    */
   public boolean hasDotSegment() {
     return requestPath.hasDotSegment();
+  }
+
+  /** Returns the first value of a cookie, as sent. */
+  Optional<String> cookie(String name) {
+    String start = name + "=";
+    return Arrays.stream(headers.apply("cookie").orElse("").split("[;,]", -1))
+        .map(String::strip)
+        .filter(cookie -> cookie.startsWith(start))
+        .findFirst()
+        .map(cookie -> cookie.substring(start.length()));
   }
 
   /** Returns the first value of a query parameter, as sent. */

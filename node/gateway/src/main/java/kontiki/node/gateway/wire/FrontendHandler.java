@@ -57,6 +57,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   private @Nullable ProxyExchange exchange;
   private @Nullable IngressRequestAuthenticator authenticator;
   private @Nullable Future<?> closeTimer;
+  private @Nullable Runnable limitRelease;
   private boolean requestEnded;
   private boolean awaitsContinue;
   private boolean isClosing;
@@ -195,6 +196,20 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
         authenticator = new IngressRequestAuthenticator(this, gateway, head, requestHead, first);
         authenticator.start();
       }
+      case RoutingDecision.Limit first -> {
+        limitRelease =
+            gateway
+                .rateLimiter()
+                .admit(first.limit(), requestHead.peer().address(), System::nanoTime)
+                .orElse(null);
+        apply(
+            head,
+            requestHead,
+            limitRelease == null
+                ? new RoutingDecision.Reject(
+                    503, "too many requests from this address", first.headers())
+                : first.next());
+      }
       case RoutingDecision.Redirect redirect -> respond(LocalResponses.of(head, redirect));
       case RoutingDecision.Preflight preflight -> respond(LocalResponses.of(preflight));
       case RoutingDecision.Reject reject -> {
@@ -205,6 +220,13 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
             reject.message());
         respond(LocalResponses.of(head, reject));
       }
+    }
+  }
+
+  private void releaseLimit() {
+    if (limitRelease != null) {
+      limitRelease.run();
+      limitRelease = null;
     }
   }
 
@@ -305,6 +327,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
 
   /** Moves on to the next request once the whole response is written. */
   void onResponseComplete(boolean keepsAlive) {
+    releaseLimit();
     recordMetrics(service(exchange));
     exchange = null;
     if (client.multiplexed()) {
@@ -371,6 +394,7 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) {
     cancelCloseTimer();
+    releaseLimit();
     isClosing = true;
     ReferenceCountUtil.release(next);
     next = null;

@@ -15,6 +15,7 @@ final class GatewayContext {
   private final BackendSslContextCache contexts = new BackendSslContextCache();
   private final ExternalBackendDnsResolver resolver = new ExternalBackendDnsResolver();
   private final BasicAuthPasswordChecker passwords = new BasicAuthPasswordChecker();
+  private final ClientRateLimiter rateLimiter = new ClientRateLimiter();
   private final Map<EventLoop, BackendConnectionPool> pools = new ConcurrentHashMap<>();
 
   GatewayContext(GatewayLimits limits, GatewayMetrics metrics) {
@@ -43,6 +44,10 @@ final class GatewayContext {
 
   BasicAuthPasswordChecker passwords() {
     return passwords;
+  }
+
+  ClientRateLimiter rateLimiter() {
+    return rateLimiter;
   }
 
   void close() {

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import kontiki.node.gateway.route.HeaderTemplate;
 import kontiki.node.gateway.route.HttpModifiers;
 import kontiki.node.gateway.route.HttpModifiers.HeaderChange;
 import kontiki.node.gateway.route.OriginalClient;
@@ -136,7 +137,10 @@ final class IngressRequestAuthenticator {
                 .withPeer(
                     new OriginalClient(
                         requestHead.peer().address(), true, requestHead.peer().port()));
-        if (frontend.router().decide(inner, bodilessRequest.uri(), gateway.nextRandom())
+        if (frontend
+                .router()
+                .decide(inner, bodilessRequest.uri(), gateway.nextRandom())
+                .withinLimit()
             instanceof RoutingDecision.Forward to) {
           send(auth, bodilessRequest, to.backend(), to.changes());
         } else {
@@ -162,8 +166,9 @@ final class IngressRequestAuthenticator {
         .set(
             "x-original-url",
             requestHead.peer().scheme() + "://" + requestHead.authority() + requestHead.target())
-        .set("x-original-method", requestHead.method())
-        .set("x-auth-request-redirect", auth.requestRedirect().expand(requestHead));
+        .set("x-original-method", requestHead.method());
+    ProxyHeaders.applyChanges(
+        head.headers(), HeaderTemplate.expand(auth.requestHeaders(), requestHead), false);
     pending =
         new IngressExternalAuthRequest(
             gateway.connectionPool(frontend.context().channel().eventLoop()),

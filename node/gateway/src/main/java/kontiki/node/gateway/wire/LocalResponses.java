@@ -81,8 +81,7 @@ final class LocalResponses {
   static FullHttpResponse of(RoutingDecision.Preflight preflight) {
     FullHttpResponse response =
         new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NO_CONTENT);
-    ServerHeaders.addMissing(response.headers());
-    ProxyHeaders.applyChanges(response.headers(), preflight.headers());
+    ProxyHeaders.complete(response, preflight.headers());
     return response;
   }
 
@@ -96,8 +95,7 @@ final class LocalResponses {
             request.method().equals(HttpMethod.HEAD)
                 ? Unpooled.EMPTY_BUFFER
                 : Unpooled.wrappedBuffer(body));
-    ServerHeaders.addMissing(response.headers());
-    ProxyHeaders.applyChanges(response.headers(), headers);
+    ProxyHeaders.complete(response, headers);
     response
         .headers()
         .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")

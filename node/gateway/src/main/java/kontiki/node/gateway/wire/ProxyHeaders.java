@@ -66,7 +66,7 @@ final class ProxyHeaders {
     ForwardedHeaders.set(headers, client, peer);
     // HTTP/1.1 requires the Host header, which an HTTP/1.0 client may omit.
     headers.set(HttpHeaderNames.HOST, changes.host().orElse(headers.get(HttpHeaderNames.HOST, "")));
-    applyChanges(headers, changes.request());
+    applyChanges(headers, changes.request(), false);
     String target = target(request);
     return new DefaultHttpRequest(
         HttpVersion.HTTP_1_1,
@@ -108,9 +108,8 @@ final class ProxyHeaders {
             ? Optional.ofNullable(response.headers().get(HttpHeaderNames.UPGRADE))
             : Optional.empty();
     HttpHeaders headers = withoutHopByHop(response.headers());
-    ServerHeaders.addMissing(headers);
-    applyChanges(headers, changes.response());
     HttpResponse next = new DefaultHttpResponse(HttpVersion.HTTP_1_1, response.status(), headers);
+    complete(next, changes.response());
     if (upgrade.isPresent()) {
       headers
           .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE)
@@ -140,7 +139,19 @@ final class ProxyHeaders {
     return supportsChunked;
   }
 
-  static void applyChanges(HttpHeaders headers, List<HttpModifiers.HeaderChange> changes) {
+  /** Adds the gateway's headers to a response, and applies the changes of its route. */
+  static void complete(HttpResponse response, List<HttpModifiers.HeaderChange> changes) {
+    ServerHeaders.addMissing(response.headers());
+    boolean isSuccess =
+        switch (response.status().code()) {
+          case 200, 201, 204, 206, 301, 302, 303, 304, 307, 308 -> true;
+          default -> false;
+        };
+    applyChanges(response.headers(), changes, isSuccess);
+  }
+
+  static void applyChanges(
+      HttpHeaders headers, List<HttpModifiers.HeaderChange> changes, boolean isSuccess) {
     for (HttpModifiers.HeaderChange change : changes) {
       if (HttpSyntax.isFramingHeader(change.name())) {
         continue;
@@ -149,6 +160,7 @@ final class ProxyHeaders {
           switch (change.operation()) {
             case SET -> headers.set(change.name(), change.value());
             case ADD -> headers.add(change.name(), change.value());
+            case ADD_ON_SUCCESS -> isSuccess ? headers.add(change.name(), change.value()) : headers;
             case REMOVE -> headers.remove(change.name());
           };
     }

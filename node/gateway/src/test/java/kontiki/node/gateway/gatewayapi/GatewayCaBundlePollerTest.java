@@ -54,6 +54,9 @@ class GatewayCaBundlePollerTest {
             "default/missing",
             "default/good?x"));
     assertThat(cas.certificates()).isEqualTo(Map.of("default/good", pem));
+    assertThat(cas.problems())
+        .map(one -> one.object().getMetadata().getName())
+        .containsExactlyInAnyOrder("broken", "large");
   }
 
   @Test

@@ -239,10 +239,10 @@ class IngressAnnotationsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "limit-rps=5",
-        "proxy-buffer-size=16k",
-        "enable-modsecurity=false",
-        "auth-tls-verify-client=off",
+        "limit-rps=many",
+        "proxy-buffer-size=large",
+        "proxy-next-upstream=off",
+        "custom-http-errors=404",
         "auth-cache-key=x",
         "proxy-read-timeout=1h",
         "x-forwarded-prefix=/a\nb",
@@ -267,14 +267,6 @@ class IngressAnnotationsTest {
         "'spec': {'ingressClassName': 'nginx'}, 'status': {'loadBalancer': {'ingress': [{'ip':"
             + " '192.0.2.1'}]}}");
     assertThat(cluster.events("a/web")).startsWith("ClassNotServed");
-  }
-
-  @Test
-  void canaryGetsNoRequests() {
-    cluster.ingress("a/canary", "h/*", "canary=true", "canary-weight=5");
-    cluster.ingress("a/web", "h/*");
-    assertThat(cluster.get("http://h/")).isEqualTo("a/web /");
-    assertThat(cluster.events("a/canary")).contains("Canary");
   }
 
   @ParameterizedTest

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -42,7 +43,8 @@ public final class IngressFixture {
    * @param fields JSON members, with single quotes
    * @param annotations {@code key=value}; a key without a slash gets the ingress-nginx prefix
    */
-  <T extends HasMetadata> T add(Class<T> type, String key, String fields, String... annotations) {
+  public <T extends HasMetadata> T add(
+      Class<T> type, String key, String fields, String... annotations) {
     String json =
         "{'metadata': {'namespace': '%s', 'name': '%s', 'creationTimestamp': '%04d'}, %s}"
             .formatted(Store.namespaceOf(key), Store.nameOf(key), objects.size(), fields);
@@ -149,6 +151,11 @@ public final class IngressFixture {
   }
 
   public RoutingDecision decide(String url, String client) {
+    return decide(url, client, 0, Map.of());
+  }
+
+  /** Header names are in lower case. */
+  RoutingDecision decide(String url, String client, int random, Map<String, String> headers) {
     String[] parts = url.split("://", 2);
     String target = parts[1].substring(parts[1].indexOf('/'));
     boolean https = parts[0].equals("https");
@@ -158,9 +165,9 @@ public final class IngressFixture {
                 "GET",
                 parts[1].substring(0, parts[1].indexOf('/')),
                 target,
-                name -> Optional.empty())
+                name -> Optional.ofNullable(headers.get(name.toLowerCase(Locale.ROOT))))
             .withPeer(new OriginalClient(InetAddress.ofLiteral(client), https, 80));
-    return RouteTable.of(plan().routes(), owners()).decide(request, target, 0);
+    return RouteTable.of(plan().routes(), owners()).decide(request, target, random);
   }
 
   /** Returns the Service and the forwarded target, or the status and the location. */
@@ -177,6 +184,7 @@ public final class IngressFixture {
       case RoutingDecision.Redirect redirect -> redirect.status() + " " + redirect.location();
       case RoutingDecision.Reject refuse -> Integer.toString(refuse.status());
       case RoutingDecision.Authenticate first -> "authenticate";
+      case RoutingDecision.Limit first -> "limit";
       case RoutingDecision.Preflight preflight -> "preflight";
     };
   }

@@ -1,7 +1,5 @@
 package kontiki.node.gateway.wire;
 
-import java.time.Instant;
-import java.time.format.DateTimeFormatter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -23,9 +21,7 @@ import kontiki.node.gateway.route.HttpModifiers;
 import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteAction;
 import kontiki.node.gateway.route.RouteBackend;
-import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RoutePolicy;
-import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.route.RouteTimeouts;
 import kontiki.node.gateway.route.TestRoutes;
 import kontiki.node.gateway.route.UrlTemplate;
@@ -53,30 +49,8 @@ class IngressTrafficTest {
     gateway.close();
   }
 
-  /** Serves the cluster's Ingresses, with these servers as their pods. */
   private void serve(InetSocketAddress... pods) {
-    gateway.route(
-        RouteTable.of(
-            cluster.plan().routes().stream()
-                .map(route -> {
-                  RouteAction.Forward to = (RouteAction.Forward) route.action();
-                  RouteAction local =
-                      new RouteAction.Forward(
-                          List.of(
-                              new RouteAction.WeightedBackend(1, TestBackendServer.service(pods))),
-                          to.changes(),
-                          to.timeouts(),
-                          to.rewrite(),
-                          to.affinity());
-                  return new RouteEntry(
-                      route.origin(),
-                      route.namespace(),
-                      route.host(),
-                      route.condition(),
-                      local,
-                      route.policy());
-                })
-                .toList()));
+    gateway.serve(cluster, pods);
   }
 
   private String get(String path, String... headers) throws IOException {
@@ -86,25 +60,6 @@ class IngressTrafficTest {
             + " HTTP/1.1\nHost: h\nConnection: close\n"
             + Stream.of(headers).map(header -> header + "\n").collect(Collectors.joining())
             + "\n");
-  }
-
-  @Test
-  void addsServerAndDateUnlessThePodSentThem() throws IOException {
-    cluster.ingress("a/web", "h/app*");
-    String own = "Server: own\r\nDate: Sun, 06 Nov 1994 08:49:37 GMT\r\n";
-    try (RawBackend pod =
-        new RawBackend(
-            head -> "HTTP/1.1 204 OK\r\n" + (head.contains("/own") ? own : "") + "\r\n")) {
-      serve(pod.address());
-      assertThat(get("/app/own")).contains(own).doesNotContain("server:", "date:");
-      for (String path : List.of("/app", "/no-route")) {
-        String response = get(path);
-        assertThat(response).contains("server: kontiki\r\n");
-        String date = response.replaceFirst("(?s).*\r\ndate: (\\w{3}, \\d\\d [^\r]*GMT).*", "$1");
-        assertThat(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from))
-            .isBetween(Instant.now().minusSeconds(60), Instant.now());
-      }
-    }
   }
 
   private static String basic(String credentials) {
@@ -199,7 +154,7 @@ class IngressTrafficTest {
                   "POST",
                   List.of(),
                   Optional.empty(),
-                  target);
+                  List.of());
           gateway.serve(
               TestRoutes.forwardTo(TestBackendServer.service(app.address())),
               new RoutePolicy(
@@ -207,7 +162,9 @@ class IngressTrafficTest {
                   new RouteAccessRestrictions(
                       List.of(), List.of(), Optional.empty(), Optional.of(auth)),
                   false,
-                  0));
+                  0,
+                  Optional.empty(),
+                  List.of()));
           assertThat(get("/")).startsWith("HTTP/1.1 500 ");
           assertThat(server.heads.getFirst()).startsWith("POST /check ").contains("host: sso");
         }

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import kontiki.node.gateway.objects.IngressFixture;
 import kontiki.node.gateway.route.HostPattern;
 import kontiki.node.gateway.route.IngressRequestRouter;
 import kontiki.node.gateway.route.PathMatcher;
@@ -99,6 +100,32 @@ final class TestGateway implements AutoCloseable {
                     RouteMatch.of(PathMatcher.prefix("/")),
                     action,
                     policy))));
+  }
+
+  /** Serves the cluster's Ingresses, with these servers as their pods. */
+  void serve(IngressFixture cluster, InetSocketAddress... pods) {
+    route(
+        RouteTable.of(
+            cluster.plan().routes().stream()
+                .map(route -> {
+                  RouteAction.Forward to = (RouteAction.Forward) route.action();
+                  RouteAction local =
+                      new RouteAction.Forward(
+                          List.of(
+                              new RouteAction.WeightedBackend(1, TestBackendServer.service(pods))),
+                          to.changes(),
+                          to.timeouts(),
+                          to.rewrite(),
+                          to.affinity());
+                  return new RouteEntry(
+                      route.origin(),
+                      route.namespace(),
+                      route.host(),
+                      route.condition(),
+                      local,
+                      route.policy());
+                })
+                .toList()));
   }
 
   void route(IngressRequestRouter next) {

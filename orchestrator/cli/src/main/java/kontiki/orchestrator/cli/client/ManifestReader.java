@@ -63,7 +63,8 @@ public final class ManifestReader {
     }
   }
 
-  private static List<Path> filesOf(Path path, boolean recursive) throws IOException {
+  /** Returns the manifests of a directory, sorted by name, or the path itself if it is a file. */
+  public static List<Path> filesOf(Path path, boolean recursive) throws IOException {
     if (!Files.isDirectory(path)) {
       return List.of(path);
     }
