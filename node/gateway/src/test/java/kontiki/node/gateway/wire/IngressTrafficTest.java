@@ -21,9 +21,7 @@ import kontiki.node.gateway.route.HttpModifiers;
 import kontiki.node.gateway.route.RouteAccessRestrictions;
 import kontiki.node.gateway.route.RouteAction;
 import kontiki.node.gateway.route.RouteBackend;
-import kontiki.node.gateway.route.RouteEntry;
 import kontiki.node.gateway.route.RoutePolicy;
-import kontiki.node.gateway.route.RouteTable;
 import kontiki.node.gateway.route.RouteTimeouts;
 import kontiki.node.gateway.route.TestRoutes;
 import kontiki.node.gateway.route.UrlTemplate;
@@ -51,30 +49,8 @@ class IngressTrafficTest {
     gateway.close();
   }
 
-  /** Serves the cluster's Ingresses, with these servers as their pods. */
   private void serve(InetSocketAddress... pods) {
-    gateway.route(
-        RouteTable.of(
-            cluster.plan().routes().stream()
-                .map(route -> {
-                  RouteAction.Forward to = (RouteAction.Forward) route.action();
-                  RouteAction local =
-                      new RouteAction.Forward(
-                          List.of(
-                              new RouteAction.WeightedBackend(1, TestBackendServer.service(pods))),
-                          to.changes(),
-                          to.timeouts(),
-                          to.rewrite(),
-                          to.affinity());
-                  return new RouteEntry(
-                      route.origin(),
-                      route.namespace(),
-                      route.host(),
-                      route.condition(),
-                      local,
-                      route.policy());
-                })
-                .toList()));
+    gateway.serve(cluster, pods);
   }
 
   private String get(String path, String... headers) throws IOException {
@@ -178,7 +154,7 @@ class IngressTrafficTest {
                   "POST",
                   List.of(),
                   Optional.empty(),
-                  target);
+                  List.of());
           gateway.serve(
               TestRoutes.forwardTo(TestBackendServer.service(app.address())),
               new RoutePolicy(
@@ -186,7 +162,9 @@ class IngressTrafficTest {
                   new RouteAccessRestrictions(
                       List.of(), List.of(), Optional.empty(), Optional.of(auth)),
                   false,
-                  0));
+                  0,
+                  Optional.empty(),
+                  List.of()));
           assertThat(get("/")).startsWith("HTTP/1.1 500 ");
           assertThat(server.heads.getFirst()).startsWith("POST /check ").contains("host: sso");
         }
