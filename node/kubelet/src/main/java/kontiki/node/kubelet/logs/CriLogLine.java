@@ -7,8 +7,9 @@ import java.util.Optional;
  * continues in the next, and F for a full line.
  *
  * @param timestamp as written, in RFC 3339 with nanoseconds
+ * @param stream {@code stdout} or {@code stderr}
  */
-public record CriLogLine(String timestamp, boolean partial, String text) {
+public record CriLogLine(String timestamp, String stream, boolean partial, String text) {
 
   /** Parses a line without its newline. Returns empty if the line is malformed. */
   public static Optional<CriLogLine> parse(String line) {
@@ -17,7 +18,8 @@ public record CriLogLine(String timestamp, boolean partial, String text) {
       return Optional.empty();
     }
     return Optional.of(
-        new CriLogLine(parts[0], parts[2].startsWith("P"), parts.length == 4 ? parts[3] : ""));
+        new CriLogLine(
+            parts[0], parts[1], parts[2].startsWith("P"), parts.length == 4 ? parts[3] : ""));
   }
 
   /** Returns the text, followed by a newline unless the line is partial. */

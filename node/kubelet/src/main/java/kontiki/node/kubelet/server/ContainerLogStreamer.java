@@ -24,13 +24,15 @@ final class ContainerLogStreamer {
    *
    * @param tailLines the number of lines from the end; -1 for all
    * @param limitBytes the maximum number of bytes; -1 for no limit
+   * @param stream All, Stdout or Stderr
    */
   record Options(
       boolean follow,
       boolean timestamps,
       long tailLines,
       long limitBytes,
-      @Nullable Instant since) {}
+      @Nullable Instant since,
+      String stream) {}
 
   private final Options options;
   private final OutputStream out;

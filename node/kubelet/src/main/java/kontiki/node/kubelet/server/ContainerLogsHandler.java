@@ -172,7 +172,19 @@ public final class ContainerLogsHandler {
             .map(text -> number("tailLines", text))
             .orElse(-1L),
         exchange.query("limitBytes").map(text -> number("limitBytes", text)).orElse(-1L),
-        since);
+        since,
+        stream(exchange));
+  }
+
+  private static String stream(HttpExchange exchange) {
+    String stream = exchange.query("stream").orElse("All");
+    if (!stream.matches("All|Stdout|Stderr")) {
+      throw new KubeletHttpException(400, "stream must be All, Stdout or Stderr");
+    }
+    if (!stream.equals("All") && exchange.query("tailLines").isPresent()) {
+      throw new KubeletHttpException(400, "tailLines cannot be combined with a single stream");
+    }
+    return stream;
   }
 
   private static boolean flag(HttpExchange exchange, String name) {

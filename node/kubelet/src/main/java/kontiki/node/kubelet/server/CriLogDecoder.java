@@ -77,6 +77,7 @@ final class CriLogDecoder {
       line =
           CriLogLine.parse(header.toString(StandardCharsets.ISO_8859_1))
               .filter(this::matchesSince)
+              .filter(this::matchesStream)
               .orElse(null);
       if (line != null && options.timestamps() && !continuesLine) {
         byte[] time = (line.timestamp() + " ").getBytes(StandardCharsets.ISO_8859_1);
@@ -100,6 +101,10 @@ final class CriLogDecoder {
       beginLine();
     }
     return end + 1;
+  }
+
+  private boolean matchesStream(CriLogLine candidate) {
+    return options.stream().equals("All") || options.stream().equalsIgnoreCase(candidate.stream());
   }
 
   private boolean matchesSince(CriLogLine candidate) {

@@ -44,7 +44,7 @@ class ContainerLogStreamerTest {
 
   private byte[] read(long tail) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    var options = new ContainerLogStreamer.Options(false, false, tail, -1, null);
+    var options = new ContainerLogStreamer.Options(false, false, tail, -1, null, "All");
     ContainerLogStreamer.write(directory.resolve("0.log"), options, () -> false, out);
     return out.toByteArray();
   }
@@ -93,7 +93,7 @@ class ContainerLogStreamerTest {
         Files.writeString(
             directory.resolve("0.log"), (TIME + "F " + "x".repeat(2 << 20) + "\n").repeat(4));
     ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-    var options = new ContainerLogStreamer.Options(false, false, 1_000_000, -1, null);
+    var options = new ContainerLogStreamer.Options(false, false, 1_000_000, -1, null, "All");
     assertThat(read(1)).hasSize((2 << 20) + 1);
     long before = threads.getCurrentThreadAllocatedBytes();
     ContainerLogStreamer.write(log, options, () -> false, OutputStream.nullOutputStream());
@@ -116,9 +116,23 @@ class ContainerLogStreamerTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     var options =
         new ContainerLogStreamer.Options(
-            false, true, -1, 52, Instant.parse("2026-01-01T00:00:02Z"));
+            false, true, -1, 52, Instant.parse("2026-01-01T00:00:02Z"), "All");
     ContainerLogStreamer.write(log, options, () -> false, out);
     assertThat(out).hasToString("2026-01-01T00:00:02Z a bc\n2026-01-01T00:00:03Z \n2026");
+  }
+
+  @Test
+  void selectsOneStream() throws IOException {
+    Path log =
+        Files.writeString(
+            directory.resolve("0.log"),
+            TIME + "P a\n" + TIME.replace("out", "err") + "F b\n" + TIME + "F c\n");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    for (String stream : List.of("Stdout", "Stderr")) {
+      var options = new ContainerLogStreamer.Options(false, false, -1, -1, null, stream);
+      ContainerLogStreamer.write(log, options, () -> false, out);
+    }
+    assertThat(out).hasToString("ac\nb\n");
   }
 
   @Test
@@ -127,7 +141,7 @@ class ContainerLogStreamerTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ContainerLogStreamer.write(
         log,
-        new ContainerLogStreamer.Options(true, false, -1, -1, null),
+        new ContainerLogStreamer.Options(true, false, -1, -1, null, "All"),
         () -> {
           try {
             Files.writeString(log, "wo\n", StandardOpenOption.APPEND);
@@ -173,7 +187,10 @@ class ContainerLogStreamerTest {
           }
         };
     ContainerLogStreamer.write(
-        current, new ContainerLogStreamer.Options(false, false, 3, -1, null), () -> true, out);
+        current,
+        new ContainerLogStreamer.Options(false, false, 3, -1, null, "All"),
+        () -> true,
+        out);
     assertThat(out.toByteArray()).asString().isEqualTo("1\n2\n3\n");
   }
 }
