@@ -4,6 +4,7 @@
 part_compose_docker() {
   local name names
   check 'DOCKER_COMPOSE is the Docker Compose program' "${DOCKER_COMPOSE:-false}" version
+  check 'Buildah is installed' buildah_setup
   check 'a private Docker daemon starts' docker_daemon_start
   check 'two versions of an image are made' observer_images
   check 'the projects run under Docker' observe_side docker
@@ -41,7 +42,7 @@ side_compose() { # side_compose PROJECT ARGUMENT...
     (cd "$work/$side-projects/$1" && DOCKER_CONFIG=$work/docker/config DOCKER_HOST=unix://$work/docker/socket "$DOCKER_COMPOSE" "${@:2}")
   else
     (cd "$work/$side-projects/$1" && "$kontiki" compose "${@:2}")
-  fi </dev/null
+  fi <"${input:-/dev/null}"
 }
 side_exec() { # side_exec PROJECT/SERVICE SCRIPT
   if [ "$side" = docker ]; then
@@ -78,7 +79,7 @@ behaviours() { grep -v '^#' "$root/.ci/e2e.d/compose/docker/behaviours" | sed -E
 
 observe_side() { # observe_side SIDE: writes "BEHAVIOUR|VALUE" lines to $work/observed-SIDE
   local side=$1 registry name where command value strict=()
-  cp -r "$root/.ci/e2e.d/compose/docker" "$work/$side-projects" && mkdir "$work/$side-projects"/{main,warned}/shared || return 1
+  cp -r "$root/.ci/e2e.d/compose/docker" "$work/$side-projects" && mkdir "$work/$side-projects"/{main,warned,operated}/shared || return 1
   printf 'version: 0.1\nstorage: {filesystem: {rootdirectory: %s}}\nhttp: {addr: "127.0.0.1:5000"}\n' "$work/$side-registry" >"$work/registry.yaml"
   # shellcheck disable=SC2016
   in_runtime_network sh -c 'echo $$ >"$0.pid"; exec docker-registry serve "$0.yaml"' "$work/registry" >"$work/registry.log" 2>&1 &
@@ -90,7 +91,7 @@ observe_side() { # observe_side SIDE: writes "BEHAVIOUR|VALUE" lines to $work/ob
     done < <(behaviours) >"$work/observed-$side"
   fi
   registry=$(<"$work/registry.pid") && kill "$registry"
-  side_compose main down -v && side_compose warned down -v && side_compose removal -p removal down -v && [ -s "$work/observed-$side" ]
+  side_compose operated -p operated down -v --remove-orphans && side_compose main down -v && side_compose warned down -v && side_compose removal -p removal down -v && [ -s "$work/observed-$side" ]
 }
 
 observed() { awk -F '|' -v name="$2" '$1 == name { print $2 }' "$work/observed-$1"; } # observed SIDE BEHAVIOUR
@@ -102,7 +103,7 @@ compare_behaviour() { # compare_behaviour NAME
   case $expected in
     same) [ -n "$in_docker" ] && [ "$in_docker" = "$in_kontiki" ] ;;
     refused) [ "$in_docker" != "$in_kontiki" ] && [ "$in_kontiki" = 'error: everything' ] ;;
-    every\ pod) [ "$in_docker" != "$in_kontiki" ] ;;
+    every\ pod | differs) [ "$in_docker" != "$in_kontiki" ] ;;
     *) [ "$in_docker" != "$in_kontiki" ] && fails "^Warning: .*${expected#warns }" side_compose warned up --strict ;;
   esac
 }
@@ -151,4 +152,42 @@ left_by() { # left_by ARGUMENT...: prints what is left of the project "removal" 
   [ "$(side_objects | wc -w)" = 6 ] || side_compose removal -f compose.yaml -f extra.yaml --profile debug up -d >&2 || return 1
   side_compose removal "$@" >&2 || echo error:
   side_objects | sed 's/^app debug extra files records traces$/everything/'
+}
+
+operate() { side_compose operated "$@"; echo "exit $?"; } # operate ARGUMENT...: prints the standard output and the exit code
+operate_code() { operate "$@" | tail -n 1; }
+running() { side_compose operated ps --services | sort; }
+
+logged() { # logged FILE ARGUMENT...: prints the services that start or stop, in their order
+  local file=$work/$side-projects/operated/shared/$1
+  : >"$file"
+  operate "${@:2}"
+  [ "$1" = stops ] || within 20 side_exec operated/app 'pidof httpd' >&2
+  cat "$file"
+}
+
+reaches() { # reaches PROJECT/SERVICE NAME...
+  local name
+  for name in "${@:2}"; do within 8 side_exec "$1" "timeout 3 wget -qO- http://$name/" | grep -x reached || echo unreachable; done
+}
+
+# shellcheck disable=SC2016
+list_tree='find . -mindepth 1 | sort | while read -r path; do if [ -L "$path" ]; then echo "${path#./}@"; else echo "${path#./}"; fi; done'
+copy_in() { # copy_in ARGUMENT...: prints what cp leaves in the empty directory /tmp/t
+  local tree=$work/$side-projects/operated/tree
+  mkdir -p "$tree" && install -o 1000 -m 640 /dev/null "$tree/file" && ln -sf file "$tree/link" &&
+    side_exec operated/app 'rm -rf /tmp/t; mkdir /tmp/t' && operate cp "$@" && side_exec operated/app "cd /tmp/t; $list_tree"
+}
+copy_out() { # copy_out ARGUMENT...: prints what cp leaves in the empty directory out
+  local out=$work/$side-projects/operated/out
+  rm -rf "$out" && mkdir "$out" && operate cp "$@" && (cd "$out" && sh -c "$list_tree")
+}
+
+with_builder() { # with_builder COMMAND ARGUMENT...
+  cp /bin/busybox "$work/$side-projects/operated/image"
+  if [ "$side" = docker ]; then
+    DOCKER_BUILDKIT=0 operate "$@"
+  else
+    CONTAINERS_STORAGE_CONF=$work/storage.conf operate "$1" --builder buildah --data-dir "$data" "${@:2}"
+  fi
 }

@@ -64,10 +64,12 @@ guestbook_keeps_data() {
   says 'db-data is kept' compose guestbook down && compose guestbook up --bind-mounts copy && within 20 says '^guests: Ada$' compose_get guestbook /
 }
 
-compose_image() {
+buildah_setup() {
   "$root/.ci/installing/packages" buildah=buildah || return 1
   printf '[storage]\ndriver = "vfs"\ngraphroot = "%s/graph"\nrunroot = "%s/run"\n' "$work/buildah" "$work/buildah" >"$work/storage.conf"
-  "$root/.ci/installing/image" docker.io/kontiki/compose-test:latest "$work/compose.tar" postgresql-15 php-cli php-pgsql nginx redis-server &&
+}
+compose_image() {
+  buildah_setup && "$root/.ci/installing/image" docker.io/kontiki/compose-test:latest "$work/compose.tar" postgresql-15 php-cli php-pgsql nginx redis-server &&
     CONTAINERS_STORAGE_CONF=$work/storage.conf skopeo copy -q "oci-archive:$work/compose.tar" containers-storage:localhost/compose-test
 }
 counter_up() { CONTAINERS_STORAGE_CONF=$work/storage.conf compose counter up --builder buildah --data-dir "$data"; }

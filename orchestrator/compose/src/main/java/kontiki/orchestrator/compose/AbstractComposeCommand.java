@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -16,12 +17,14 @@ import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.load.ComposeProject;
+import kontiki.orchestrator.compose.load.ProjectLoader;
 import kontiki.orchestrator.compose.run.ProjectClient;
 import kontiki.orchestrator.compose.translate.Diagnostics;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectTranslator;
 import kontiki.orchestrator.compose.translate.ServicePlan;
 import kontiki.pki.ca.TerminalWriter;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParentCommand;
@@ -33,6 +36,7 @@ abstract class AbstractComposeCommand implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();
   @ParentCommand private ComposeCommand parent = new ComposeCommand();
   private final Set<String> warnings = new HashSet<>();
+  private @Nullable ProjectLoader loader;
 
   final PrintWriter out() {
     return spec.commandLine().getOut();
@@ -49,19 +53,55 @@ abstract class AbstractComposeCommand implements Callable<Integer> {
     }
   }
 
+  /** Returns the same loader each time, because standard input can be read only once. */
+  final ProjectLoader loader() {
+    if (loader == null) {
+      loader = parent.loader(this::warn);
+    }
+    return loader;
+  }
+
   final ComposeProject load(List<String> services) {
-    return parent.loader(this::warn).load(services);
+    return loader().load(services);
   }
 
   final String projectName() {
-    return parent.projectName(this::warn);
+    return parent.projectName(this::loader);
   }
 
-  /** Returns nothing if the project is given only by its name. */
-  final Optional<ComposeProject> loadForRemoval() {
-    return parent.hasOnlyName()
-        ? Optional.empty()
-        : Optional.of(parent.loader(this::warn).loadUnchecked());
+  /** Returns false if the project is given only by its name. */
+  final boolean hasFiles() {
+    return !parent.hasOnlyName();
+  }
+
+  final Optional<ComposeProject> loadIfFiles() {
+    return hasFiles() ? Optional.of(loader().loadUnchecked()) : Optional.empty();
+  }
+
+  /**
+   * Returns the object names of services. Fails for one that is not in the files, if there are any.
+   */
+  final List<String> checkServices(List<String> services) {
+    if (!services.isEmpty()) {
+      loadIfFiles().ifPresent(project -> services.forEach(project::checkService));
+    }
+    return services.stream().map(ObjectNames::dnsLabel).toList();
+  }
+
+  /** Prints why services have failed, and returns the exit code. */
+  final int report(String project, Map<String, String> failures) {
+    failures.forEach((service, reason) -> err().println("error: " + service + ": " + reason));
+    failures.keySet().stream()
+        .findFirst()
+        .ifPresent(service ->
+            err()
+                .println(
+                    "See the logs with 'kontiki compose -p "
+                        + project
+                        + " logs "
+                        + service
+                        + "'."));
+    return failures.isEmpty() ? 0 : 1;
   }
 
   final ProjectClient connect(KubeconfigOptions kubeconfig, String project) throws IOException {

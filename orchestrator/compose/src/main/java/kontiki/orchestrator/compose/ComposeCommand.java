@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import kontiki.orchestrator.compose.load.ProjectLoader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,6 +27,16 @@ import picocli.CommandLine.Spec;
       ComposeDownCommand.class,
       ComposePsCommand.class,
       ComposeLogsCommand.class,
+      ComposeExecCommand.class,
+      ComposeRunCommand.class,
+      ComposeLifecycleCommand.Start.class,
+      ComposeLifecycleCommand.Stop.class,
+      ComposeLifecycleCommand.Restart.class,
+      ComposePullCommand.class,
+      ComposeBuildCommand.class,
+      ComposeCpCommand.class,
+      ComposePortCommand.class,
+      ComposeTopCommand.class,
       ComposeConfigCommand.class,
       ComposeConvertCommand.class
     },
@@ -86,8 +97,8 @@ public final class ComposeCommand implements Runnable {
   }
 
   /** With {@code -p}, no file is needed. */
-  String projectName(Consumer<String> warnings) {
-    return name == null ? loader(warnings).name() : ProjectLoader.checkName(name);
+  String projectName(Supplier<ProjectLoader> loader) {
+    return name == null ? loader.get().name() : ProjectLoader.checkName(name);
   }
 
   /**

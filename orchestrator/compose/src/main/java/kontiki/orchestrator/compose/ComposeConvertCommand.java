@@ -1,6 +1,7 @@
 package kontiki.orchestrator.compose;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.LiveState;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /** {@code kontiki compose convert}: prints the translated objects. */
 @Command(
@@ -25,9 +27,12 @@ import picocli.CommandLine.Mixin;
 final class ComposeConvertCommand extends AbstractComposeCommand {
   @Mixin private final TranslationOptions translation = new TranslationOptions();
 
+  @Parameters(paramLabel = "SERVICE", description = "Only these services and their dependencies.")
+  private List<String> services = List.of();
+
   @Override
   public Integer call() throws IOException {
-    ComposeProject project = load(translation.services);
+    ComposeProject project = load(services);
     project
         .services()
         .forEach((name, service) -> {
@@ -39,6 +44,12 @@ final class ComposeConvertCommand extends AbstractComposeCommand {
               service.get("deploy", "update_config", "failure_action"),
               "only 'up' acts on a failed update");
         });
+    project
+        .model()
+        .get("networks")
+        .entries()
+        .values()
+        .forEach(network -> warnIfSet(network.get("external"), "only 'up' connects projects"));
     Stream<JsonObject> objects =
         translate(
                 project,

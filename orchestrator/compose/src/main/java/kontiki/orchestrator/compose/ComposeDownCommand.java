@@ -2,6 +2,7 @@ package kontiki.orchestrator.compose;
 
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -10,6 +11,7 @@ import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.run.ProjectClient;
 import kontiki.orchestrator.compose.run.ProjectRemover;
+import kontiki.orchestrator.compose.run.SharedNetworks;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.VolumeGroups;
 import picocli.CommandLine.Command;
@@ -43,12 +45,13 @@ final class ComposeDownCommand extends AbstractComposeCommand {
 
   @Option(
       names = "--remove-orphans",
-      description = "Also delete services that are no longer in the files.")
+      description =
+          "Also delete services that are no longer in the files, and the containers of 'run'.")
   private boolean removeOrphans;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Optional<ComposeProject> files = loadForRemoval();
+    Optional<ComposeProject> files = loadIfFiles();
     try (ProjectClient client =
         connect(kubeconfig, files.map(ComposeProject::name).orElseGet(this::projectName))) {
       ProjectRemover remover =
@@ -63,7 +66,9 @@ final class ComposeDownCommand extends AbstractComposeCommand {
       if (removeOrphans) {
         selected.addAll(orphans);
       }
+      remover.removeImageChecks();
       remover.removeServices(selected);
+      new SharedNetworks(client, out(), this::warn).update(List.of());
       services.removeAll(selected);
       for (String service : services) {
         out()

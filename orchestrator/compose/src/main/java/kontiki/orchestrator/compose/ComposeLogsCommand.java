@@ -50,6 +50,9 @@ final class ComposeLogsCommand extends AbstractComposeCommand {
       description = "Only lines newer than this, for example 5m.")
   @Nullable String since;
 
+  @Option(names = "--no-color", description = "Add no colors. This is always the case.")
+  boolean noColor;
+
   @Parameters(paramLabel = "SERVICE", description = "Only these services.")
   private List<String> services = new ArrayList<>();
 
@@ -63,7 +66,7 @@ final class ComposeLogsCommand extends AbstractComposeCommand {
                 "--namespace=" + ObjectNames.namespace(project),
                 "--selector=" + ObjectNames.selector(project, services)));
     for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
-      if (!option.inherited()) {
+      if (!option.inherited() && !option.longestName().equals("--no-color")) {
         arguments.add(option.longestName() + "=" + option.<Object>getValue());
       }
     }

@@ -1,35 +1,33 @@
 package kontiki.orchestrator.compose;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.KubeconfigOptions;
+import kontiki.orchestrator.compose.load.ComposeException;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.run.BindMountLabeler;
-import kontiki.orchestrator.compose.run.ImageBuilder;
 import kontiki.orchestrator.compose.run.ImageChecker;
 import kontiki.orchestrator.compose.run.ProjectApplier;
 import kontiki.orchestrator.compose.run.ProjectClient;
 import kontiki.orchestrator.compose.run.ProjectRemover;
 import kontiki.orchestrator.compose.run.ProjectRollout;
 import kontiki.orchestrator.compose.run.ServiceTable;
+import kontiki.orchestrator.compose.run.SharedNetworks;
 import kontiki.orchestrator.compose.translate.ObjectNames;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.BindMounts;
 import kontiki.orchestrator.compose.translate.ProjectTranslator.LiveState;
 import kontiki.orchestrator.compose.translate.ServicePlan;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
 
 /** {@code kontiki compose up}: builds, applies and waits for a project. */
 @Command(
@@ -41,12 +39,17 @@ import picocli.CommandLine.ParameterException;
       "  kontiki compose up",
       "  kontiki compose up web --no-build",
       "  kontiki compose up --pull always",
+      "  kontiki compose up --no-deps --scale worker=3 worker",
       "  kontiki compose -f stack.yaml -p shop up --remove-orphans"
     })
 final class ComposeUpCommand extends AbstractComposeCommand {
   @Mixin private final KubeconfigOptions kubeconfig = new KubeconfigOptions();
   @Mixin private final TranslationOptions translation = new TranslationOptions();
   @Mixin private final WaitTimeoutOption timeout = new WaitTimeoutOption();
+  @Mixin private final BuilderOptions builder = new BuilderOptions();
+
+  @Parameters(paramLabel = "SERVICE", description = "Only these services and their dependencies.")
+  private List<String> services = List.of();
 
   @Option(
       names = {"-d", "--detach", "--wait"},
@@ -61,17 +64,14 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       description = "Build the images of services that have 'build' (default: true).")
   private boolean build;
 
-  @Option(
-      names = "--builder",
-      paramLabel = "PROGRAM",
-      description = "docker, podman or buildah (default: the first that is installed).")
-  private @Nullable String builder;
+  @Option(names = "--no-deps", description = "Leave out the dependencies of the given services.")
+  private boolean noDependencies;
 
   @Option(
-      names = "--data-dir",
-      paramLabel = "DIR",
-      description = "The cluster's data directory, for loading built images.")
-  private @Nullable Path dataDirectory;
+      names = "--scale",
+      paramLabel = "SERVICE=N",
+      description = "Run N replicas of a service, until the next 'up'; can be repeated.")
+  private Map<String, Integer> scales = Map.of();
 
   @Option(
       names = "--remove-orphans",
@@ -103,7 +103,12 @@ final class ComposeUpCommand extends AbstractComposeCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    ComposeProject project = load(translation.services);
+    ComposeProject project = loader().load(services, !noDependencies, this::scale);
+    for (String service : scales.keySet()) {
+      if (!project.services().containsKey(service)) {
+        throw new ComposeException("--scale: no such service among the selected ones: " + service);
+      }
+    }
     try (ProjectClient client = connect(kubeconfig, project.name())) {
       boolean local = client.nodesAreLocal();
       BindMounts mode = local ? BindMounts.LOCAL : BindMounts.COPY;
@@ -112,7 +117,10 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       List<ServicePlan> plans =
           translate(
               project, translation.resolve(mode, Map.of(), LiveState.NONE), translation.strict);
-      Map<String, String> imageIds = build ? buildImages(project, client, local) : Map.of();
+      Map<String, String> imageIds =
+          build
+              ? builder.build(project, project.services().keySet(), client, out(), false)
+              : Map.of();
       LiveState live = client.liveState(servicesToRecreate(client, plans));
       var options = translation.resolve(mode, imageIds, live);
       plans = translate(project, options, translation.strict);
@@ -122,19 +130,13 @@ final class ComposeUpCommand extends AbstractComposeCommand {
       out().println("Applying the project to the namespace " + client.namespace());
       ProjectApplier applier = new ProjectApplier(client, plans);
       applier.prepare();
-      handleOrphans(project, client);
+      new ProjectRemover(client, InstantSource.system(), timeout.duration(), out())
+          .handleOrphans(project, removeOrphans, this::warn);
+      new SharedNetworks(client, out(), this::warn).update(plans);
       Map<String, String> failures =
           new ProjectRollout(applier, InstantSource.system(), out()).run(timeout.duration());
       if (!failures.isEmpty()) {
-        failures.forEach((service, reason) -> err().println("error: " + service + ": " + reason));
-        err()
-            .println(
-                "See the logs with 'kontiki compose -p "
-                    + project.name()
-                    + " logs "
-                    + failures.keySet().iterator().next()
-                    + "'.");
-        return 1;
+        return report(project.name(), failures);
       }
       applier.prune();
       printAddresses(client, plans);
@@ -150,71 +152,29 @@ final class ComposeUpCommand extends AbstractComposeCommand {
                 .outdatedServices(plans, pullAll));
     if (forceRecreate) {
       services.addAll(
-          translation.services.isEmpty()
+          this.services.isEmpty()
               ? plans.stream().map(ServicePlan::name).toList()
-              : translation.services.stream().map(ObjectNames::dnsLabel).toList());
+              : this.services.stream().map(ObjectNames::dnsLabel).toList());
     }
     return services;
   }
 
-  private Map<String, String> buildImages(
-      ComposeProject project, ProjectClient client, boolean local)
-      throws IOException, InterruptedException {
-    Map<String, String> idsByImage = new HashMap<>();
-    for (String service : project.services().keySet()) {
-      ComposeNode key = project.allServices().get(service, "build");
-      if (key.isSet()) {
-        ImageBuilder imageBuilder = imageBuilder(key, client, local);
-        String image = project.image(service);
-        out().println(service + ": building " + image + " with " + imageBuilder.program());
-        idsByImage.put(image, imageBuilder.build(key, image));
-      }
+  private List<JsonObject> scale(String name, ComposeNode service) {
+    Integer replicas = scales.get(name);
+    if (replicas == null) {
+      return List.of();
     }
-    return idsByImage;
-  }
-
-  private ImageBuilder imageBuilder(ComposeNode key, ProjectClient client, boolean local) {
-    if (!local) {
-      throw key.error(
-          "a built image can be loaded only if all nodes run on this host; push it to a registry,"
-              + " set 'image', and use --no-build");
+    if (replicas < 0 || service.get("deploy", "mode").is("global")) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--scale needs a number of at least 0, and a service that is not global");
     }
-    String program =
-        Optional.ofNullable(builder)
-            .or(() -> ImageBuilder.find(System.getenv().getOrDefault("PATH", "")))
-            .orElseThrow(() ->
-                key.error(
-                    "no builder found; install docker, podman or buildah, or use 'kontiki image"
-                        + " load' and --no-build"));
-    List<String> load =
-        new ArrayList<>(
-            List.of(System.getenv().getOrDefault("KONTIKI_LAUNCHER", "kontiki"), "image", "load"));
-    if (dataDirectory != null) {
-      load.add("--data-dir=" + dataDirectory);
-    } else {
-      client.localClusterName().ifPresent(name -> load.add("--cluster=" + name));
-    }
-    return new ImageBuilder(program, load);
-  }
-
-  private void handleOrphans(ComposeProject project, ProjectClient client)
-      throws InterruptedException {
-    ProjectRemover remover =
-        new ProjectRemover(client, InstantSource.system(), timeout.duration(), out());
-    Set<String> orphans = remover.orphans(project);
-    if (removeOrphans) {
-      remover.removeServices(orphans);
-    } else if (!orphans.isEmpty()) {
-      warn(
-          "these services are no longer in the files: "
-              + String.join(", ", orphans)
-              + "; delete them with --remove-orphans");
-    }
+    return List.of(JsonObject.of("deploy", JsonObject.of("replicas", replicas)));
   }
 
   private void printAddresses(ProjectClient client, List<ServicePlan> plans) {
     out().println();
-    ServiceTable.print(client, out());
+    ServiceTable.print(client, List.of(), out());
     for (ServicePlan plan : plans) {
       if (!plan.privatePorts().isEmpty()) {
         out()

@@ -1,7 +1,5 @@
 package kontiki.orchestrator.compose;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import kontiki.orchestrator.compose.translate.ProjectTranslator;
@@ -11,16 +9,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The options that {@code up} and {@code convert} share. */
+/** The options that {@code up}, {@code run} and {@code convert} share. */
 final class TranslationOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();
-
-  @Parameters(paramLabel = "SERVICE", description = "Only these services and their dependencies.")
-  List<String> services = new ArrayList<>();
 
   @Option(names = "--strict", description = "Fail if there is a warning.")
   boolean strict;

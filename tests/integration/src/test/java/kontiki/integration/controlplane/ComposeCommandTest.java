@@ -7,10 +7,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import kontiki.base.time.Poller;
 import kontiki.node.host.Main;
 import kontiki.orchestrator.api.tree.Json;
 import org.junit.jupiter.api.BeforeEach;
@@ -237,6 +239,76 @@ class ComposeCommandTest {
     assertThat(names("services")).isEmpty();
     down("");
     assertThat(names("deployments")).containsExactly("deployment.apps/other");
+  }
+
+  @Test
+  void noDepsAndScaleChangeOnlyTheGivenService() throws IOException {
+    String yaml = "services: {db: {image: a}, web: {image: a, scale: 2, depends_on: [db]}}";
+    assertThat(up(1, yaml, "--no-deps --scale db=0 web")).contains("no such service");
+    up(2, yaml, "--scale web=-1");
+    up(2, yaml, "--scale web");
+    up(0, yaml, "--no-deps --scale web=0 web");
+    assertThat(shortNames("deployments")).containsExactly("web");
+  }
+
+  @Test
+  void startRestoresTheReplicasOfARepeatedStop() throws IOException {
+    String compose = "compose -f " + file + " -p " + project;
+    String replicas = "ctl get deployment web -o jsonpath={.spec.replicas} -n " + project;
+    up(1, "services: {web: {image: a, platform: linux/none}}", "--scale web=2 --wait-timeout=1");
+    run(0, compose + " stop");
+    run(0, compose + " stop web");
+    assertThat(run(0, compose + " ps")).contains("stopped");
+    assertThat(run(0, replicas)).isEqualToIgnoringNewLines("0");
+    assertThat(run(1, compose + " start --wait-timeout=1")).contains("not ready within");
+    assertThat(run(1, compose + " stop EMPTY")).contains("no such service");
+    assertThat(run(1, "compose -p " + project + " restart other")).contains("no such service");
+    assertThat(run(0, replicas)).isEqualToIgnoringNewLines("2");
+    down("");
+  }
+
+  @Test
+  void aRunThatCannotStartLeavesOnlyTheService() throws IOException {
+    up(
+        0,
+        "services: {web: {image: a, scale: 0, platform: linux/none, hostname: www, ports: [80]}}");
+    String all = "deployments,jobs,services,networkpolicies";
+    List<String> before = names(all);
+    String run = "compose -f " + file + " -p " + project + " run --kubeconfig=" + kubeconfig;
+    assertThat(runOffline(1, run + " --wait-timeout=1 web true")).contains("did not start");
+    assertThat(runOffline(1, run + " --name web web true")).contains("is in use");
+    assertThat(runOffline(1, run + " -u www web true")).contains("the command line: user: ");
+    assertThat(names(all)).isEqualTo(before);
+  }
+
+  @Test
+  void sharesANetworkUntilAProjectLeaves() throws IOException, InterruptedException {
+    String first = project;
+    String network = "\nnetworks: {web: {name: " + first + ", external: true}}";
+    String proxy = "services: {proxy: &s {image: a, scale: 0, networks: [web]}%s}" + network;
+    up(0, proxy.formatted(""));
+    project = "compose-blog";
+    String blog =
+        "services: {blog: {image: a, scale: 0, networks: {web: {aliases: [www]}}}}" + network;
+    assertThat(up(0, blog)).contains("Sharing a network with the project " + first);
+    project = first;
+    String links = "services -l compose.kontiki.io/peer";
+    assertThat(shortNames(links)).containsExactly("blog", "www");
+    up(0, proxy.formatted(", www: *s"));
+    assertThat(shortNames(links)).containsExactly("blog");
+    project = "compose-blog";
+    up(0, "services: {blog: {image: a, scale: 0}}");
+    assertThat(names("services,networkpolicies -l compose.kontiki.io/peer")).isEmpty();
+    up(0, blog);
+    run(0, "ctl delete namespace compose-blog");
+    project = first;
+    assertThat(
+            Poller.until(
+                Duration.ofMinutes(1),
+                () -> names("services,networkpolicies -l compose.kontiki.io/peer").isEmpty()))
+        .isTrue();
+    down("");
+    assertThat(run(0, "ctl get configmaps -n kube-system")).doesNotContain(first);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package kontiki.orchestrator.cli.stream;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -12,13 +13,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects the standard streams to a process in a container. Single use. */
-final class RemoteCommand {
+public final class RemoteCommand {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteCommand.class);
   private static final int BUFFER_BYTES = 32 << 10;
   private static final Duration RESIZE_POLL = Duration.ofMillis(200);
 
   private final boolean stdin;
   private final boolean usesTerminal;
+  private InputStream input = System.in;
+  private RemoteProcess.Output output = RemoteCommand::printStandard;
   private volatile @Nullable IOException inputFailure;
   private boolean printed;
 
@@ -26,12 +29,19 @@ final class RemoteCommand {
    * @param tty whether to allocate a TTY; requires stdin, and standard input must be a terminal
    * @param notices receives a warning if a TTY cannot be used
    */
-  RemoteCommand(boolean stdin, boolean tty, Consumer<String> notices) {
+  public RemoteCommand(boolean stdin, boolean tty, Consumer<String> notices) {
     this.stdin = stdin;
     this.usesTerminal = stdin && tty && Platform.terminal().isAttached(Terminal.STDIN);
     if (stdin && tty && !usesTerminal) {
       notices.accept("Unable to use a TTY - input is not a terminal or the right kind of file");
     }
+  }
+
+  /** Connects other streams than this process's own, without a TTY. */
+  public RemoteCommand(@Nullable InputStream input, RemoteProcess.Output output) {
+    this(input != null, false, _ -> {});
+    this.input = input == null ? InputStream.nullInputStream() : input;
+    this.output = output;
   }
 
   /** Returns whether the process has produced any output. */
@@ -45,9 +55,14 @@ final class RemoteCommand {
    * @param path the {@code exec} or {@code attach} path, with a query that names the container
    * @throws IOException if the process cannot be started or the connection is lost
    */
-  int run(CtlApiConnection session, String path) throws IOException {
+  public int run(CtlApiConnection session, String path) throws IOException {
+    return run(RemoteProcess.open(session, path, stdin, usesTerminal));
+  }
+
+  /** Like {@link #run(CtlApiConnection, String)}, for an open process, which it closes. */
+  public int run(RemoteProcess process) throws IOException {
     Runnable restoreTerminal = () -> {};
-    try (RemoteProcess process = RemoteProcess.open(session, path, stdin, usesTerminal)) {
+    try (process) {
       if (usesTerminal) {
         restoreTerminal = Platform.terminal().enterRawMode();
         Runtime.getRuntime().addShutdownHook(new Thread(restoreTerminal));
@@ -69,6 +84,11 @@ final class RemoteCommand {
 
   private void print(byte[] content, boolean isStandardError) throws IOException {
     printed = true;
+    output.write(content, isStandardError);
+  }
+
+  /** Writes a process's output to this process's standard output or standard error. */
+  public static void printStandard(byte[] content, boolean isStandardError) throws IOException {
     CtlApiConnection.write(isStandardError ? System.err : System.out, content, content.length);
   }
 
@@ -87,7 +107,7 @@ final class RemoteCommand {
 
   private int readInput(byte[] buffer) {
     try {
-      return System.in.read(buffer);
+      return input.read(buffer);
     } catch (IOException failed) {
       inputFailure = failed;
       return -1;

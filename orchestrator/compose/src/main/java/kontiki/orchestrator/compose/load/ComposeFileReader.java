@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Reads and merges the files of one project, following include and extends. Not thread-safe. */
 final class ComposeFileReader {
@@ -71,6 +72,28 @@ final class ComposeFileReader {
     return model.update(
         "services",
         services -> services.map((_, service) -> resolveService(service, directory, variables)));
+  }
+
+  /** Merges keys from the command line into a service. A null value removes its key. */
+  ComposeNode override(
+      ComposeNode service, List<JsonObject> changes, Map<String, String> variables) {
+    ComposeNode result = service;
+    for (JsonObject change : changes) {
+      ComposeNode keys =
+          normalizer(workingDirectory, variables)
+              .normalize(ComposeNode.of(SourceLocation.COMMAND_LINE, change), SERVICE)
+              .update(
+                  "environment",
+                  names -> inherit(names, variables).filter((_, value) -> value.isSet()))
+              .update(
+                  "build",
+                  build ->
+                      build.update(
+                          "args",
+                          args -> inherit(args, variables).filter((_, value) -> value.isSet())));
+      result = service.withEntries(ComposeMerger.merge(result, keys, SERVICE).entries());
+    }
+    return result;
   }
 
   private ComposeNode include(ComposeNode include, Map<String, String> outer, int depth) {
@@ -169,10 +192,13 @@ final class ComposeFileReader {
     return service.with(key, own.withEntries(entries));
   }
 
+  private ComposeNormalizer normalizer(Path directory, Map<String, String> variables) {
+    return new ComposeNormalizer(
+        directory, variables.getOrDefault("HOME", System.getProperty("user.home")), warnings);
+  }
+
   private List<ComposeNode> normalized(Path file, Path directory, Map<String, String> variables) {
-    ComposeNormalizer normalizer =
-        new ComposeNormalizer(
-            directory, variables.getOrDefault("HOME", System.getProperty("user.home")), warnings);
+    ComposeNormalizer normalizer = normalizer(directory, variables);
     return parse(file).stream()
         .map(document ->
             normalizer.normalize(interpolator.apply(document, variables), KeySchema.ROOT))

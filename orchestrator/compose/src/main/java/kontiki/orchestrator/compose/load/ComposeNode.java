@@ -36,6 +36,20 @@ public record ComposeNode(SourceLocation location, @Nullable Object value, Merge
     return new ComposeNode(location, null, MergeTag.MERGE);
   }
 
+  /** Returns a JSON tree as a node, in which null stands for {@code !reset}. */
+  static ComposeNode of(SourceLocation location, @Nullable Object json) {
+    if (json instanceof JsonObject object) {
+      Map<String, ComposeNode> entries = new LinkedHashMap<>();
+      object.forEach((key, child) ->
+          entries.put(key, of(new SourceLocation(location.file(), location.line(), key), child)));
+      return at(location).withEntries(entries);
+    }
+    if (json instanceof JsonArray array) {
+      return at(location).withItems(array.stream().map(item -> of(location, item)).toList());
+    }
+    return new ComposeNode(location, json, json == null ? MergeTag.RESET : MergeTag.MERGE);
+  }
+
   public boolean isSet() {
     return value != null;
   }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
@@ -14,8 +15,24 @@ import kontiki.orchestrator.api.tree.JsonObject;
  */
 public record ComposeProject(
     ComposeNode model, Path directory, Map<String, String> variables, ComposeNode fullModel) {
+  /** Holds the name of a one-off container. No file can set it, because it is not in the schema. */
+  public static final String ONE_OFF_KEY = "one-off";
+
+  /** Returns the project with a service replaced by a one-off container of that service. */
+  public ComposeProject withOneOff(String service, String name) {
+    UnaryOperator<ComposeNode> mark =
+        root ->
+            root.update("services", all -> all.update(service, own -> own.with(ONE_OFF_KEY, name)));
+    return new ComposeProject(mark.apply(model), directory, variables, mark.apply(fullModel));
+  }
+
   public ComposeNode allServices() {
     return fullModel.get("services");
+  }
+
+  /** Fails unless the files have a service, under any profile. */
+  public void checkService(String name) {
+    ServiceSelector.checkDefined(allServices(), name);
   }
 
   public String name() {

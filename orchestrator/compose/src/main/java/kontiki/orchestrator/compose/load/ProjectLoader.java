@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Finds a project's files, variables and name as Docker Compose does. Not thread-safe. */
 public final class ProjectLoader {
@@ -30,6 +31,11 @@ public final class ProjectLoader {
                 + " out");
       }
     }
+  }
+
+  /** Changes to services, which are merged in order like override files, but not interpolated. */
+  public interface Overrides {
+    List<JsonObject> of(String name, ComposeNode service);
   }
 
   private static final String NAME_VARIABLE = "COMPOSE_PROJECT_NAME";
@@ -102,8 +108,18 @@ public final class ProjectLoader {
 
   /** Loads the given services and their dependencies, or else all that the profiles enable. */
   public ComposeProject load(List<String> services) {
-    ComposeNode model = readModel();
-    return project(ServiceSelector.select(model, profiles(), services), model);
+    return load(services, true, (_, _) -> List.of());
+  }
+
+  /** Like {@link #load(List)}, with the changes that a command's options make. */
+  public ComposeProject load(List<String> services, boolean withDependencies, Overrides overrides) {
+    ComposeNode model = readModel(overrides);
+    return project(ServiceSelector.select(model, profiles(), services, withDependencies), model);
+  }
+
+  /** Returns a variable of the environment or of the env files. */
+  public Optional<String> variable(String name) {
+    return Optional.ofNullable(variables.get(name));
   }
 
   /**
@@ -111,7 +127,7 @@ public final class ProjectLoader {
    * run, so a project can be deleted after its env files are.
    */
   public ComposeProject loadUnchecked() {
-    ComposeNode model = readModel();
+    ComposeNode model = readModel((_, _) -> List.of());
     return project(ServiceSelector.selectUnchecked(model, profiles()), model);
   }
 
@@ -125,10 +141,18 @@ public final class ProjectLoader {
         : options.profiles();
   }
 
-  private ComposeNode readModel() {
+  private ComposeNode readModel(Overrides overrides) {
     String name = name();
     variables.put(NAME_VARIABLE, name);
-    return ModelDefaults.apply(reader.read(files, directory, variables, 0).with("name", name));
+    return ModelDefaults.apply(
+        reader
+            .read(files, directory, variables, 0)
+            .with("name", name)
+            .update(
+                "services",
+                services ->
+                    services.map((key, service) ->
+                        reader.override(service, overrides.of(key, service), variables))));
   }
 
   private static List<String> split(String list, String separator) {

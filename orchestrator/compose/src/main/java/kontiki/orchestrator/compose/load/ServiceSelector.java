@@ -14,6 +14,7 @@ final class ServiceSelector {
 
   private final ComposeNode services;
   private final Set<String> profiles;
+  private boolean withDependencies = true;
   private final Map<String, ComposeNode> selected = new LinkedHashMap<>();
   private final Set<String> visiting = new LinkedHashSet<>();
 
@@ -23,8 +24,11 @@ final class ServiceSelector {
   }
 
   /** Returns the model without the other services and without unused resources. */
-  static ComposeNode select(ComposeNode model, List<String> profiles, List<String> names) {
-    ComposeNode services = new ServiceSelector(model.get("services"), profiles).select(names);
+  static ComposeNode select(
+      ComposeNode model, List<String> profiles, List<String> names, boolean withDependencies) {
+    ServiceSelector selector = new ServiceSelector(model.get("services"), profiles);
+    selector.withDependencies = withDependencies || names.isEmpty();
+    ComposeNode services = selector.select(names);
     ComposeNode result = model.with("services", services);
     for (String section : ModelDefaults.RESOURCE_SECTIONS) {
       Map<String, ComposeNode> used = references(services, section);
@@ -54,14 +58,20 @@ final class ServiceSelector {
       throw services.error("a project must have from 1 to " + MAX_SERVICES + " services");
     }
     for (String name : names) {
-      if (!defined.contains(name)) {
-        throw new ComposeException(
-            "no such service: " + name + "; choose from " + String.join(", ", defined));
-      }
+      checkDefined(services, name);
       profiles.addAll(services.get(name, "profiles").texts());
     }
-    (names.isEmpty() ? defined : names).stream().filter(this::isEnabled).forEach(this::visit);
+    (names.isEmpty() ? defined : names)
+        .stream().filter(this::isEnabled).forEach(name -> visit(name, names));
     return services.withEntries(selected);
+  }
+
+  static void checkDefined(ComposeNode services, String name) {
+    Set<String> defined = services.entries().keySet();
+    if (!defined.contains(name)) {
+      throw new ComposeException(
+          "no such service: " + name + "; choose from " + String.join(", ", defined));
+    }
   }
 
   private boolean isEnabled(String name) {
@@ -70,7 +80,7 @@ final class ServiceSelector {
         && (own.isEmpty() || profiles.contains("*") || own.stream().anyMatch(profiles::contains));
   }
 
-  private void visit(String name) {
+  private void visit(String name, List<String> requested) {
     ComposeNode service = services.get(name);
     if (selected.containsKey(name)) {
       return;
@@ -85,8 +95,11 @@ final class ServiceSelector {
         .get("depends_on")
         .entries()
         .forEach((other, dependency) -> {
+          if (!withDependencies && !requested.contains(other)) {
+            return;
+          }
           if (isEnabled(other)) {
-            visit(other);
+            visit(other, requested);
           } else if (dependency.get("required").isTrue()) {
             throw dependency.error(
                 "the service '" + other + "' is not defined, or its profile is not enabled");

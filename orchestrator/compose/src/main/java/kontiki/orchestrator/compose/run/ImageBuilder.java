@@ -2,6 +2,7 @@ package kontiki.orchestrator.compose.run;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,8 +18,9 @@ import kontiki.orchestrator.compose.load.ComposeNode;
  * Builds images with Docker, Podman or Buildah, and loads them into the nodes of this host.
  *
  * @param loadCommand {@code kontiki image load} with its options
+ * @param quiet whether to discard the standard output of both programs
  */
-public record ImageBuilder(String program, List<String> loadCommand) {
+public record ImageBuilder(String program, List<String> loadCommand, boolean quiet) {
   /** The variables that would change what the builder itself does. */
   private static final Pattern BUILDER_VARIABLE =
       Pattern.compile(
@@ -108,11 +110,16 @@ public record ImageBuilder(String program, List<String> loadCommand) {
     return process;
   }
 
-  private static void run(ComposeNode build, ProcessBuilder builder, String advice)
+  private void run(ComposeNode build, ProcessBuilder builder, String advice)
       throws IOException, InterruptedException {
     List<String> command = builder.command();
-    Process process = builder.inheritIO().start();
+    Process process =
+        builder
+            .redirectOutput(quiet ? Redirect.DISCARD : Redirect.INHERIT)
+            .redirectError(Redirect.INHERIT)
+            .start();
     try {
+      process.getOutputStream().close(); // The input is for the container of 'run'.
       int code = process.waitFor();
       if (code != 0) {
         throw build.error(

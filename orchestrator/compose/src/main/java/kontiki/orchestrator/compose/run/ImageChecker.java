@@ -71,9 +71,11 @@ public record ImageChecker(
       String policy = container.string("imagePullPolicy", "");
       boolean pull = policy.equals("Always") || (pullAll && !policy.equals("Never"));
       boolean required = pull && pullAll;
+      String architecture =
+          plan.workload().text("spec", "template", "spec", "nodeSelector", "kubernetes.io/arch");
       // A new pod may run on another node, which must not have an older copy.
       nodes.stream()
-          .filter(node -> required && hasArchitecture(node, plan))
+          .filter(node -> required && hasArchitecture(node, architecture))
           .forEach(node ->
               podsByCheck.putIfAbsent(
                   new Check(node.name(), image, true, true), new ArrayList<>()));
@@ -96,9 +98,32 @@ public record ImageChecker(
     return outdated;
   }
 
-  private static boolean hasArchitecture(CtlFetchedObject node, ServicePlan plan) {
-    String wanted =
-        plan.workload().text("spec", "template", "spec", "nodeSelector", "kubernetes.io/arch");
+  /**
+   * Pulls an image on every ready node, or on one node if the user may not list them.
+   *
+   * @param architecture of the nodes, or empty for all
+   */
+  public void pull(String image, String architecture) throws InterruptedException {
+    List<CtlFetchedObject> nodes = client.readyNodes();
+    imageIds(
+        nodes.isEmpty()
+            ? Set.of(new Check("", image, true, true))
+            : nodes.stream()
+                .filter(node -> hasArchitecture(node, architecture))
+                .map(node -> new Check(node.name(), image, true, true))
+                .collect(Collectors.toSet()));
+  }
+
+  /** Returns whether an image may be missing from a ready node. */
+  public boolean isMissing(String image) throws InterruptedException {
+    Set<Check> checks =
+        client.readyNodes().stream()
+            .map(node -> new Check(node.name(), image, false, false))
+            .collect(Collectors.toSet());
+    return imageIds(checks).size() < checks.size();
+  }
+
+  private static boolean hasArchitecture(CtlFetchedObject node, String wanted) {
     return wanted.isEmpty() || wanted.equals(node.string("status", "nodeInfo", "architecture"));
   }
 
@@ -204,8 +229,11 @@ public record ImageChecker(
 
   private static ComposeException pullError(Check check, String reason) {
     return new ComposeException(
-        "cannot pull %s on the node %s, so no service was changed: %s"
-            .formatted(check.image(), check.node(), reason));
+        "cannot pull %s%s, so no service was changed: %s"
+            .formatted(
+                check.image(),
+                check.node().isEmpty() ? "" : " on the node " + check.node(),
+                reason));
   }
 
   /**

@@ -54,6 +54,7 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
   private void check(ProjectObject desired) {
     ProjectObject live = client.find(desired).orElse(null);
     if (live != null
+        && live.peer().isEmpty()
         && !live.text("metadata", "labels", ObjectNames.PROJECT_LABEL).equals(client.project())) {
       throw new ComposeException(
           "%s in the namespace %s does not belong to this project; choose another project name with -p"
@@ -64,18 +65,32 @@ public record ProjectApplier(ProjectClient client, List<ServicePlan> plans) {
     }
   }
 
-  /** Returns the object as it was before. An existing PVC is left unchanged. */
+  /**
+   * Returns the object as it was before. An existing PVC is left unchanged, and a workload that was
+   * read from the cluster is only started.
+   */
   Optional<ProjectObject> apply(ProjectObject desired) {
+    if (!desired.text("metadata", "uid").isEmpty()) {
+      new ServiceStopper(client).start(desired);
+      return Optional.empty();
+    }
     Optional<ProjectObject> previous = client.find(desired);
     previous.filter(live -> mustReplace(live, desired)).ifPresent(client::delete);
     if (previous.isEmpty() || desired.kind() != ObjectKind.PVC) {
       client.apply(desired);
     }
+    previous.ifPresent(new ServiceStopper(client)::unmark);
     return previous;
   }
 
-  /** A Job's template and a cluster IP are immutable. As in Compose, a finished Job runs again. */
+  /**
+   * A Job's template and a cluster IP are immutable. As in Compose, a finished Job runs again. A
+   * name of the project's own replaces one from a shared network.
+   */
   private static boolean mustReplace(ProjectObject live, ProjectObject desired) {
+    if (!live.peer().isEmpty()) {
+      return true;
+    }
     if (live.kind() == ObjectKind.JOB) {
       return live.number("status", "active") == 0
           || live.number("spec", "completions") != desired.number("spec", "completions")

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.base.platform.Platform;
@@ -38,9 +39,13 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
   }
 
   List<ProjectObject> list(ObjectKind kind, String labelSelector) {
+    return list(kind, namespace(), labelSelector);
+  }
+
+  List<ProjectObject> list(ObjectKind kind, String namespace, String labelSelector) {
     String selector = CtlApiConnection.urlEncode(labelSelector);
     return connection
-        .get(kind.path(namespace()) + "?labelSelector=" + selector)
+        .get(kind.path(namespace) + "?labelSelector=" + selector)
         .objects("items")
         .stream()
         .map(item -> new ProjectObject(kind, item))
@@ -49,6 +54,13 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
 
   List<ProjectObject> list(List<ObjectKind> kinds) {
     return kinds.stream().flatMap(kind -> list(kind).stream()).toList();
+  }
+
+  /** Returns the workloads, with those of one-off containers, by name. */
+  public Map<String, ProjectObject> workloads() {
+    Map<String, ProjectObject> workloads = new TreeMap<>();
+    list(WORKLOADS).forEach(workload -> workloads.put(workload.name(), workload));
+    return workloads;
   }
 
   /** Reads the workloads, and increases the revisions of the services to recreate. */
@@ -81,6 +93,15 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
     patch(object, "");
   }
 
+  /** Fails if the object exists. */
+  void create(ProjectObject object) {
+    connection.send(
+        "POST",
+        object.kind().path(object.namespace()) + "?fieldManager=kontiki-compose",
+        CtlApiConnection.JSON,
+        object.json());
+  }
+
   void dryRun(ProjectObject object) {
     patch(object, "&dryRun=All");
   }
@@ -95,12 +116,13 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
 
   /** Deletes an object that was read from the cluster, if it still exists. */
   void delete(ProjectObject object) {
-    JsonObject options =
-        JsonObject.of(
-            "propagationPolicy",
-            "Background",
-            "preconditions",
-            JsonObject.of("uid", object.text("metadata", "uid")));
+    delete(object, new JsonObject());
+  }
+
+  void delete(ProjectObject object, JsonObject options) {
+    options
+        .put("propagationPolicy", "Background")
+        .put("preconditions", JsonObject.of("uid", object.text("metadata", "uid")));
     try {
       connection.send("DELETE", path(object), CtlApiConnection.JSON, options);
     } catch (ApiException e) {
@@ -117,8 +139,11 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
   }
 
   void patchMetadata(ProjectObject object, JsonObject metadata) {
-    connection.send(
-        "PATCH", path(object), "application/merge-patch+json", JsonObject.of("metadata", metadata));
+    merge(object, JsonObject.of("metadata", metadata));
+  }
+
+  void merge(ProjectObject object, JsonObject patch) {
+    connection.send("PATCH", path(object), "application/merge-patch+json", patch);
   }
 
   void ensureNamespace() {
@@ -211,7 +236,9 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
       throw new IllegalArgumentException(
           "a " + object.kind() + " has no name, so its URL would be that of the collection");
     }
-    return object.kind().path(namespace()) + "/" + object.name();
+    return object.kind().path(object.namespace().isEmpty() ? namespace() : object.namespace())
+        + "/"
+        + object.name();
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +27,10 @@ public record ProjectRemover(
 
   /** Returns the services that have objects in the cluster. */
   public Set<String> services() {
+    return services(client);
+  }
+
+  static Set<String> services(ProjectClient client) {
     return Stream.of(ProjectClient.WORKLOADS, POD_DEPENDENCIES, List.of(ObjectKind.SERVICE))
         .flatMap(kinds -> client.list(kinds).stream())
         .map(ProjectObject::service)
@@ -44,14 +49,35 @@ public record ProjectRemover(
     return orphans;
   }
 
+  /** Deletes the orphans or warns of them, except for one-off containers that still run. */
+  public void handleOrphans(ComposeProject project, boolean remove, Consumer<String> warnings)
+      throws InterruptedException {
+    Set<String> orphans = orphans(project);
+    client.list(ObjectKind.JOB).stream()
+        .filter(job -> job.isOneOff() && !ServiceStatus.isFinished(job))
+        .forEach(job -> orphans.remove(job.name()));
+    if (remove) {
+      removeServices(orphans);
+    } else if (!orphans.isEmpty()) {
+      warnings.accept(
+          "these services are no longer in the files: "
+              + String.join(", ", orphans)
+              + "; delete them with --remove-orphans");
+    }
+  }
+
   /** Deletes services, but not their volumes, and waits until their pods have stopped. */
   public void removeServices(Set<String> services) throws InterruptedException {
     Predicate<ProjectObject> selected = object -> services.contains(object.service());
     client.list(ProjectClient.WORKLOADS).stream().filter(selected).forEach(this::delete);
     client.list(ObjectKind.SERVICE).stream().filter(selected).forEach(this::delete);
-    ImageChecker.listPods(client).forEach(client::delete);
     awaitDeletion(ObjectKind.POD, selected);
     client.list(POD_DEPENDENCIES).stream().filter(selected).forEach(this::delete);
+  }
+
+  /** Deletes the pods that an interrupted pull has left. */
+  public void removeImageChecks() {
+    ImageChecker.listPods(client).forEach(client::delete);
   }
 
   public List<String> volumes() {
@@ -77,7 +103,7 @@ public record ProjectRemover(
     out.println(object.id() + " deleted");
   }
 
-  private void awaitDeletion(ObjectKind kind, Predicate<ProjectObject> selected)
+  void awaitDeletion(ObjectKind kind, Predicate<ProjectObject> selected)
       throws InterruptedException {
     var poller = new Poller(clock, timeout, ProjectClient.POLL_INTERVAL);
     for (boolean first = true; ; first = false) {

@@ -54,6 +54,16 @@ public final class ProjectRollout {
     return failures;
   }
 
+  /** Like {@link #run}, but returns once a service has been applied, with no failure then. */
+  public Map<String, String> runUntilApplied(String service, Duration timeout)
+      throws InterruptedException {
+    var poller = new Poller(clock, timeout, ProjectClient.POLL_INTERVAL);
+    while (!step(poller.isExpired()) && !applied.contains(service)) {
+      poller.pause();
+    }
+    return applied.contains(service) ? Map.of() : failures;
+  }
+
   /** Returns whether every service is now ready or has failed. */
   private boolean step(boolean timedOut) {
     Map<String, ServiceStatus> statuses =
@@ -79,6 +89,9 @@ public final class ProjectRollout {
   private void startIfPossible(ServicePlan plan, @Nullable ServiceStatus existing) {
     for (ServicePlan.Dependency dependency : plan.startup().dependencies()) {
       String other = dependency.service();
+      if (applier.plans().stream().map(ServicePlan::name).noneMatch(other::equals)) {
+        continue;
+      }
       if (failures.containsKey(other)) {
         if (dependency.required()) {
           fail(plan, "not started or updated, because " + other + " failed");
@@ -183,9 +196,7 @@ public final class ProjectRollout {
         && !ServiceStatus.templateHash(old).equals(ServiceStatus.templateHash(plan.workload()))) {
       note = restore(plan, old);
     } else {
-      JsonObject stopped = plan.workload().json().deepCopy();
-      stopped.ensureObject("spec").put("replicas", 0);
-      client.apply(new ProjectObject(ObjectKind.DEPLOYMENT, stopped));
+      new ServiceStopper(client).stop(plan.workload());
     }
     client.list(ObjectKind.POD).stream()
         .filter(pod -> pod.service().equals(plan.name()) && ServiceStatus.isRejected(pod))

@@ -44,7 +44,7 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
         "spec", "template", "metadata", "annotations", ObjectNames.TEMPLATE_HASH_ANNOTATION);
   }
 
-  private static boolean isCurrent(ProjectObject pod, ProjectObject workload) {
+  static boolean isCurrent(ProjectObject pod, ProjectObject workload) {
     if (workload.kind() == ObjectKind.JOB) {
       return pod.objects("metadata", "ownerReferences").stream()
           .anyMatch(owner -> workload.text("metadata", "uid").equals(owner.string("uid")));
@@ -53,6 +53,11 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
         && pod.text("metadata", "deletionTimestamp").isEmpty()
         && pod.text("metadata", "annotations", ObjectNames.TEMPLATE_HASH_ANNOTATION)
             .equals(templateHash(workload));
+  }
+
+  static boolean isFinished(ProjectObject job) {
+    return Stream.of("Complete", "Failed")
+        .anyMatch(type -> job.condition(type, "True").isPresent());
   }
 
   boolean isJob() {
@@ -128,6 +133,9 @@ record ServiceStatus(ProjectObject workload, List<ProjectObject> pods) {
   }
 
   String describe() {
+    if (ServiceStopper.isStopped(workload)) {
+      return "stopped";
+    }
     if (isReady()) {
       return isJob() ? "completed" : "ready";
     }

@@ -18,30 +18,28 @@ import kontiki.orchestrator.compose.translate.ProjectObject;
 public final class ServiceTable {
   private ServiceTable() {}
 
-  public static void print(ProjectClient client, PrintWriter out) {
+  /** Prints the given services, or all if there are none. */
+  public static void print(ProjectClient client, List<String> services, PrintWriter out) {
     List<ServiceStatus> statuses =
         ServiceStatus.list(client).stream()
+            .filter(status -> services.isEmpty() || services.contains(status.workload().name()))
             .sorted(Comparator.comparing(status -> status.workload().name()))
             .toList();
     if (statuses.isEmpty()) {
       out.println(
           "The project "
               + client.project()
-              + " has no services in the cluster. Start them with 'kontiki compose up'.");
+              + " has no "
+              + (services.isEmpty() ? "" : "such ")
+              + "services in the cluster. Start them with 'kontiki compose up'.");
       return;
     }
-    List<ProjectObject> published =
-        client.list(ObjectKind.SERVICE).stream()
-            .filter(service -> service.text("spec", "type").equals("LoadBalancer"))
-            .toList();
+    List<ProjectObject> published = published(client);
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("SERVICE", "READY", "ADDRESSES", "STATUS"));
     for (ServiceStatus status : statuses) {
       String name = status.workload().name();
-      List<String> addresses = hostPorts(status);
-      published.stream()
-          .filter(service -> service.service().equals(name))
-          .forEach(service -> addresses.addAll(addresses(service, status)));
+      List<String> addresses = addresses(published, status);
       rows.add(
           List.of(
               name,
@@ -54,6 +52,28 @@ public final class ServiceTable {
       out.println("Node ports are shown where the cluster has assigned no load balancer address.");
     }
     out.flush();
+  }
+
+  /** Returns the published ports of a pod, as {@code ADDRESS:PORT->TARGET/PROTOCOL}. */
+  public static List<String> addresses(ProjectClient client, ProjectObject pod) {
+    ProjectObject workload = client.workloads().get(pod.service());
+    return workload == null
+        ? List.of()
+        : addresses(published(client), new ServiceStatus(workload, List.of(pod)));
+  }
+
+  private static List<ProjectObject> published(ProjectClient client) {
+    return client.list(ObjectKind.SERVICE).stream()
+        .filter(service -> service.text("spec", "type").equals("LoadBalancer"))
+        .toList();
+  }
+
+  private static List<String> addresses(List<ProjectObject> published, ServiceStatus status) {
+    List<String> addresses = hostPorts(status);
+    published.stream()
+        .filter(service -> service.service().equals(status.workload().name()))
+        .forEach(service -> addresses.addAll(addresses(service, status)));
+    return addresses;
   }
 
   private static Optional<String> loadBalancer(ProjectObject service) {

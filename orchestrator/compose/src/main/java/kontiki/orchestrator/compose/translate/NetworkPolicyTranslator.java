@@ -79,6 +79,40 @@ final class NetworkPolicyTranslator {
     return Optional.of(service.newObject(ObjectKind.NETWORK_POLICY, service.name(), "spec", spec));
   }
 
+  /**
+   * Returns the service's DNS names on each network, in the form that {@link NetworkLinks} reads.
+   */
+  static JsonObject attachment(ServiceContext service) {
+    JsonObject attachment = new JsonObject();
+    service
+        .get("networks")
+        .entries()
+        .forEach((key, own) -> {
+          ComposeNode network = service.project().model().get("networks", key);
+          List<String> names =
+              Stream.concat(
+                      Stream.of(
+                          service.key(),
+                          service.get("container_name").text(),
+                          service.get("hostname").text()),
+                      own.get("aliases").texts().stream())
+                  .filter(name -> !name.isEmpty() && !service.isOneOff())
+                  .map(ObjectNames::dnsLabel)
+                  .distinct()
+                  .toList();
+          attachment.put(
+              network.get("name").text(),
+              JsonObject.of(
+                  "external",
+                  network.get("external").isTrue(),
+                  "isolated",
+                  isInternal(service),
+                  "names",
+                  names));
+        });
+    return attachment;
+  }
+
   private static List<ComposeNode> networks(ServiceContext service) {
     return service.get("networks").entries().keySet().stream()
         .map(key -> service.project().model().get("networks", key))
@@ -90,11 +124,12 @@ final class NetworkPolicyTranslator {
         service.get("network_mode").text().matches("bridge|default")
             ? Stream.of("bridge")
             : networks(service).stream().map(network -> network.get("name").text());
-    return names
-        .map(name ->
-            "network.compose.kontiki.io/"
-                + (Names.labelValue(name).isEmpty() ? name : ObjectNames.hash(name)))
-        .sorted()
-        .toList();
+    return names.map(NetworkPolicyTranslator::label).sorted().toList();
+  }
+
+  /** Returns the label of the pods on a network. */
+  static String label(String network) {
+    return "network.compose.kontiki.io/"
+        + (Names.labelValue(network).isEmpty() ? network : ObjectNames.hash(network));
   }
 }

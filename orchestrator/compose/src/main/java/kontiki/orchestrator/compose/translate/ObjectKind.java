@@ -24,17 +24,16 @@ public enum ObjectKind {
     this.plural = plural;
   }
 
-  /** Returns the URL path of the collection in a namespace. */
+  /** Returns the URL path of the collection in a namespace, or in all if it is empty. */
   public String path(String namespace) {
     return (apiVersion.equals("v1") ? "/api/" : "/apis/")
         + apiVersion
-        + "/namespaces/"
-        + namespace
+        + (namespace.isEmpty() ? "" : "/namespaces/" + namespace)
         + "/"
         + plural;
   }
 
-  JsonObject newObject() {
+  public JsonObject newObject() {
     return JsonObject.of("apiVersion", apiVersion, "kind", kind);
   }
 

@@ -10,6 +10,12 @@ public final class ObjectNames {
   public static final String PROJECT_LABEL = "compose.kontiki.io/project";
   public static final String SERVICE_LABEL = "compose.kontiki.io/service";
 
+  /** Marks the Job of a container that {@code run} has started. */
+  public static final String ONE_OFF_LABEL = "compose.kontiki.io/one-off";
+
+  /** Marks an object that connects its namespace to the project in the value. */
+  public static final String PEER_LABEL = "compose.kontiki.io/peer";
+
   /** Distinguishes the pods of the current template from older ones. */
   public static final String TEMPLATE_HASH_ANNOTATION = "compose.kontiki.io/template-hash";
 
@@ -39,7 +45,7 @@ public final class ObjectNames {
         : label.substring(0, MAX_LENGTH - 9) + "-" + hash(name);
   }
 
-  static String hash(String content) {
+  public static String hash(String content) {
     return Sha256.hex(content).substring(0, 8);
   }
 

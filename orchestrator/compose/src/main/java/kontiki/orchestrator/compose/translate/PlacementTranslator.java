@@ -8,7 +8,7 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.compose.load.ComposeNode;
 
 /** Translates {@code platform} and Swarm's placement rules into scheduling constraints. */
-final class PlacementTranslator {
+public final class PlacementTranslator {
   private static final Pattern CONSTRAINT = Pattern.compile("([\\w./-]++)\\s*+(==|!=)\\s*+(.+)");
   static final String HOSTNAME = "kubernetes.io/hostname";
   private static final String OS = "kubernetes.io/os";
@@ -24,9 +24,9 @@ final class PlacementTranslator {
         .get("constraints")
         .items()
         .forEach(constraint -> requirements.add(requirement(service, constraint, pod)));
-    String[] platform = service.get("platform").text().split("/", -1);
-    if (platform.length > 1 && platform[0].equals("linux")) {
-      pod.put("nodeSelector", JsonObject.of(ARCH, architecture(platform[1])));
+    String architecture = architecture(service.get());
+    if (!architecture.isEmpty()) {
+      pod.put("nodeSelector", JsonObject.of(ARCH, architecture));
     } else {
       service
           .diagnostics()
@@ -113,6 +113,12 @@ final class PlacementTranslator {
         yield label;
       }
     };
+  }
+
+  /** Returns the architecture that a service's {@code platform} selects, or an empty string. */
+  public static String architecture(ComposeNode service) {
+    String[] platform = service.get("platform").text().split("/", -1);
+    return platform.length > 1 && platform[0].equals("linux") ? architecture(platform[1]) : "";
   }
 
   private static String architecture(String name) {

@@ -53,7 +53,9 @@ final class PortTranslator {
       LongStream.rangeClosed(range.first(), range.last())
           .forEach(number -> declared.add(new Port(parts.length == 2 ? parts[1] : "TCP", number)));
     }
-    dnsNames().forEach(name -> addService(name, internalSpec()));
+    if (!service.isOneOff()) {
+      dnsNames().forEach(name -> addService(name, internalSpec()));
+    }
     if (!published.isEmpty()) {
       String name = ObjectNames.dnsLabel(service.name() + "-published");
       if (serviceOwners.putIfAbsent(name, service.key()) != null) {

@@ -12,6 +12,32 @@ public record ProjectObject(ObjectKind kind, JsonObject json) {
     return text("metadata", "name");
   }
 
+  public String namespace() {
+    return text("metadata", "namespace");
+  }
+
+  public boolean isOneOff() {
+    return !text("metadata", "labels", ObjectNames.ONE_OFF_LABEL).isEmpty();
+  }
+
+  /** Returns the project that this object connects its namespace to, or an empty string. */
+  public String peer() {
+    return text("metadata", "labels", ObjectNames.PEER_LABEL);
+  }
+
+  /** Returns an entry for the {@code ownerReferences} of another object. */
+  public static JsonObject ownerReference(String apiVersion, String kind, JsonObject owner) {
+    return JsonObject.of(
+        "apiVersion",
+        apiVersion,
+        "kind",
+        kind,
+        "name",
+        owner.at("metadata", "name"),
+        "uid",
+        owner.at("metadata", "uid"));
+  }
+
   /** Returns the service that the object belongs to, or an empty string for a PVC. */
   public String service() {
     return text("metadata", "labels", ObjectNames.SERVICE_LABEL);

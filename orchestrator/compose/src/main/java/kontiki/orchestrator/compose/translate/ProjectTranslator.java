@@ -101,32 +101,43 @@ public final class ProjectTranslator {
     List<ProjectObject> supporting = new ArrayList<>(volumes.objects());
     NetworkPolicyTranslator.translate(service, ports.publicPorts()).ifPresent(supporting::add);
     supporting.addAll(ports.services());
-    ServicePlan.Startup startup =
-        new ServicePlan.Startup(
-            dependencies(service),
-            ContainerTranslator.healthTimeout(service.get("healthcheck")),
-            service.get("deploy", "update_config", "failure_action").is("rollback"),
-            groups.of(service));
+    warnOfMissingChecks(service);
     return new ServicePlan(
         WorkloadTranslator.translate(service, pod, groups),
         supporting,
         volumes.external(),
         ports.privatePorts(),
-        startup);
+        NetworkPolicyTranslator.attachment(service),
+        startup(service.project(), service.key(), groups));
   }
 
-  private static List<ServicePlan.Dependency> dependencies(ServiceContext service) {
-    List<ServicePlan.Dependency> dependencies = new ArrayList<>();
+  /** Leaves out the dependencies that are not selected. */
+  public static ServicePlan.Startup startup(
+      ComposeProject project, String key, VolumeGroups groups) {
+    ComposeNode service = project.allServices().get(key);
+    return new ServicePlan.Startup(
+        service.get("depends_on").entries().entrySet().stream()
+            .filter(entry -> project.services().containsKey(entry.getKey()))
+            .map(entry ->
+                new ServicePlan.Dependency(
+                    ObjectNames.dnsLabel(entry.getKey()),
+                    !entry.getValue().get("condition").is("service_started"),
+                    entry.getValue().get("required").isTrue()))
+            .toList(),
+        ContainerTranslator.healthTimeout(service.get("healthcheck")),
+        service.get("deploy", "update_config", "failure_action").is("rollback"),
+        groups.of(service));
+  }
+
+  private static void warnOfMissingChecks(ServiceContext service) {
     service
         .get("depends_on")
         .entries()
         .forEach((key, dependency) -> {
           ComposeNode other = service.project().services().get(key);
-          if (other == null) {
-            return;
-          }
           ComposeNode condition = dependency.get("condition");
-          if (condition.is("service_healthy")
+          if (other != null
+              && condition.is("service_healthy")
               && !ContainerTranslator.hasTest(other.get("healthcheck"))) {
             service
                 .diagnostics()
@@ -136,13 +147,21 @@ public final class ProjectTranslator {
                         + " has no healthcheck test, and an image's HEALTHCHECK is not run, so it"
                         + " is healthy once it runs");
           }
-          dependencies.add(
-              new ServicePlan.Dependency(
-                  ObjectNames.dnsLabel(key),
-                  !condition.is("service_started"),
-                  dependency.get("required").isTrue()));
         });
-    return dependencies;
+  }
+
+  /** Warns of the keys under {@code build} that are not passed to the builder. */
+  public static void reportBuildKeys(ComposeProject project, Diagnostics diagnostics) {
+    KeySchema build =
+        KeySchema.ROOT
+            .child("services")
+            .flatMap(all -> all.child("*"))
+            .flatMap(one -> one.child("build"))
+            .orElseThrow();
+    project
+        .services()
+        .values()
+        .forEach(service -> reportUnsupported(service.get("build"), build, diagnostics));
   }
 
   private static void reportUnsupported(

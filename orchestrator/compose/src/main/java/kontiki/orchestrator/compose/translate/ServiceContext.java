@@ -19,7 +19,11 @@ record ServiceContext(
   }
 
   String name() {
-    return ObjectNames.dnsLabel(key);
+    return ObjectNames.dnsLabel(get(ComposeProject.ONE_OFF_KEY).text(key));
+  }
+
+  boolean isOneOff() {
+    return get(ComposeProject.ONE_OFF_KEY).isSet();
   }
 
   long replicas() {

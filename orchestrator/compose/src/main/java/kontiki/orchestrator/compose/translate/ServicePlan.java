@@ -3,6 +3,7 @@ package kontiki.orchestrator.compose.translate;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
  * The objects of one service, and how {@code up} starts it.
@@ -11,12 +12,14 @@ import java.util.stream.Stream;
  * @param external objects that the user must have created
  * @param privatePorts the TCP ports that are not published because of their host address, as
  *     LOCAL:TARGET
+ * @param attachment what other projects need to know about the service's networks
  */
 public record ServicePlan(
     ProjectObject workload,
     List<ProjectObject> supporting,
     List<ProjectObject> external,
     List<String> privatePorts,
+    JsonObject attachment,
     Startup startup) {
   /** A service that must have started or, with {@code needsReady}, be healthy or complete. */
   public record Dependency(String service, boolean needsReady, boolean required) {}
@@ -33,6 +36,11 @@ public record ServicePlan(
       Duration healthTimeout,
       boolean rollback,
       List<String> volumeGroup) {}
+
+  /** Returns a plan that starts a workload as it is in the cluster. */
+  public static ServicePlan ofExisting(ProjectObject workload, Startup startup) {
+    return new ServicePlan(workload, List.of(), List.of(), List.of(), new JsonObject(), startup);
+  }
 
   public String name() {
     return workload.name();

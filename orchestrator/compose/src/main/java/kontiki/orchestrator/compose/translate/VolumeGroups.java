@@ -35,8 +35,8 @@ public final class VolumeGroups {
   }
 
   /** Returns the names of the PVCs in a service's group, or none if there is only one. */
-  List<String> of(ServiceContext service) {
-    return pvcNames(service.get()).stream()
+  List<String> of(ComposeNode service) {
+    return pvcNames(service).stream()
         .findFirst()
         .map(groupsByPvc::get)
         .filter(group -> group.size() > 1)
@@ -53,7 +53,7 @@ public final class VolumeGroups {
 
   /** Makes the pods of a service run on the same node as the other pods of its group. */
   void addAffinity(ServiceContext service, JsonObject pod, JsonObject podLabels) {
-    List<String> group = of(service);
+    List<String> group = of(service.get());
     if (!group.isEmpty()) {
       String name = ObjectNames.dnsLabel(group.getFirst());
       podLabels.put(LABEL, name);

@@ -49,6 +49,13 @@ final class WorkloadTranslator {
     ProjectObject workload =
         service.newObject(kind, service.name(), "spec", spec.put("template", template));
     service.annotate(workload.json(), service.get("deploy", "labels"));
+    if (service.isOneOff()) {
+      workload
+          .json()
+          .ensureObject("metadata")
+          .ensureObject("labels")
+          .put(ObjectNames.ONE_OFF_LABEL, "true");
+    }
     return workload;
   }
 

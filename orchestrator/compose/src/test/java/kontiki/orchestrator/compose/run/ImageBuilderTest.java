@@ -22,7 +22,8 @@ class ImageBuilderTest {
             .allServices()
             .get("web", "build");
     ProcessBuilder process =
-        new ImageBuilder("docker", List.of()).buildProcess(build, "app", directory, directory);
+        new ImageBuilder("docker", List.of(), false)
+            .buildProcess(build, "app", directory, directory);
     assertThat(process.command())
         .contains(
             "--build-arg=NPM_TOKEN",

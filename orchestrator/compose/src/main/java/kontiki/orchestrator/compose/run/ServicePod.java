@@ -1,0 +1,132 @@
+package kontiki.orchestrator.compose.run;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import kontiki.base.files.ClassPathText;
+import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.cli.client.CtlFetchedObject;
+import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.stream.RemoteCommand;
+import kontiki.orchestrator.cli.stream.RemoteProcess;
+import kontiki.orchestrator.compose.load.ComposeException;
+import kontiki.orchestrator.compose.translate.ObjectKind;
+import kontiki.orchestrator.compose.translate.ObjectNames;
+import kontiki.orchestrator.compose.translate.ProjectObject;
+import org.jspecify.annotations.Nullable;
+
+/** A pod of a service, in whose container commands can run. */
+public record ServicePod(ProjectClient client, ProjectObject pod) {
+  private static final int MAX_OUTPUT_BYTES = 8 << 20;
+
+  /** Returns the pods of the given services or of all, by service and then oldest first. */
+  public static List<ServicePod> list(ProjectClient client, List<String> services) {
+    return client.list(ObjectKind.POD, ObjectNames.selector(client.project(), services)).stream()
+        .filter(pod -> pod.text("metadata", "deletionTimestamp").isEmpty())
+        .sorted(
+            Comparator.comparing(ProjectObject::service)
+                .thenComparing(pod -> pod.text("metadata", "creationTimestamp"))
+                .thenComparing(ProjectObject::name))
+        .map(pod -> new ServicePod(client, pod))
+        .toList();
+  }
+
+  /**
+   * Returns the running pods of a service, or fails if there are none.
+   *
+   * @param index selects one of them, counted from 1; or all if it is 0
+   */
+  public static List<ServicePod> running(ProjectClient client, String service, int index) {
+    List<ServicePod> pods =
+        list(client, List.of(service)).stream().filter(ServicePod::isRunning).toList();
+    if (pods.isEmpty() || index < 0 || index > pods.size()) {
+      throw new ComposeException(
+          "service \"%s\" is not running%s; see 'kontiki compose -p %s ps'"
+              .formatted(service, index == 0 ? "" : " container #" + index, client.project()));
+    }
+    return index == 0 ? pods : List.of(pods.get(index - 1));
+  }
+
+  public boolean isRunning() {
+    return state().has("running");
+  }
+
+  JsonObject state() {
+    return pod.objects("status", "containerStatuses").stream()
+        .filter(status -> pod.service().equals(status.string("name")))
+        .findFirst()
+        .map(status -> status.objectOrEmpty("state"))
+        .orElseGet(JsonObject::new);
+  }
+
+  /** Returns the path of a subresource, with a query that names the container. */
+  String path(String subresource) {
+    return fetched().path() + "/" + subresource + "?container=" + pod.service();
+  }
+
+  private CtlFetchedObject fetched() {
+    return new CtlFetchedObject(ResourceDiscovery.PODS, pod.json());
+  }
+
+  /** Returns the command's exit code. */
+  public int exec(RemoteCommand streams, List<String> command) throws IOException {
+    return streams.run(
+        client.connection(), RemoteProcess.execPath(fetched(), pod.service(), command));
+  }
+
+  /** Runs a script, and fails with its error output unless it succeeds. */
+  void run(List<String> script, @Nullable InputStream input, RemoteProcess.Output output)
+      throws IOException {
+    ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    RemoteCommand streams =
+        new RemoteCommand(
+            input,
+            (content, isError) -> {
+              if (!isError) {
+                output.write(content, false);
+              } else if (errors.size() < 4096) {
+                errors.writeBytes(content);
+              }
+            });
+    try {
+      int code = exec(streams, script);
+      if (code != 0) {
+        throw new ComposeException(
+            "%s: exit code %d: %s".formatted(pod.service(), code, errors.toString(UTF_8).strip()));
+      }
+    } catch (RemoteProcess.RuntimeFailureException e) {
+      throw new ComposeException(
+          pod.service() + ": this command needs sh in the image: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the output of a script. */
+  String read(List<String> script) throws IOException {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    run(
+        script,
+        null,
+        (content, _) -> {
+          output.writeBytes(content);
+          if (output.size() > MAX_OUTPUT_BYTES) {
+            throw new IOException(pod.service() + ": the container printed more than 8 MiB");
+          }
+        });
+    return output.toString(UTF_8);
+  }
+
+  /** Returns the command that runs a script of this package's resources with these arguments. */
+  public static List<String> script(String name, List<String> arguments) {
+    String text =
+        ClassPathText.lines(ServicePod.class, name + ".sh").stream()
+            .filter(line -> !line.startsWith("#"))
+            .collect(Collectors.joining("\n"));
+    return Stream.concat(Stream.of("sh", "-c", text, name), arguments.stream()).toList();
+  }
+}
