@@ -166,8 +166,9 @@ class CommandArgumentsTest {
         .hasSizeGreaterThan(100)
         .filteredOn(message ->
             message.matches(
-                ".*(index|positional|java\\.|Exception|Error:|Unmatched|cannot convert|invoke"
-                    + "|case-sensitive|option option|not an? (int|long|double|boolean)\\b).*"))
+                ".*((?<!--)index|positional|java\\.|Exception|Error:|Unmatched|cannot convert"
+                    + "|invoke|case-sensitive|option option"
+                    + "|not an? (int|long|double|boolean)\\b).*"))
         .isEmpty();
   }
 }
