@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.cri.CriRuntime;
 import kontiki.node.cri.pb.VersionResponse;
@@ -24,6 +25,7 @@ import kontiki.node.kubelet.logs.NamespaceUidResolver;
 import kontiki.node.kubelet.manifest.MirrorPodManager;
 import kontiki.node.kubelet.manifest.StaticPodSource;
 import kontiki.node.kubelet.mount.Mounter;
+import kontiki.node.kubelet.node.FileProblemReporter;
 import kontiki.node.kubelet.node.KubeletResolvConfReader;
 import kontiki.node.kubelet.node.MachineInfo;
 import kontiki.node.kubelet.node.NodeLeaseController;
@@ -305,18 +307,25 @@ public final class Kubelet implements AutoCloseable {
    *     port is in use
    */
   public static Kubelet start(KubeletConfig config, Dependencies deps) throws IOException {
-    return new Kubelet(config, deps, null).start(config);
+    return new Kubelet(config, deps, null).start(config, deps.client(), List::of);
   }
 
   /** Like {@link #start}, but first waits briefly for the API server while serving /healthz. */
-  static Kubelet startAfterServer(KubeletConfig config, Dependencies deps, CommandSpec command)
+  static Kubelet startAfterServer(
+      KubeletConfig config,
+      Dependencies deps,
+      CommandSpec command,
+      Supplier<List<String>> configProblems)
       throws IOException, InterruptedException {
     Kubelet kubelet = new Kubelet(config, deps, command);
     deps.client().awaitServer();
-    return kubelet.start(config);
+    return kubelet.start(config, deps.client(), configProblems);
   }
 
-  private Kubelet start(KubeletConfig config) {
+  private Kubelet start(
+      KubeletConfig config, ApiClient client, Supplier<List<String>> configProblems)
+      throws IOException {
+    List<String> providerProblems = CredentialProviderPlugins.unknownFields(config);
     // The first node status needs the pressure conditions.
     evictor.updateConditions();
     repeat("evictor", evictor::synchronize);
@@ -342,6 +351,14 @@ public final class Kubelet implements AutoCloseable {
     repeat("deleted-volumes", deletedVolumes::sync);
     repeat("usage-history", stats::sampleUsage);
     repeat("certificates", certificates::check);
+    List<Supplier<List<String>>> problems =
+        List.of(
+            configProblems,
+            () -> providerProblems,
+            resources.allocators.topology()::problems,
+            () -> staticPods.map(StaticPodSource::problems).orElse(List.of()));
+    repeat(
+        "file-problems", new FileProblemReporter(client, node, config.rootDir(), problems)::sync);
     SystemdWatchdog.of(System.getenv(), pods::isHealthy)
         .ifPresent(task -> repeat("watchdog", task));
     podWatcher.start();

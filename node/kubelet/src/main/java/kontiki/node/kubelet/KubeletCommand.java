@@ -136,7 +136,7 @@ public final class KubeletCommand implements Callable<Integer> {
               new LinuxMounter(),
               new CgroupManager(Path.of("/sys/fs/cgroup")),
               InstantSource.system());
-      try (Kubelet kubelet = Kubelet.startAfterServer(config, deps, spec)) {
+      try (Kubelet kubelet = Kubelet.startAfterServer(config, deps, spec, flags::problems)) {
         Runtime.getRuntime()
             .addShutdownHook(
                 Thread.ofPlatform()

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import kontiki.base.files.FileProblems;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
@@ -20,13 +21,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Sets the Node condition {@code NetworkUnavailable} while network policies are not enforced. The
  * scheduler then skips the node, and its kubelet sets up no pod networks. A condition set by
- * another component, such as a CNI plugin, is left unchanged. Not thread-safe.
+ * another component, such as a CNI plugin, is left unchanged. Also publishes the proxy's {@link
+ * FileProblems}. Not thread-safe.
  */
 public final class NetworkConditionReporter {
   /**
    * A cloud's route controller resets the first condition, so the kubelet also reads the second.
    */
   static final List<String> TYPES = List.of("NetworkUnavailable", "NetworkPolicyUnavailable");
+
+  static final String COMPONENT = "proxy";
 
   private static final String FAILED = "NetworkPoliciesFailed";
   private static final Logger LOG = LoggerFactory.getLogger(NetworkConditionReporter.class);
@@ -74,6 +78,18 @@ public final class NetworkConditionReporter {
         "NetworkPoliciesApplied",
         "network policies are enforced on this node");
     isWritten = false;
+  }
+
+  /** Lists the configuration files that are ignored. The next call retries a failed update. */
+  void reportFileProblems(Node node, List<String> problems) {
+    var patch = FileProblems.patch(node.getMetadata().getAnnotations(), COMPONENT, problems);
+    try {
+      if (patch.isPresent()) {
+        nodeClient.withClient(nodes -> nodes.mergePatch(node.getMetadata().getName(), patch.get()));
+      }
+    } catch (IOException | ApiException e) {
+      LOG.warn("cannot list the ignored files on the Node: {}", e.getMessage());
+    }
   }
 
   private static Optional<NodeCondition> active(Node node, String type) {

@@ -373,6 +373,10 @@ public final class NodeNetworkSyncer implements AutoCloseable {
       }
     }
     report(Stage.NETWORK, problems);
+    List<String> ignored = backends.plugins().map(CniPluginDetector::problems).orElse(List.of());
+    cluster
+        .node(localNode.node())
+        .ifPresent(node -> backends.condition().reportFileProblems(node, ignored));
   }
 
   private void applyLoadBalancers(boolean verify) throws IOException {

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.base.files.FileProblems;
 import kontiki.node.proxy.network.WireGuardKeys;
 
 /** Shrinks Nodes to the fields that the proxy reads, since every node caches all of them. Pure. */
@@ -18,7 +19,10 @@ final class ProxyNodeTrimmer {
   private static final Set<String> LABELS =
       Set.of(ProxyObjectReader.ZONE_LABEL, LoadBalancerAnnouncements.EXCLUDE_LABEL);
   private static final Set<String> ANNOTATIONS =
-      Set.of(WireGuardKeys.ANNOTATION, ProxyExternalIpValidator.ALLOWED_NAMESPACES_ANNOTATION);
+      Set.of(
+          WireGuardKeys.ANNOTATION,
+          ProxyExternalIpValidator.ALLOWED_NAMESPACES_ANNOTATION,
+          FileProblems.PREFIX + NetworkConditionReporter.COMPONENT);
   private static final Set<String> CONDITIONS =
       Stream.concat(Stream.of("Ready"), NetworkConditionReporter.TYPES.stream())
           .collect(Collectors.toSet());

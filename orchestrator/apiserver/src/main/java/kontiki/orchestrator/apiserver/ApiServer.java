@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.apiserver.authorization.Authorizer;
 import kontiki.orchestrator.apiserver.bootstrap.ApiServerEndpointReconciler;
@@ -77,18 +78,25 @@ public final class ApiServer implements AutoCloseable {
             ? IpAddresses.text(first.getAddress())
             : configuration.advertised();
     this.metricsTargets = new MetricsTargets(configuration, core.registry, advertised);
+    String address = IpAddresses.withPort(advertised, first.getPort());
+    this.configReloader =
+        core.configReloader(configuration, handlers.authenticators, address, clock);
+    AtomicReference<List<String>> fileProblems = new AtomicReference<>(List.of());
     FlowControlLoop.Maintenance maintenance =
         () -> {
+          fileProblems.set(configReloader.problems());
           network.maintain();
           flowObjects.maintain();
           extensions.maintain();
           handlers.authenticators.legacyTokens.maintain();
-          metricsTargets.publish();
+          metricsTargets.publish(configReloader.problems());
         };
-    this.flowLoop = new FlowControlLoop(handlers.flowControl, maintenance, flowObjects::hasChanges);
-    String address = IpAddresses.withPort(advertised, first.getPort());
-    this.configReloader =
-        core.configReloader(configuration, handlers.authenticators, address, clock);
+    this.flowLoop =
+        new FlowControlLoop(
+            handlers.flowControl,
+            maintenance,
+            () ->
+                flowObjects.hasChanges() || !configReloader.problems().equals(fileProblems.get()));
     handlers.metrics.add(configReloader::writeMetrics);
     handlers.metrics.add(out -> handlers.authenticators.oidc.writeMetrics(out, address));
     this.server =
@@ -143,6 +151,11 @@ public final class ApiServer implements AutoCloseable {
   /** Also reports the expiry times of the certificates in a PKI directory. */
   void exportCertificates(Path directory) {
     handlers.certificates.includeLocal(directory);
+  }
+
+  /** Lists problems on the server's Lease for as long as it runs. */
+  void reportFileProblems(List<String> problems) {
+    configReloader.addProblems(problems);
   }
 
   private ApiServerHealthChecks health() {

@@ -3,14 +3,18 @@ package kontiki.orchestrator.apiserver;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import kontiki.base.text.GoDurationParser;
 import kontiki.base.time.Poller;
+import kontiki.orchestrator.apiserver.audit.AuditConfiguration;
+import kontiki.orchestrator.apiserver.audit.AuditPolicy;
 import kontiki.orchestrator.apiserver.authentication.AuthenticationSettings;
 import kontiki.orchestrator.apiserver.options.AdmissionOptions;
 import kontiki.orchestrator.apiserver.options.AggregatorClientCertOptions;
@@ -181,6 +185,7 @@ public final class ApiServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     ApiServer server = start(configuration(), CONNECT_TIMEOUT);
+    server.reportFileProblems(startupFileProblems());
     if (certificateDirectory != null) {
       server.exportCertificates(certificateDirectory);
     }
@@ -202,6 +207,18 @@ public final class ApiServerCommand implements Callable<Integer> {
       throw foreignStore.get();
     }
     return 0;
+  }
+
+  /** Returns what has no effect in the files that are read only once. */
+  List<String> startupFileProblems() throws IOException {
+    List<String> problems = new ArrayList<>();
+    var _ = tracing.settings(problems::add);
+    AuditConfiguration auditing = audit.audit();
+    if (auditing != null) {
+      Path policy = auditing.policy();
+      problems.addAll(AuditPolicy.unknownFields(policy.toString(), Files.readAllBytes(policy)));
+    }
+    return problems;
   }
 
   /** Converts the flags to a configuration. An invalid flag is reported in a one-line error. */

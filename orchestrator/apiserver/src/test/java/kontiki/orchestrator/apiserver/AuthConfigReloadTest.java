@@ -121,6 +121,16 @@ class AuthConfigReloadTest {
   }
 
   @Test
+  void leaseListsAFileThatIsNotAppliedWithoutQuotingIt() throws Exception {
+    String leases = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases";
+    authorize("{type: hunter2, name: a}");
+    await(() -> admin.text(leases).contains(authorization + " is not applied"), true);
+    assertThat(admin.text(leases)).doesNotContain("hunter2");
+    authorize(ROLES);
+    await(() -> admin.text(leases).contains(authorization + " is not applied"), false);
+  }
+
+  @Test
   void reloadsAuthorizers() throws Exception {
     TestClient eve = admin.as("eve");
     eve.get(MAPS).rejected(403);

@@ -33,6 +33,7 @@ import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
+import kontiki.orchestrator.api.tree.UnknownFields;
 import kontiki.orchestrator.api.value.GoDuration;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.client.ApiClient;
@@ -118,6 +119,19 @@ public final class CredentialProviderPlugins implements ImagePullManager.Credent
       throws IOException {
     Optional<PluginPaths> paths = config.settings().credentialProviders();
     return paths.isEmpty() ? first : first.and(open(paths.get(), accounts, clock));
+  }
+
+  /** Returns the unknown fields of a valid configuration. */
+  public static List<String> unknownFields(KubeletConfig config) throws IOException {
+    Path file = config.settings().credentialProviders().map(PluginPaths::file).orElse(null);
+    return file == null
+        ? List.of()
+        : UnknownFields.problems(
+            file.toString(),
+            Yaml.parseObject(Files.readAllBytes(file), JsonLimits.REQUEST, _ -> {}),
+            "providers name matchImages defaultCacheDuration args env value tokenAttributes"
+                + " cacheType serviceAccountTokenAudience requireServiceAccount"
+                + " requiredServiceAccountAnnotationKeys optionalServiceAccountAnnotationKeys");
   }
 
   /** Loads the configuration, or throws IOException if it is invalid or a binary is missing. */

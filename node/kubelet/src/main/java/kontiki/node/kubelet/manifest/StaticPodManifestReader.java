@@ -6,11 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.orchestrator.client.Store;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +38,9 @@ final class StaticPodManifestReader {
    *
    * @param version changes whenever the file does
    * @param pod the latest valid pod
+   * @param problem why the file, or a part of it, has no effect; may be empty
    */
-  private record CachedManifest(String version, Optional<Pod> pod, boolean valid) {}
+  private record CachedManifest(String version, Optional<Pod> pod, boolean valid, String problem) {}
 
   StaticPodManifestReader(Path path, String node) {
     this.path = path;
@@ -75,6 +79,24 @@ final class StaticPodManifestReader {
     return !lastLoggedError.isEmpty() || cache.values().stream().anyMatch(one -> !one.valid);
   }
 
+  /** Returns what the last read found wrong. */
+  List<String> problems() {
+    List<String> problems = new ArrayList<>();
+    if (!lastLoggedError.isEmpty()) {
+      problems.add("cannot read the static pod manifests: " + lastLoggedError);
+    }
+    Set<String> names = new HashSet<>();
+    cache.forEach((file, one) -> {
+      if (!one.problem.isEmpty()) {
+        problems.add("the static pod manifest " + file + " " + one.problem);
+      }
+      if (one.pod.isPresent() && !names.add(Store.key(one.pod.get()))) {
+        problems.add("the static pod manifest " + file + " is skipped: an earlier one has its pod");
+      }
+    });
+    return problems;
+  }
+
   private List<Path> files() throws IOException {
     if (Files.notExists(path)) {
       return List.of();
@@ -101,16 +123,22 @@ final class StaticPodManifestReader {
   private CachedManifest read(Path file, String version, @Nullable CachedManifest previous) {
     Optional<Pod> lastValid = previous == null ? Optional.empty() : previous.pod;
     try {
-      Pod pod = StaticPodParser.read(Files.readAllBytes(file), file.toString(), node);
+      List<String> unknown = new ArrayList<>();
+      Pod pod = StaticPodParser.read(Files.readAllBytes(file), file.toString(), node, unknown::add);
       LOG.info("file={} pod={} event=manifest-read", file, Store.key(pod));
-      return new CachedManifest(version, Optional.of(pod), true);
+      return new CachedManifest(
+          version,
+          Optional.of(pod),
+          true,
+          unknown.isEmpty() ? "" : "has unknown fields: " + String.join(", ", unknown));
     } catch (IOException | IllegalArgumentException invalid) {
+      String error = Objects.toString(invalid.getMessage(), invalid.toString());
       LOG.warn(
           "file={} event=manifest-invalid keptPrevious={} error={}",
           file,
           lastValid.isPresent(),
-          Objects.toString(invalid.getMessage(), invalid.toString()));
-      return new CachedManifest(version, lastValid, false);
+          error);
+      return new CachedManifest(version, lastValid, false, "is not applied: " + error);
     }
   }
 }

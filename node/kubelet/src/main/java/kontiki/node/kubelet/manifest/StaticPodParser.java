@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import kontiki.node.kubelet.plan.StaticMirrorCriticalPods;
 import kontiki.orchestrator.api.defaults.Defaults;
@@ -63,9 +64,10 @@ final class StaticPodParser {
    * and the UID is a hash of the content.
    *
    * @param file the file name, which distinguishes manifests with identical content
+   * @param unknownField gets the path of each field that a Pod does not have
    * @throws IllegalArgumentException if the manifest is not a valid static pod
    */
-  static Pod read(byte[] text, String file, String node) {
+  static Pod read(byte[] text, String file, String node, Consumer<String> unknownField) {
     JsonObject manifest;
     try {
       manifest = Yaml.parseObject(text, JsonLimits.REQUEST, field -> {});
@@ -79,7 +81,7 @@ final class StaticPodParser {
     StructType type = Objects.requireNonNull(BuiltinSchemas.forKind("v1", "Pod"));
     JsonObject pod;
     try {
-      pod = TypedReader.read(type, manifest);
+      pod = TypedReader.read(type, manifest, unknownField);
     } catch (TypeMismatchException mismatch) {
       throw new IllegalArgumentException(mismatch.getMessage(), mismatch);
     }

@@ -23,6 +23,7 @@ public final class StaticPodSource implements AutoCloseable {
   private final PodWorkers workers;
   private final FileWatcher watcher;
   private volatile boolean hasErrors;
+  private volatile List<String> problems = List.of();
   private boolean isIdle;
 
   /**
@@ -44,6 +45,7 @@ public final class StaticPodSource implements AutoCloseable {
     List<Pod> desired = manifests.read();
     Changes changes = decide(desired, workers.pods());
     hasErrors = manifests.hasErrors();
+    problems = manifests.problems();
     isIdle = desired.isEmpty() && changes.stops.isEmpty() && !hasErrors;
     changes.stops.forEach(workers::remove);
     changes.starts.forEach(workers::put);
@@ -64,6 +66,11 @@ public final class StaticPodSource implements AutoCloseable {
   /** Returns whether a manifest is invalid or unreadable. Thread-safe. */
   public boolean hasErrors() {
     return hasErrors;
+  }
+
+  /** Returns what is wrong in the manifests. Thread-safe. */
+  public List<String> problems() {
+    return problems;
   }
 
   /**

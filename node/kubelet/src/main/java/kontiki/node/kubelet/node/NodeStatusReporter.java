@@ -106,6 +106,11 @@ public final class NodeStatusReporter {
     }
   }
 
+  /** Returns the Node as the API server last sent it. */
+  Optional<Node> observedNode() {
+    return Optional.ofNullable(observedNode);
+  }
+
   /** Returns the Node, or empty until it is registered. */
   public Optional<Node> node() {
     return Optional.ofNullable(node);

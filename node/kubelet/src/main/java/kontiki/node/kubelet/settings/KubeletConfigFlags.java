@@ -38,6 +38,9 @@ public final class KubeletConfigFlags {
 
   private final Map<KubeletSetting, OptionSpec> options = new LinkedHashMap<>();
 
+  private volatile List<String> ignoredFields = List.of();
+  private volatile String rejection = "";
+
   /** Checks settings against the host. */
   public interface HostCheck {
     /** Throws an IOException or IllegalArgumentException if a kubelet would not start. */
@@ -74,7 +77,26 @@ public final class KubeletConfigFlags {
 
   /** Like {@link #read(JsonObject, Consumer)}, and logs the warnings. */
   public KubeletSettings read(JsonObject files) throws IOException {
-    return read(files, warning -> LOG.warn("event=configuration-without-effect error={}", warning));
+    List<String> warnings = new ArrayList<>();
+    KubeletSettings settings = read(files, warnings::add);
+    warnings.stream()
+        .filter(warning -> !ignoredFields.contains(warning))
+        .forEach(warning -> LOG.warn("event=configuration-without-effect error={}", warning));
+    ignoredFields = List.copyOf(warnings);
+    return settings;
+  }
+
+  /** Returns what is wrong in the files as they were read last. Thread-safe. */
+  public List<String> problems() {
+    List<String> problems = new ArrayList<>();
+    if (!rejection.isEmpty()) {
+      problems.add("the configuration is not applied, and the next start will fail: " + rejection);
+    }
+    ignoredFields.forEach(warning -> problems.add("in the configuration, " + warning));
+    if (directory != null) {
+      problems.addAll(KubeletConfigLoader.skippedFiles(directory));
+    }
+    return problems;
   }
 
   /**
@@ -110,12 +132,14 @@ public final class KubeletConfigFlags {
   public void awaitChange(JsonObject files, KubeletSettings current, HostCheck host)
       throws InterruptedException {
     JsonObject seen = files;
-    String lastError = "";
+    String seenError = "";
     try (FileWatcher watcher =
         new FileWatcher(Stream.of(file, directory).filter(Objects::nonNull).toList())) {
       while (true) {
+        boolean isLoaded = false;
         try {
           JsonObject latest = loadFiles();
+          isLoaded = true;
           if (!latest.equals(seen)) {
             seen = latest;
             KubeletSettings next = read(latest);
@@ -123,14 +147,16 @@ public final class KubeletConfigFlags {
               host.check(next);
               return;
             }
+            seenError = "";
           }
-          lastError = "";
+          rejection = seenError;
         } catch (IOException | IllegalArgumentException invalid) {
           String error = String.valueOf(invalid.getMessage());
-          if (!error.equals(lastError)) {
+          if (!error.equals(rejection)) {
             LOG.error("event=configuration-not-applied error={}", error);
           }
-          lastError = error;
+          rejection = error;
+          seenError = isLoaded ? error : seenError;
         }
         watcher.await();
       }

@@ -45,6 +45,18 @@ final class KubeletConfigLoader {
     return all;
   }
 
+  /** Returns a warning for each drop-in that is not loaded because of its name. */
+  static List<String> skippedFiles(Path directory) {
+    try (DirectoryStream<Path> found =
+        Files.newDirectoryStream(directory, "[!.]*.{yaml,yml,json}")) {
+      List<String> warnings = new ArrayList<>();
+      found.forEach(file -> warnings.add(file + " is not read: end its name with .conf"));
+      return warnings.stream().sorted().toList();
+    } catch (IOException e) {
+      return List.of("cannot list " + directory + ": " + e);
+    }
+  }
+
   private static JsonObject read(Path file) throws IOException {
     JsonObject fields;
     try {

@@ -47,6 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class TopologyManager {
   private static final Logger LOG = LoggerFactory.getLogger(TopologyManager.class);
 
+  private final List<String> problems = new ArrayList<>();
   private final @Nullable NodeResources node;
   private final PodStateFiles<Checkpoint> files;
   private final CriRuntime runtime;
@@ -78,7 +79,12 @@ public final class TopologyManager {
     this.node = config.settings().topology().isEnabled() ? read(config.settings(), machine) : null;
   }
 
-  private static @Nullable NodeResources read(KubeletSettings settings, MachineInfo machine)
+  /** Returns why the settings do not fit the host, if they do not. */
+  public List<String> problems() {
+    return List.copyOf(problems);
+  }
+
+  private @Nullable NodeResources read(KubeletSettings settings, MachineInfo machine)
       throws IOException {
     Map<String, Long> memory = new TreeMap<>();
     machine
@@ -95,10 +101,8 @@ public final class TopologyManager {
           (bytes == null ? 0 : bytes.units())
               + settings.pressure().hardThreshold(EvictionSignal.MEMORY, machine.memoryBytes()));
     } catch (IllegalArgumentException invalid) {
-      LOG.error(
-          "event=configuration-without-effect error=the CPU, memory and topology managers are off:"
-              + " {}",
-          invalid.getMessage());
+      problems.add("the CPU, memory and topology managers are off: " + invalid.getMessage());
+      LOG.error("event=configuration-without-effect error={}", problems.getLast());
       return null;
     }
   }

@@ -24,6 +24,25 @@ class StaticPodManifestReaderTest {
   }
 
   @Test
+  void listsWhatHasNoEffectUntilItIsFixed() throws IOException {
+    write("a.yaml", "a", "{hostNetwrok: true, containers: [{name: c, image: a}]}");
+    write("b.yaml", "a", "{containers: [{name: c, image: b}]}");
+    write("c.yaml", "c", "{}");
+    StaticPodManifestReader manifests = new StaticPodManifestReader(directory, "n1");
+    assertThat(names(manifests.read())).contains("a-n1");
+    assertThat(String.join("\n", manifests.problems()))
+        .contains(
+            "a.yaml has unknown fields: spec.hostNetwrok",
+            "b.yaml is skipped",
+            "c.yaml is not applied: spec.containers");
+    for (String name : List.of("a", "b", "c")) {
+      write(name + ".yaml", name, "{containers: [{name: c, image: fixed}]}");
+    }
+    assertThat(manifests.read()).hasSize(3);
+    assertThat(manifests.problems()).isEmpty();
+  }
+
+  @Test
   void partlyWrittenFileDoesNotStopPod() throws IOException {
     String spec = "{containers: [{name: c, image: a}]}";
     write("b.yaml", "b", spec);

@@ -19,7 +19,8 @@ class StaticPodParserTest {
           + "spec: {containers: [{name: c, image: 'nginx:1'}]}\n";
 
   private static Pod read(String text) {
-    return StaticPodParser.read(text.getBytes(StandardCharsets.UTF_8), "/m/web.yaml", "node1");
+    return StaticPodParser.read(
+        text.getBytes(StandardCharsets.UTF_8), "/m/web.yaml", "node1", _ -> {});
   }
 
   private static Pod mirror(Pod pod) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import kontiki.base.time.Poller;
 import kontiki.node.kubelet.pressure.EvictionSignal;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.junit.jupiter.api.BeforeEach;
@@ -282,6 +283,37 @@ class KubeletConfigFlagsTest {
     assertThat(read("--config=" + file)).isEqualTo(clean);
     Files.writeString(file, "# nothing yet\n");
     assertThatThrownBy(() -> read("--config=" + file)).hasMessageContaining(file + ": it is empty");
+  }
+
+  @Test
+  void listsWhatHasNoEffectUntilItIsFixed() throws Exception {
+    KubeletConfigFlags flags = flags("--config-dir=" + directory);
+    Path dropIn = Files.writeString(directory.resolve("10.conf"), HEAD + "maxPod: 7");
+    Path misnamed = Files.writeString(directory.resolve("20.yaml"), HEAD);
+    JsonObject files = flags.loadFiles();
+    KubeletSettings current = flags.read(files);
+    assertThat(flags.problems().toString())
+        .contains("maxPod is not a field", "20.yaml is not read");
+    Files.delete(misnamed);
+    Duration timeout = Duration.ofSeconds(30);
+    FutureTask<Void> waiting =
+        new FutureTask<>(() -> {
+          flags.awaitChange(files, current, _ -> {});
+          return null;
+        });
+    Thread.ofVirtual().start(waiting);
+    try {
+      for (String invalid : List.of("port: many", "maxPods: [")) {
+        Files.writeString(dropIn, HEAD + invalid);
+        assertThat(
+                Poller.until(timeout, () -> flags.problems().toString().contains("is not applied")))
+            .isTrue();
+        Files.writeString(dropIn, HEAD);
+        assertThat(Poller.until(timeout, () -> flags.problems().isEmpty())).isTrue();
+      }
+    } finally {
+      waiting.cancel(true);
+    }
   }
 
   @Test

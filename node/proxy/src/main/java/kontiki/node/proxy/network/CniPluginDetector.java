@@ -36,6 +36,7 @@ public final class CniPluginDetector {
   private final Path binDir;
   private final Path runtimeBinDir;
   private final Map<Path, String> loggedReasons = new HashMap<>();
+  private final List<String> problems = new ArrayList<>();
   private Optional<ExternalCniPlugin> found = Optional.empty();
 
   /**
@@ -89,6 +90,7 @@ public final class CniPluginDetector {
    * pod network.
    */
   public Optional<ExternalCniPlugin> find(PodNetworkModeWatcher setting) throws IOException {
+    problems.clear();
     if (!Files.exists(runtimeBinDir.resolve(MARKER_FILE))) {
       return Optional.empty();
     }
@@ -104,6 +106,11 @@ public final class CniPluginDetector {
     return found;
   }
 
+  /** Returns the files that the last {@link #find} ignored, each with the reason. */
+  public List<String> problems() {
+    return List.copyOf(problems);
+  }
+
   /** Returns the directories in which a change can alter the CNI configuration. */
   public List<Path> directories() {
     return List.of(confDir, binDir);
@@ -117,7 +124,7 @@ public final class CniPluginDetector {
         if (Files.getLastModifiedTime(file).compareTo(Files.getLastModifiedTime(marker)) >= 0) {
           return Optional.of(file);
         }
-        warnOnce(file, "it is older than this node; touch the file to use it");
+        warnOnce(file, "it is older than this node; touch the file to use it, or delete it");
       }
     }
     return Optional.empty();
@@ -145,6 +152,7 @@ public final class CniPluginDetector {
   }
 
   private void warnOnce(Path file, String reason) {
+    problems.add("the CNI configuration " + file + " is ignored: " + reason);
     if (!reason.equals(loggedReasons.put(file, reason))) {
       LOG.warn("ignoring CNI configuration: file={} reason=\"{}\"", file, reason);
     }

@@ -53,9 +53,11 @@ class CniPluginDetectorTest {
     for (String half : List.of("", "{'name", "{}")) {
       write("net.d/" + name, half);
       assertThat(plugins.find(PLAIN)).contains(found);
+      assertThat(plugins.problems()).singleElement().asString().contains(name + " is ignored");
     }
     Files.delete(file);
     assertThat(plugins.find(PLAIN)).isEmpty();
+    assertThat(plugins.problems()).isEmpty();
   }
 
   @Test

@@ -8,6 +8,7 @@ import java.util.Set;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
+import kontiki.orchestrator.api.tree.UnknownFields;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.apiserver.authorization.AuthorizationAttributes;
 
@@ -138,6 +139,15 @@ public record AuditPolicy(List<Rule> rules) {
       throw new IllegalArgumentException("rules: at least one rule is required");
     }
     return new AuditPolicy(List.copyOf(rules));
+  }
+
+  /** Returns the unknown fields of a valid policy. A rule may then match more than it should. */
+  public static List<String> unknownFields(String file, byte[] text) {
+    return UnknownFields.problems(
+        file,
+        Yaml.parseObject(text, JsonLimits.REQUEST, _ -> {}),
+        "rules omitStages omitManagedFields level users userGroups verbs namespaces resources group"
+            + " resourceNames nonResourceURLs");
   }
 
   private static void rejectDuplicate(String field) {

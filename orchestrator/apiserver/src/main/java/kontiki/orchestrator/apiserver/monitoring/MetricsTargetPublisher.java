@@ -3,6 +3,8 @@ package kontiki.orchestrator.apiserver.monitoring;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import kontiki.base.files.FileProblems;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.apiserver.bootstrap.ApiServerEndpointReconciler;
@@ -14,6 +16,7 @@ import kontiki.orchestrator.apiserver.registry.ResourceRegistry;
 import kontiki.orchestrator.apiserver.registry.StoredResource;
 import kontiki.orchestrator.apiserver.status.StatusException;
 import kontiki.orchestrator.apiserver.storage.StorageException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,9 +42,10 @@ final class MetricsTargetPublisher {
   }
 
   /** Logs a failure instead of throwing it: the API server must become ready regardless. */
-  void maintain() {
+  void maintain(List<String> fileProblems) {
     try {
-      annotateLease();
+      annotateLease(ControlPlaneTargets.ANNOTATION, directory.local().toAnnotation());
+      annotateLease(FileProblems.PREFIX + "apiserver", FileProblems.value(fileProblems));
       List<ControlPlaneTargets> planes = directory.controlPlanes();
       for (MetricsJob job : List.of(MetricsJob.CONTROLLER_MANAGER, MetricsJob.SCHEDULER)) {
         maintainService(job, endpoints(job, planes));
@@ -51,20 +55,21 @@ final class MetricsTargetPublisher {
     }
   }
 
-  private void annotateLease() {
-    ControlPlaneTargets local = directory.local();
-    String name = ApiServerEndpointReconciler.leaseName(local.address());
-    String desired = local.toAnnotation();
+  /** A null value removes the annotation. */
+  private void annotateLease(String key, @Nullable String desired) {
+    String name = ApiServerEndpointReconciler.leaseName(directory.local().address());
     StoredResource leases = registry.resource(MetricsTargetDirectory.LEASES);
     JsonObject cached = leases.cachedTree(MetricsTargetDirectory.NAMESPACE, name);
-    String key = ControlPlaneTargets.ANNOTATION;
-    if (cached == null || !ObjectMetadataAccessor.annotation(cached, key).equals(desired)) {
+    if (cached == null
+        || !Objects.equals(cached.stringAt("metadata", "annotations", key), desired)) {
       registry
           .writer()
           .guaranteedUpdate(
               call(leases, name),
               lease -> {
-                ObjectMetadataAccessor.of(lease).ensureObject("annotations").put(key, desired);
+                ObjectMetadataAccessor.of(lease)
+                    .ensureObject("annotations")
+                    .putOrRemove(key, desired);
                 return lease;
               });
     }

@@ -1,5 +1,6 @@
 package kontiki.orchestrator.apiserver.monitoring;
 
+import java.util.List;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.apiserver.ApiServerConfiguration;
 import kontiki.orchestrator.apiserver.http.NonResourceRoutes;
@@ -33,9 +34,12 @@ public final class MetricsTargets implements AutoCloseable {
     return new MetricsTargetRoutes(directory, clients, kubelets, ownPaths, settings.proxyPort());
   }
 
-  /** Updates the objects that describe the targets. The API server's Lease must exist. */
-  public void publish() {
-    publisher.maintain();
+  /**
+   * Updates the objects that describe the targets. The API server's Lease must exist, and also gets
+   * the problems of its configuration files.
+   */
+  public void publish(List<String> fileProblems) {
+    publisher.maintain(fileProblems);
   }
 
   @Override

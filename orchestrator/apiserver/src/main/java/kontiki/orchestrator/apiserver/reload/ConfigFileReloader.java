@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import kontiki.base.files.FileWatcher;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.orchestrator.apiserver.reload.ReloadableConfig.Source;
@@ -32,7 +33,8 @@ public final class ConfigFileReloader<T> implements AutoCloseable {
   private final ConfigReloadMetrics counters;
   private final Thread thread;
   private byte[] lastContent;
-  private String lastError = "";
+  private volatile String lastError = "";
+  private volatile boolean isRejected;
 
   /** Applies new settings. */
   public interface ConfigConsumer<T> {
@@ -96,8 +98,10 @@ public final class ConfigFileReloader<T> implements AutoCloseable {
     try {
       consumer.accept(source.parser().apply(content));
       counters.recordSuccess(content);
+      isRejected = false;
       LOG.info("reloaded {} file={}", configName, source.file());
     } catch (IllegalArgumentException | PkiException e) {
+      isRejected = true;
       recordFailure(String.valueOf(e.getMessage()));
     }
     lastContent = content;
@@ -110,6 +114,15 @@ public final class ConfigFileReloader<T> implements AutoCloseable {
         configName,
         source.file(),
         reason);
+  }
+
+  /** Returns whether the file is not in effect, without the reason, which may quote a key. */
+  Optional<String> problem() {
+    return isRejected || !lastError.isEmpty()
+        ? Optional.of(
+            "the %s configuration %s is not applied; the API server's log has the reason"
+                .formatted(configName, source.file()))
+        : Optional.empty();
   }
 
   public void writeMetrics(MetricsWriter out) {

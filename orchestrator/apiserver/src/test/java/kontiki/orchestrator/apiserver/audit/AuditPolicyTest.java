@@ -61,6 +61,17 @@ class AuditPolicyTest {
   }
 
   @Test
+  void listsMisspelledFields() {
+    String policy =
+        """
+        {apiVersion: audit.k8s.io/v1, kind: Policy, metadata: {name: a},
+         rules: [{level: None, user: [a], resources: [{group: "", resources: [pods]}]}]}
+        """;
+    assertThat(AuditPolicy.unknownFields("p", policy.getBytes(StandardCharsets.UTF_8)))
+        .containsExactly("p has the unknown field user, which has no effect");
+  }
+
+  @Test
   void firstMatchingRuleWins() {
     assertThat(level(of(ApiUserInfo.of("system:kube-proxy"), "watch", "", "pods", "")))
         .isSameAs(Level.NONE);

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import kontiki.base.files.FileWatcher;
 import kontiki.node.setup.host.containerd.ContainerdSetup;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.HostProblems;
 import kontiki.pki.ca.PkiException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,5 +74,9 @@ public final class ClusterSpecWatcher {
       }
       lastError = error;
     }
+    HostProblems.report(
+        spec,
+        "cluster",
+        lastError.isEmpty() ? List.of() : List.of(spec.layout().spec() + " is not applied"));
   }
 }

@@ -21,6 +21,7 @@ import kontiki.node.setup.host.registry.RegistrySettings;
 import kontiki.node.setup.host.registry.RegistrySettingsStore;
 import kontiki.node.setup.host.registry.RegistrySync;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.HostProblems;
 import kontiki.node.setup.spec.LocalNode;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,13 +108,25 @@ public final class SupervisorContainerdSync {
     try {
       ContainerdSetup.refresh(spec);
       problems.addAll(ContainerdSetup.warnings(spec));
+      report(spec, problems);
       problems.addAll(new StandardPaths(spec).create());
     } catch (IOException | UncheckedIOException failed) {
       problems.add("cannot update the configuration: " + failed.getMessage());
+      report(spec, problems);
     }
     problems.stream()
         .filter(problem -> !logged.contains(problem))
         .forEach(problem -> LOG.warn("containerd: {}", problem));
     return problems;
+  }
+
+  /** What follows the name of a file may quote it. */
+  private static void report(ClusterSpec spec, List<String> problems) {
+    HostProblems.report(
+        spec,
+        "containerd",
+        problems.stream()
+            .map(one -> "not all of containerd's settings apply: " + one.split(": ", 2)[0])
+            .toList());
   }
 }

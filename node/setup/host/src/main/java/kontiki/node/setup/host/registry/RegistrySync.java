@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.node.setup.spec.ClusterSpec;
+import kontiki.node.setup.spec.HostProblems;
 import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.NodeJoinResourceWriter;
 import kontiki.orchestrator.client.ApiClient;
@@ -63,11 +65,16 @@ public final class RegistrySync {
   private String trySync(ApiClient api) {
     try {
       syncOnce(api);
+      HostProblems.report(spec, "registries", List.of());
       return "";
     } catch (ApiException failed) {
       boolean isTransient = failed.isConflict() || failed.isAlreadyExists() || failed.isRetriable();
       return isTransient ? "" : String.valueOf(failed.getMessage());
     } catch (IOException | UncheckedIOException failed) {
+      HostProblems.report(
+          spec,
+          "registries",
+          List.of("the Secret " + NAMESPACE + "/" + SECRET + " is not applied"));
       return String.valueOf(failed.getMessage());
     }
   }
