@@ -56,6 +56,7 @@ public final class ControllerSelectionFlags {
           service-cidr
           serviceaccount
           serviceaccount-token
+          settings
           statefulset
           taint-eviction
           token-cleaner tokencleaner

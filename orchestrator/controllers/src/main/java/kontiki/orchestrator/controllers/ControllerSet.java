@@ -53,6 +53,7 @@ import kontiki.orchestrator.controllers.serviceaccount.RootCaPublisher;
 import kontiki.orchestrator.controllers.serviceaccount.ServiceAccountController;
 import kontiki.orchestrator.controllers.serviceaccount.ServiceAccountTokenController;
 import kontiki.orchestrator.controllers.servicecidr.ServiceCidrController;
+import kontiki.orchestrator.controllers.settings.SettingsController;
 import kontiki.orchestrator.controllers.statefulset.StatefulSetController;
 import kontiki.orchestrator.controllers.storageprotection.StorageProtectionController;
 
@@ -94,6 +95,7 @@ public final class ControllerSet implements ElectedProcess.Loops {
     this.workers = options.workers();
     ResourceQuotaController quotas =
         new ResourceQuotaController(as.apply("resourcequota-controller"));
+    SettingsController settings = new SettingsController(context);
     List<Controller> all =
         new ArrayList<>(
             List.of(
@@ -132,8 +134,11 @@ public final class ControllerSet implements ElectedProcess.Loops {
                 StorageProtectionController.ofAttributesClasses(
                     as.apply("volumeattributesclass-protection-controller")),
                 new GarbageCollector(
-                    as.apply("generic-garbage-collector"), informerStarter, quotas::observer),
+                    as.apply("generic-garbage-collector"),
+                    informerStarter,
+                    List.of(quotas::observer, settings::observer)),
                 quotas,
+                settings,
                 new BootstrapSigner(as.apply("bootstrap-signer")),
                 new TokenCleaner(as.apply("token-cleaner")),
                 new LegacyTokenCleaner(

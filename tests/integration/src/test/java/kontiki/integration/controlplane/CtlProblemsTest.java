@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import kontiki.node.host.Main;
 import kontiki.orchestrator.api.tree.Json;
@@ -134,6 +135,55 @@ class CtlProblemsTest {
     Files.writeString(tenant, Files.readString(tenant) + "    namespace: shop\n");
     assertThat(problems(tenant, "--tail=0").text()).contains("in namespace shop.", "nodes");
     assertThat(problems(tenant, "-A").code()).isOne();
+  }
+
+  /** No controller runs here, so there are no events of the settings controller. */
+  @Test
+  void reportsSettingsUntilTheyAreFixed() throws Exception {
+    String configMaps = "/api/v1/namespaces/kube-system/configmaps";
+    post(configMaps, "{'metadata':{'name':'coredns-custom'},'data':{'a.override':'log'}}");
+    String annotate = "{\"metadata\":{\"annotations\":{\"kontiki.io/namespace-limits\":%s}}}";
+    admin.patch("/api/v1/namespaces/kube-system", MERGE, annotate.formatted("\"on\"")).ok();
+    for (String scope : List.of("-A", "-n kube-system")) {
+      assertThat(problems(kubeconfig, scope).text())
+          .contains(
+              "configmap/coredns-custom in namespace kube-system (warning, KontikiInvalidSetting)",
+              "line 1: log does not apply",
+              "kontiki.io/namespace-limits has an invalid value");
+    }
+    admin.patch("/api/v1/namespaces/kube-system", MERGE, annotate.formatted("null")).ok();
+    post(
+        "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices",
+        """
+        {'metadata':{'name':'coredns','labels':{'kubernetes.io/service-name':'kube-dns'}},
+         'addressType':'IPv4','endpoints':[{'addresses':['10.244.0.2']}]}
+        """);
+    assertThat(problems(kubeconfig, "-A").text()).doesNotContain("KontikiInvalidSetting");
+    admin.delete(configMaps + "/coredns-custom").ok();
+  }
+
+  @Test
+  void reportsTheGatewaysWarningsWhileTheAnnotationIsThere() throws Exception {
+    String key = "nginx.ingress.kubernetes.io/mirror-target";
+    String ingresses = "/apis/networking.k8s.io/v1/namespaces/default/ingresses";
+    JsonObject ingress =
+        post(
+            ingresses,
+            "{'metadata':{'name':'web','annotations':{'%s':'a'}},'spec':{'rules':[{'host':'a.test'}]}}"
+                .formatted(key));
+    post(
+        "/api/v1/namespaces/default/events",
+        """
+        {'metadata':{'name':'web.1'},'type':'Warning','reason':'AnnotationIgnored','message':'no effect: %s',
+         'lastTimestamp':'%s','involvedObject':{'kind':'Ingress','namespace':'default','name':'web'}}
+        """
+            .formatted(
+                key,
+                Instant.parse(ingress.stringAt("metadata", "creationTimestamp")).plusSeconds(60)));
+    assertThat(problems(kubeconfig, "-n default").text()).contains("KontikiInvalidSetting", key);
+    admin.patch(ingresses + "/web", MERGE, "{\"metadata\":{\"annotations\":null}}").ok();
+    assertThat(problems(kubeconfig, "-n default").text()).doesNotContain(key);
+    admin.delete(ingresses + "/web").ok();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package kontiki.node.proxy.dns;
 
-import io.fabric8.kubernetes.api.model.ConfigMap;
+import static java.util.function.Predicate.not;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,7 +14,6 @@ import java.util.random.RandomGenerator;
 import kontiki.base.metrics.MetricsWriter;
 import kontiki.node.proxy.program.NetworkNamespaceCommandRunner;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.Informer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +38,7 @@ public final class ClusterDnsServer implements AutoCloseable {
   private List<ServiceDnsInfo> served = List.of();
   private @Nullable DnsUdpServer udp;
   private @Nullable DnsTcpServer tcp;
-  private @Nullable Informer<ConfigMap> settings;
+  private @Nullable DnsConfigWatcher settings;
 
   /**
    * Creates a server that starts listening at the first {@link #apply}.
@@ -65,24 +65,29 @@ public final class ClusterDnsServer implements AutoCloseable {
     return DnsForwarders.of(
         settings,
         upstream,
-        servers -> new UpstreamDnsResolver(servers, InstantSource.system(), random));
+        servers ->
+            new UpstreamDnsResolver(
+                () -> withoutSelf(servers.get()), InstantSource.system(), random));
+  }
+
+  /** A setting that names this server would make it query itself until it runs out of permits. */
+  private List<InetSocketAddress> withoutSelf(List<InetSocketAddress> servers) {
+    return servers.stream().filter(not(new InetSocketAddress(address, PORT)::equals)).toList();
   }
 
   /** Switches to these settings. Thread-safe. */
   void configure(DnsSettings settings) {
-    if (!settings.equals(forwarders.settings())) {
-      forwarders = createForwarders(settings);
-      LOG.info(
-          "DNS settings updated: stubDomains={} upstream={} rewrites={}",
-          settings.stubDomains().size(),
-          settings.upstream().size(),
-          settings.rewrites().size());
-    }
+    forwarders = createForwarders(settings);
+    LOG.info(
+        "DNS settings updated: forwardedZones={} rewrites={} problems={}",
+        forwarders.stubDomains().size(),
+        settings.kubeDns().rewrites().size(),
+        settings.kubeDns().problems().size() + settings.custom().problems().size());
   }
 
-  /** Watches the kube-dns ConfigMap until {@link #close}. */
+  /** Watches the ConfigMaps with the DNS settings until {@link #close}. */
   public void watchConfig(ApiClient api) {
-    settings = DnsConfigWatcher.start(api, this::configure);
+    settings = new DnsConfigWatcher(api, this::configure);
   }
 
   /** Serves these Services, and makes sure that the address and both listeners are up. */

@@ -94,27 +94,33 @@ public final class ClusterDnsZone {
         .map(address -> reverse(queryName, type, address));
   }
 
-  /** Like {@link #lookup(DnsName, int)}, but applies the rewrites of the settings first. */
+  /**
+   * Like {@link #lookup(DnsName, int)}, but the entries of the settings come first, also for the
+   * target of a CNAME that leaves the zone. A query is rewritten at most once.
+   */
   public Optional<DnsResponse> lookup(DnsName queryName, int type, DnsSettings settings) {
-    return settings
-        .rewrite(queryName)
-        .map(target -> resolveRewrite(queryName, type, target))
-        .or(() -> lookup(queryName, type));
-  }
-
-  /** Returns a CNAME for a rewritten name, followed by the records of its target. */
-  private DnsResponse resolveRewrite(DnsName queryName, int type, DnsName target) {
-    DnsRecord alias = new DnsRecord(queryName, TTL_SECONDS, new Cname(target));
-    DnsResponse targetResponse =
-        type == DnsRecordData.CNAME
-            ? DnsResponse.of(Code.NOERROR)
-            : lookup(target, type)
-                .orElse(
-                    new DnsResponse(
-                        Code.NOERROR, List.of(), List.of(), List.of(), Optional.of(target)));
-    List<DnsRecord> all = new ArrayList<>(List.of(alias));
-    all.addAll(targetResponse.answers());
-    return targetResponse.withAnswers(all);
+    List<DnsRecord> chain = new ArrayList<>();
+    boolean isRewritten = false;
+    DnsName next = queryName;
+    for (int steps = 0; steps <= MAX_CNAME_CHAIN; steps++) {
+      DnsName name = next;
+      Optional<DnsResponse> alias = isRewritten ? Optional.empty() : settings.rewrite(name);
+      isRewritten |= alias.isPresent();
+      DnsResponse step =
+          alias.or(() -> settings.lookup(name, type)).or(() -> lookup(name, type)).orElse(null);
+      if (step == null) {
+        return chain.isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                new DnsResponse(Code.NOERROR, chain, List.of(), List.of(), Optional.of(name)));
+      }
+      chain.addAll(step.answers());
+      if (step.externalTarget().isEmpty() || type == DnsRecordData.CNAME) {
+        return Optional.of(steps == 0 ? step : step.withAnswers(chain));
+      }
+      next = step.externalTarget().get();
+    }
+    return Optional.of(DnsResponse.of(Code.SERVFAIL));
   }
 
   /**

@@ -4,8 +4,10 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import kontiki.orchestrator.client.settings.CoreDnsCustomConfig;
 
 /**
  * Selects the upstream resolver for an external name: that of the longest matching stub domain, or
@@ -28,14 +30,18 @@ record DnsForwarders(
       DnsSettings settings,
       Supplier<List<InetSocketAddress>> nodeServers,
       Function<Supplier<List<InetSocketAddress>>, UpstreamDnsResolver> resolverFactory) {
-    Map<DnsName, UpstreamDnsResolver> stubDomains = new HashMap<>();
+    Map<DnsName, UpstreamDnsResolver> resolvers = new HashMap<>();
     settings
-        .stubDomains()
-        .forEach(
-            (domain, servers) -> stubDomains.put(domain, resolverFactory.apply(() -> servers)));
-    Supplier<List<InetSocketAddress>> defaultServers =
-        settings.upstream().isEmpty() ? nodeServers : settings::upstream;
-    return new DnsForwarders(settings, resolverFactory.apply(defaultServers), stubDomains);
+        .servers()
+        .forEach((zone, servers) ->
+            resolvers.put(
+                DnsName.of(zone),
+                resolverFactory.apply(
+                    servers.equals(CoreDnsCustomConfig.NODE_SERVERS)
+                        ? nodeServers
+                        : () -> servers)));
+    return new DnsForwarders(
+        settings, Objects.requireNonNull(resolvers.remove(DnsName.ROOT)), resolvers);
   }
 
   /** Returns the resolver for a name. */

@@ -188,7 +188,9 @@ final class DnsQueryHandler {
       DnsQuery query, DnsResponse response, DnsForwarders currentForwarders) {
     DnsName target = response.externalTarget().orElseThrow();
     List<DnsRecord> all = new ArrayList<>(response.answers());
-    all.addAll(currentForwarders.forName(target).addresses(target, query.type()));
+    DnsName routed =
+        currentForwarders.settings().forwardsTargetOf(query.name()) ? query.name() : target;
+    all.addAll(currentForwarders.forName(routed).addresses(target, query.type()));
     return new DnsResponse(response.code(), all, List.of(), List.of(), Optional.empty());
   }
 

@@ -2,144 +2,122 @@ package kontiki.node.proxy.dns;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.orchestrator.api.tree.Json;
-import kontiki.orchestrator.api.tree.JsonArray;
-import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import org.jspecify.annotations.Nullable;
+import kontiki.node.proxy.dns.DnsResponse.Code;
+import kontiki.orchestrator.client.settings.CoreDnsCustomConfig;
+import kontiki.orchestrator.client.settings.DnsEntry;
+import kontiki.orchestrator.client.settings.DnsServerBlock;
+import kontiki.orchestrator.client.settings.KubeDnsConfig;
 
 /**
- * The settings of the {@code kube-dns} ConfigMap: stub domains and upstream servers as in
- * Kubernetes, plus name rewrites. Immutable.
- *
- * @param stubDomains the name servers for each stub domain
- * @param upstream the name servers for all other external names; if empty, the node's are used
- * @param rewrites the target of each rewritten name; a name that starts with {@code *} matches all
- *     subdomains
- * @see <a
- *     href="https://kubernetes.io/docs/tasks/administer-cluster/dns-custom-nameservers/">Customizing
- *     DNS Service</a>
+ * The valid entries of the ConfigMaps {@code kube-dns} and {@code coredns-custom}. Where both have
+ * one for a name, the first wins. Immutable.
  */
-public record DnsSettings(
-    Map<DnsName, List<InetSocketAddress>> stubDomains,
-    List<InetSocketAddress> upstream,
-    Map<DnsName, DnsName> rewrites) {
+public record DnsSettings(KubeDnsConfig kubeDns, CoreDnsCustomConfig custom) {
+  public static final DnsSettings NONE = of(Map.of(), Map.of());
 
-  public static final DnsSettings NONE = new DnsSettings(Map.of(), List.of(), Map.of());
-
-  static final String STUB_DOMAINS = "stubDomains";
-  static final String UPSTREAM = "upstreamNameservers";
-  static final String REWRITES = "rewrites";
-
-  private static final String WILDCARD = "*";
-  private static final int PORT = 53;
-
-  /** The number of servers that a resolver uses. */
-  private static final int MAX_SERVERS = 3;
-
-  public DnsSettings {
-    stubDomains = Map.copyOf(stubDomains);
-    upstream = List.copyOf(upstream);
-    rewrites = Map.copyOf(rewrites);
+  /** Parses the data of the ConfigMaps. */
+  public static DnsSettings of(Map<String, String> kubeDns, Map<String, String> custom) {
+    return new DnsSettings(KubeDnsConfig.parse(kubeDns), CoreDnsCustomConfig.parse(custom));
   }
 
-  /** Parses the ConfigMap's data. An IllegalArgumentException names the key of an invalid value. */
-  public static DnsSettings of(Map<String, String> data) {
-    Map<DnsName, List<InetSocketAddress>> stubs = new HashMap<>();
-    object(data, STUB_DOMAINS)
-        .forEach((domain, servers) ->
-            stubs.put(name(STUB_DOMAINS, domain), servers(STUB_DOMAINS, servers)));
-    Map<DnsName, DnsName> rewrites = new HashMap<>();
-    object(data, REWRITES)
-        .forEach((from, to) -> {
-          DnsName source = name(REWRITES, from);
-          DnsName target = name(REWRITES, to instanceof String text ? text : "");
-          if (isWildcard(source) != isWildcard(target) || target.labels().isEmpty()) {
-            throw new IllegalArgumentException(
-                REWRITES + ": '" + from + "' and its target must both start with *, or neither");
-          }
-          rewrites.put(source, target);
-        });
-    return new DnsSettings(stubs, servers(UPSTREAM, parseJson(data, UPSTREAM, "[]")), rewrites);
-  }
-
-  private static boolean isWildcard(DnsName name) {
-    return !name.labels().isEmpty() && name.labels().getFirst().equals(WILDCARD);
-  }
-
-  private static @Nullable Object parseJson(
-      Map<String, String> data, String key, String defaultValue) {
-    try {
-      return Json.parse(data.getOrDefault(key, defaultValue).getBytes(StandardCharsets.UTF_8));
-    } catch (TreeSyntaxException e) {
-      throw new IllegalArgumentException(key + " is not valid JSON: " + e.getMessage(), e);
+  /** Returns the name servers by zone, always with the root. */
+  Map<String, List<InetSocketAddress>> servers() {
+    Map<String, List<InetSocketAddress>> all = new HashMap<>(custom.forwards());
+    all.putAll(kubeDns.stubDomains());
+    if (!kubeDns.upstream().isEmpty()) {
+      all.put(".", kubeDns.upstream());
     }
+    all.putIfAbsent(".", CoreDnsCustomConfig.NODE_SERVERS);
+    return all;
   }
 
-  private static JsonObject object(Map<String, String> data, String key) {
-    if (parseJson(data, key, "{}") instanceof JsonObject object) {
-      return object;
+  /** Returns a CNAME to the target of a name, or empty if no rewrite changes the name. */
+  Optional<DnsResponse> rewrite(DnsName queryName) {
+    String name = text(queryName);
+    String target = custom.blockOf(name).rewrite(name);
+    Optional<String> key = keyOf(name);
+    if (key.isPresent()) {
+      DnsEntry entry = entries(key.get()).getFirst();
+      // What the first wildcard matches replaces the second.
+      String matched = name.substring(0, name.length() - key.get().length() + 1);
+      target = entry.type() == DnsEntry.CNAME ? entry.value().replace("*", matched) : name;
     }
-    throw new IllegalArgumentException(key + " is not a JSON object");
-  }
-
-  private static DnsName name(String key, String text) {
-    try {
-      return DnsName.of(text).toLowerCase();
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(key + ": " + e.getMessage(), e);
-    }
-  }
-
-  private static List<InetSocketAddress> servers(String key, @Nullable Object list) {
-    if (!(list instanceof JsonArray items) || items.size() > MAX_SERVERS) {
-      throw new IllegalArgumentException(
-          key + ": expected a list of at most " + MAX_SERVERS + " addresses, got " + list);
-    }
-    return items.stream().map(item -> server(key, String.valueOf(item))).toList();
-  }
-
-  /** Parses an IP address with an optional port. */
-  private static InetSocketAddress server(String key, String text) {
-    int colon = text.startsWith("[") ? text.lastIndexOf("]:") + 1 : text.indexOf(':');
-    boolean hasPort = colon > 0 && text.indexOf(':', colon + 1) < 0;
-    try {
-      String address = hasPort ? text.substring(0, colon) : text;
-      return new InetSocketAddress(
-          InetAddress.ofLiteral(address),
-          hasPort ? Integer.parseInt(text.substring(colon + 1)) : PORT);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(key + ": '" + text + "' is not an IP address", e);
-    }
-  }
-
-  /** Returns the target of a name, or empty if no rewrite matches. */
-  Optional<DnsName> rewrite(DnsName queryName) {
-    if (rewrites.isEmpty()) {
+    if (target.equals(name)) {
       return Optional.empty();
     }
-    DnsName name = queryName.toLowerCase();
-    DnsName exact = rewrites.get(name);
-    if (exact != null) {
-      return Optional.of(exact);
+    DnsEntry alias = new DnsEntry("", ClusterDnsZone.TTL_SECONDS, DnsEntry.CNAME, target);
+    try {
+      return Optional.of(response(queryName, DnsEntry.CNAME, Code.NOERROR, List.of(alias)));
+    } catch (IllegalArgumentException invalidName) {
+      return Optional.of(DnsResponse.of(Code.SERVFAIL));
     }
-    List<String> labels = name.labels();
-    for (int start = 1; start < labels.size(); start++) {
-      List<String> wildcard = new ArrayList<>(List.of(WILDCARD));
-      wildcard.addAll(labels.subList(start, labels.size()));
-      DnsName target = rewrites.get(new DnsName(wildcard));
-      if (target != null) {
-        List<String> result = new ArrayList<>(labels.subList(0, start));
-        result.addAll(target.labels().subList(1, target.labels().size()));
-        return Optional.of(new DnsName(result));
+  }
+
+  /** Returns the response of the entries that are not rewrites, or empty if none applies. */
+  Optional<DnsResponse> lookup(DnsName queryName, int type) {
+    String name = text(queryName);
+    return keyOf(name)
+        .map(this::entries)
+        .filter(entries -> entries.getFirst().type() != DnsEntry.CNAME)
+        .map(entries -> new DnsServerBlock.Answer(Code.NOERROR.name(), entries))
+        .or(() -> custom.blockOf(name).lookup(name, type))
+        .map(answer -> response(queryName, type, Code.valueOf(answer.code()), answer.entries()));
+  }
+
+  /** Returns whether a name's own servers resolve its target, as after a rewrite in CoreDNS. */
+  boolean forwardsTargetOf(DnsName queryName) {
+    String name = text(queryName);
+    DnsServerBlock block = custom.blockOf(name);
+    return block.forwards() && keyOf(name).isEmpty() && !block.rewrite(name).equals(name);
+  }
+
+  private static String text(DnsName name) {
+    return name.toLowerCase().toString();
+  }
+
+  private List<DnsEntry> entries(String key) {
+    return kubeDns.rewrites().getOrDefault(key, List.of());
+  }
+
+  /** Returns the most specific of the keys of {@code rewrites} that match a name. */
+  private Optional<String> keyOf(String name) {
+    String key = name;
+    for (String zone = name; !zone.equals("."); key = "*." + zone) {
+      if (kubeDns.rewrites().containsKey(key)) {
+        return Optional.of(key);
       }
+      zone = DnsEntry.parent(zone);
     }
     return Optional.empty();
+  }
+
+  private static DnsResponse response(DnsName name, int type, Code code, List<DnsEntry> entries) {
+    List<DnsRecord> records =
+        entries.stream()
+            .filter(
+                one -> one.type() == type || one.type() == DnsEntry.CNAME || type == DnsEntry.ANY)
+            .map(one ->
+                new DnsRecord(
+                    one.owner().isEmpty() ? name : DnsName.of(one.owner()),
+                    one.ttlSeconds(),
+                    data(one)))
+            .toList();
+    Optional<DnsName> target =
+        !records.isEmpty() && records.getLast().data() instanceof DnsRecordData.Cname alias
+            ? Optional.of(alias.target())
+            : Optional.empty();
+    return new DnsResponse(code, records, List.of(), List.of(), target);
+  }
+
+  private static DnsRecordData data(DnsEntry entry) {
+    return switch (entry.type()) {
+      case DnsEntry.CNAME -> new DnsRecordData.Cname(DnsName.of(entry.value()));
+      case DnsEntry.PTR -> new DnsRecordData.Ptr(DnsName.of(entry.value()));
+      default -> new DnsRecordData.Address(InetAddress.ofLiteral(entry.value()));
+    };
   }
 }

@@ -30,6 +30,8 @@ import kontiki.node.proxy.rules.Protocol;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 import kontiki.orchestrator.client.Store;
+import kontiki.orchestrator.client.settings.CoreDnsCustomConfig;
+import kontiki.orchestrator.client.settings.KubeDnsConfig;
 
 /**
  * Resolves names as a pod does, with the DNS server's zone for the Services that they refer to. Not
@@ -299,13 +301,11 @@ final class DnsCheck {
   }
 
   private DnsSettings settings() {
-    try {
-      return ClusterReader.ifReadable(() -> DnsSettings.of(network.configMap(SERVER)))
-          .orElse(DnsSettings.NONE);
-    } catch (IllegalArgumentException invalid) {
-      // The server ignores an invalid ConfigMap too.
-      return DnsSettings.NONE;
-    }
+    return DnsSettings.of(configMap(KubeDnsConfig.NAME), configMap(CoreDnsCustomConfig.NAME));
+  }
+
+  private Map<String, String> configMap(String name) {
+    return ClusterReader.ifReadable(() -> network.configMap(name)).orElse(Map.of());
   }
 
   private Optional<Service> serviceOf(String name) {

@@ -11,7 +11,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.DeleteOptions;
+import kontiki.orchestrator.client.Resource;
 import kontiki.orchestrator.client.memory.MemoryApi;
+import kontiki.orchestrator.client.settings.KubeDnsConfig;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -36,10 +40,36 @@ class DnsConfigWatcherTest {
                 .build());
     server.faults((method, path) -> fault);
     BlockingQueue<DnsSettings> reported = new LinkedBlockingQueue<>();
-    try (var _ = DnsConfigWatcher.start(api, reported::add)) {
+    try (var _ = new DnsConfigWatcher(api, reported::add)) {
       assertThat(reported).isEmpty();
       server.faults(MemoryApi.Faults.NONE);
-      assertThat(reported.poll(20, TimeUnit.SECONDS)).isEqualTo(DnsSettings.of(data));
+      assertThat(reported.poll(20, TimeUnit.SECONDS))
+          .extracting(DnsSettings::kubeDns)
+          .isEqualTo(KubeDnsConfig.parse(data));
+    }
+  }
+
+  @Test
+  void keyWithASyntaxErrorKeepsItsPreviousValue() throws InterruptedException {
+    ApiClient api = new ApiClient(new MemoryApi(InstantSource.system(), new Random(1)));
+    Resource<ConfigMap> configMaps = api.resource(ConfigMap.class).inNamespace("kube-system");
+    configMaps.create(
+        new ConfigMapBuilder()
+            .withNewMetadata()
+            .withNamespace("kube-system")
+            .withName("coredns-custom")
+            .endMetadata()
+            .addToData("a.server", "a.test { forward . 192.0.2.1 }")
+            .build());
+    BlockingQueue<DnsSettings> reported = new LinkedBlockingQueue<>();
+    try (var _ = new DnsConfigWatcher(api, reported::add)) {
+      assertThat(reported.take().servers()).containsOnlyKeys(".", "a.test.");
+      Map<String, String> data =
+          Map.of("a.server", "c.test { forward . 192.0.2.1", "b.server", "b.test { errors }");
+      configMaps.mergePatch("coredns-custom", Map.of("data", data));
+      assertThat(reported.take().servers()).containsOnlyKeys(".", "a.test.", "b.test.");
+      configMaps.delete("coredns-custom", DeleteOptions.DEFAULT);
+      assertThat(reported.take().servers()).containsOnlyKeys(".");
     }
   }
 }

@@ -171,10 +171,28 @@ class UpstreamDnsResolverTest {
         DnsSettings.of(
             Map.of(
                 "stubDomains",
-                "{\"Example.com\": [\"127.0.0.1:" + other.address().getPort() + "\"]}"));
+                "{\"Example.com\": [\"127.0.0.1:" + other.address().getPort() + "\"]}"),
+            Map.of());
     try (LoopbackDnsServer client = configured(settings)) {
       assertThat(client.dig("+short " + WEB)).isEqualTo("10.96.0.80\n");
       assertThat(client.dig("web.default.svc.example.org")).contains("status: REFUSED");
+    }
+  }
+
+  @Test
+  void serverBlockResolvesTheTargetsOfItsRewrites() throws IOException {
+    String blocks =
+        """
+        old.org {
+          rewrite name suffix .old.org .default.svc.example.com
+          forward . 127.0.0.1:%d
+        }
+        """
+            .formatted(other.address().getPort());
+    try (LoopbackDnsServer client =
+        configured(DnsSettings.of(Map.of(), Map.of("a.server", blocks)))) {
+      assertThat(client.dig("+short web.old.org")).isEqualTo(WEB + ".\n10.96.0.80\n");
+      assertThat(client.dig(WEB)).contains("status: REFUSED");
     }
   }
 
@@ -189,7 +207,8 @@ class UpstreamDnsResolverTest {
                 """
                 {"shop.example.org": "web.default.svc.cluster.local",
                  "*.old.org": "*.default.svc.example.com"}
-                """));
+                """),
+            Map.of());
     try (LoopbackDnsServer client = configured(settings)) {
       assertThat(client.dig("+short shop.Example.org"))
           .isEqualTo("web.default.svc.cluster.local.\n10.96.0.80\n");

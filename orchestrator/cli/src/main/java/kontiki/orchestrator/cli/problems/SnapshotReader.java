@@ -22,6 +22,7 @@ import kontiki.orchestrator.cli.problems.checks.ClusterSnapshot;
 import kontiki.orchestrator.cli.problems.checks.ObjectName;
 import kontiki.orchestrator.cli.problems.checks.ObjectTrimmer;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.settings.SettingChecker;
 
 /** Reads what the checks need, and records what it could not read. Used once, by one thread. */
 public final class SnapshotReader {
@@ -75,6 +76,9 @@ public final class SnapshotReader {
       if (!namespace.isEmpty() && !namespace.equals("default")) {
         sources.add(SnapshotSource.NODE_EVENTS);
       }
+    }
+    if (withCluster || namespace.equals(SettingChecker.NAMESPACE)) {
+      sources.addAll(SnapshotSource.settings());
     }
     // A time from before the lists cannot make a lease look expired while a slow list is read.
     Instant now = clock.instant();
@@ -199,7 +203,8 @@ public final class SnapshotReader {
 
   private void readNamespace() {
     try {
-      objects.add(session.get(ResourceDiscovery.NAMESPACES.path("", namespace)));
+      JsonObject found = session.get(ResourceDiscovery.NAMESPACES.path("", namespace));
+      objects.add(ObjectTrimmer.trim("Namespace", "namespaces", found));
     } catch (ApiException e) {
       if (!e.isForbidden()) {
         throw e;

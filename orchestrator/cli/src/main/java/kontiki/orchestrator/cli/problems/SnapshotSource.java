@@ -1,7 +1,9 @@
 package kontiki.orchestrator.cli.problems;
 
 import java.util.List;
+import java.util.stream.Stream;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
+import kontiki.orchestrator.client.settings.SettingChecker;
 
 /**
  * A list that the checks read.
@@ -92,6 +94,20 @@ record SnapshotSource(
               .select("metadata.name=kontiki-backups", "backups"),
           CRDS,
           COMPONENTS);
+
+  /** The ConfigMaps that have settings, and what decides whether nodes serve DNS. */
+  static List<SnapshotSource> settings() {
+    Stream<SnapshotSource> configMaps =
+        SettingChecker.CONFIG_MAPS.stream()
+            .map(name ->
+                of("ConfigMap", CORE, "configmaps").select("metadata.name=" + name, "settings"));
+    SnapshotSource slices =
+        of("EndpointSlice", "/apis/discovery.k8s.io/v1", "endpointslices")
+            .select("metadata.namespace=" + SettingChecker.NAMESPACE, "settings");
+    return Stream.concat(configMaps, Stream.of(slices))
+        .map(source -> source.in(SettingChecker.NAMESPACE))
+        .toList();
+  }
 
   static SnapshotSource of(String kind, String root, String plural) {
     return new SnapshotSource(kind, root, plural, "", plural, false);

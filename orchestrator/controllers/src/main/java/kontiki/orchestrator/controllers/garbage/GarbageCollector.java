@@ -63,12 +63,13 @@ public final class GarbageCollector extends Controller {
    * Creates the collector. Informers for newly discovered kinds are started through {@code
    * informerStarter}.
    *
-   * @param observer creates another controller's handler, which is also registered for those kinds
+   * @param observers create the handlers of other controllers, which are also registered for those
+   *     kinds
    */
   public GarbageCollector(
       ControllerContext context,
       Consumer<Informer<PartialObjectMetadata>> informerStarter,
-      Function<ResourceRef, ResourceHandler<HasMetadata>> observer) {
+      List<Function<ResourceRef, ResourceHandler<HasMetadata>>> observers) {
     super("garbage-collector", context);
     this.informerStarter = informerStarter;
     addLoop(new WorkLoop<>("garbage-collector-kinds", discovery, _ -> refresh()));
@@ -82,8 +83,9 @@ public final class GarbageCollector extends Controller {
       informer.handler(new Handler(informer.ref()));
       watched.add(informer.name());
     }
-    this.metadataInformers =
-        new MetadataInformers(context, watched, List.of(Handler::new, observer));
+    var handlers = new ArrayList<>(observers);
+    handlers.addFirst(Handler::new);
+    this.metadataInformers = new MetadataInformers(context, watched, handlers);
   }
 
   private @Nullable Duration refresh() {

@@ -77,6 +77,8 @@ record GenericChecks(SnapshotIndex index, Findings found) {
           "FailedCreate",
           "DNSConfigForming",
           "AnnotationIgnored",
+          "UsersIgnored",
+          "InvalidSetting",
           "NodeNotReady",
           "InvalidDiskCapacity",
           "FailedToUpdateEndpoint",

@@ -79,6 +79,7 @@ public final class ObjectTrimmer {
       metadata.putUnlessNull(KEYS, keys.size() > MAX_KEYS ? null : JsonArray.copyOf(keys));
     }
     metadata.objects("managedFields").forEach(entry -> entry.remove("fieldsV1"));
+    SettingChecks.addTo(view);
     if (type.equals("PersistentVolumeClaim")) {
       Set<String> kept = Set.of(VolumeChecks.LAST_GOOD_COPY, VolumeChecks.BACKUP_PROBLEM);
       metadata.put("annotations", only(metadata.objectOrEmpty("annotations"), kept));

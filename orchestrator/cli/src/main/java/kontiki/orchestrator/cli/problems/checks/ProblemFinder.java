@@ -44,6 +44,7 @@ public final class ProblemFinder {
     new ExtensionChecks(index, labels, found).run();
     new DeletionChecks(index, found).run();
     new GenericChecks(index, found).run();
+    new SettingChecks(index, found).run();
     return found.problems().stream().sorted(BY_OWNER).toList();
   }
 }

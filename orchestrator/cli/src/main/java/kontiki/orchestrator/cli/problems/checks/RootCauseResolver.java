@@ -61,7 +61,10 @@ public final class RootCauseResolver {
     for (int i = 0; i < problems.size(); i++) {
       Problem problem = problems.get(i);
       positions.putIfAbsent(new Diagnosis.Dependency(problem.object(), problem.name()), i);
-      positions.putIfAbsent(new Diagnosis.Dependency(problem.object(), ""), i);
+      // An object with a setting that has no effect still works.
+      if (!problem.name().equals(SettingChecks.NAME)) {
+        positions.putIfAbsent(new Diagnosis.Dependency(problem.object(), ""), i);
+      }
     }
     return IntStream.range(0, problems.size())
         .map(i ->

@@ -1,0 +1,3 @@
+/** Records events for settings that are wrong or unsupported. */
+@org.jspecify.annotations.NullMarked
+package kontiki.orchestrator.controllers.settings;

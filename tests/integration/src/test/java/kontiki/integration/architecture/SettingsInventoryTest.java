@@ -1,0 +1,59 @@
+package kontiki.integration.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.constantpool.Utf8Entry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import kontiki.orchestrator.client.settings.SettingChecker;
+import org.junit.jupiter.api.Test;
+
+/** Keeps a key of Kontiki from being added without a check of its value and spelling. */
+class SettingsInventoryTest {
+  private static final Pattern KEY = Pattern.compile("[a-z.-]*kontiki\\.io/[\\w-]+");
+
+  /** Names of conditions, controllers, signers and extensions, which are not keys of metadata. */
+  private static final Set<String> OTHER_NAMES =
+      Set.of(
+          "kontiki.io/AddressFromPool",
+          "kontiki.io/IgnoredFields",
+          "kontiki.io/gateway",
+          "kontiki.io/load-balancer",
+          "kontiki.io/node-to-node",
+          "kontiki.io/servers",
+          "federation.kontiki.io/v1alpha1",
+          "logsearch.kontiki.io/namespaces",
+          "node-disk.kontiki.io/directory");
+
+  /** Class files have the keys that the source puts together from constants too. */
+  @Test
+  void theCheckerKnowsEveryKey() throws IOException {
+    Map<String, Path> keys = new TreeMap<>();
+    for (ModuleGraph.Module module : ModuleGraph.MODULES) {
+      try (Stream<Path> files = Files.walk(module.classes())) {
+        for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
+          for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {
+            if (entry instanceof Utf8Entry text && text.stringValue().contains("kontiki.io/")) {
+              KEY.matcher(text.stringValue())
+                  .results()
+                  .forEach(key -> keys.put(key.group(), file.getFileName()));
+            }
+          }
+        }
+      }
+    }
+    assertThat(keys).containsKeys("kontiki.io/serve", "node-disk.kontiki.io/directory");
+    keys.keySet().removeIf(key -> OTHER_NAMES.contains(key) || SettingChecker.isKnown(key));
+    assertThat(keys)
+        .as("add a setting to MetadataSetting.all, or a key that only Kontiki writes to STATE_KEYS")
+        .isEmpty();
+  }
+}
