@@ -27,8 +27,8 @@ final class BasicAuthUserReader {
           ? Optional.empty()
           : Optional.of(
               ("%d users in the auth-secret cannot sign in: their password hash has an unknown"
-                   + " format, a bcrypt cost above %d or more than %d rounds. Regenerate it with"
-                   + " htpasswd -B")
+                      + " format, a bcrypt cost above %d or more than %d rounds. Regenerate it with"
+                      + " htpasswd -B")
                   .formatted(unusable, HtpasswdHash.MAX_BCRYPT_COST, HtpasswdHash.MAX_SHA_ROUNDS));
     }
   }

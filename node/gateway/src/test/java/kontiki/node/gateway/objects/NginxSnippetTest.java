@@ -96,8 +96,8 @@ class NginxSnippetTest {
     List<String> parts =
         List.of(
             ("add_header A |more_set_headers |proxy_set_header A |proxy_hide_header |location /a"
-                 + " {|return 301 |deny all;|a|a|a;|a;|;|;| |'|\"|\\|\\n|\n"
-                 + "|#|{|}|$|${|$host|$args|:|é|\0")
+                    + " {|return 301 |deny all;|a|a|a;|a;|;|;| |'|\"|\\|\\n|\n"
+                    + "|#|{|}|$|${|$host|$args|:|é|\0")
                 .split("\\|", -1));
     RoutingRequestAttributes request =
         RoutingRequestAttributes.of(false, "GET", "h", "/", _ -> Optional.empty());
