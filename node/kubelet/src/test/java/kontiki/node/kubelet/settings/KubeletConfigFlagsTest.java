@@ -303,7 +303,7 @@ class KubeletConfigFlagsTest {
         });
     Thread.ofVirtual().start(waiting);
     try {
-      for (String invalid : List.of("port: many", "maxPods: [")) {
+      for (String invalid : List.of("authorization: {mode: Any}", "maxPods: [")) {
         Files.writeString(dropIn, HEAD + invalid);
         assertThat(
                 Poller.until(timeout, () -> flags.problems().toString().contains("is not applied")))
