@@ -303,7 +303,7 @@ class KubeletConfigFlagsTest {
         });
     Thread.ofVirtual().start(waiting);
     try {
-      for (String invalid : List.of("authorization: {mode: Any}", "maxPods: [")) {
+      for (String invalid : List.of("seccompDefault: always", "maxPods: [")) {
         Files.writeString(dropIn, HEAD + invalid);
         assertThat(
                 Poller.until(timeout, () -> flags.problems().toString().contains("is not applied")))

@@ -62,7 +62,10 @@ class ComposeFuzzTest {
       model = ModelDefaults.apply(model.with("name", "fuzz"));
       ComposeProject project =
           new ComposeProject(
-              ServiceSelector.select(model, List.of("*"), List.of(), true), DIRECTORY, Map.of(), model);
+              ServiceSelector.select(model, List.of("*"), List.of(), true),
+              DIRECTORY,
+              Map.of(),
+              model);
       for (ServicePlan plan :
           ProjectTranslator.translate(
               project,
