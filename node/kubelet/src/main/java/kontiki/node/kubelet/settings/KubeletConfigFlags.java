@@ -94,7 +94,7 @@ public final class KubeletConfigFlags {
     }
     ignoredFields.forEach(warning -> problems.add("in the configuration, " + warning));
     if (directory != null) {
-      problems.addAll(KubeletConfigLoader.skippedFiles(directory));
+      problems.addAll(KubeletConfigLoader.skippedFiles(Optional.ofNullable(file), directory));
     }
     return problems;
   }

@@ -46,11 +46,15 @@ final class KubeletConfigLoader {
   }
 
   /** Returns a warning for each drop-in that is not loaded because of its name. */
-  static List<String> skippedFiles(Path directory) {
+  static List<String> skippedFiles(Optional<Path> config, Path directory) {
     try (DirectoryStream<Path> found =
         Files.newDirectoryStream(directory, "[!.]*.{yaml,yml,json}")) {
       List<String> warnings = new ArrayList<>();
-      found.forEach(file -> warnings.add(file + " is not read: end its name with .conf"));
+      for (Path file : found) {
+        if (config.isEmpty() || !Files.isSameFile(file, config.get())) {
+          warnings.add(file + " is not read: end its name with .conf");
+        }
+      }
       return warnings.stream().sorted().toList();
     } catch (IOException e) {
       return List.of("cannot list " + directory + ": " + e);

@@ -287,9 +287,11 @@ class KubeletConfigFlagsTest {
 
   @Test
   void listsWhatHasNoEffectUntilItIsFixed() throws Exception {
-    KubeletConfigFlags flags = flags("--config-dir=" + directory);
-    Path dropIn = Files.writeString(directory.resolve("10.conf"), HEAD + "maxPod: 7");
-    Path misnamed = Files.writeString(directory.resolve("20.yaml"), HEAD);
+    Path dropIns = Files.createDirectory(directory.resolve("drop-ins"));
+    Path config = Files.writeString(dropIns.resolve("config.yaml"), HEAD);
+    KubeletConfigFlags flags = flags("--config=" + config, "--config-dir=" + dropIns);
+    Path dropIn = Files.writeString(dropIns.resolve("10.conf"), HEAD + "maxPod: 7");
+    Path misnamed = Files.writeString(dropIns.resolve("20.yaml"), HEAD);
     JsonObject files = flags.loadFiles();
     KubeletSettings current = flags.read(files);
     assertThat(flags.problems().toString())
