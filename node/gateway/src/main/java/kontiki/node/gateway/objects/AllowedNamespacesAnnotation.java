@@ -29,15 +29,10 @@ public final class AllowedNamespacesAnnotation {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Returns a problem if the annotation is misspelt, or has entries that allow nothing. */
+  /** Returns a problem if the annotation has entries that allow nothing. */
   public static Optional<ObjectProblem> problem(HasMetadata object) {
     Map<String, String> all =
         Objects.requireNonNullElse(object.getMetadata().getAnnotations(), Map.of());
-    Stream<String> misspelt =
-        all.keySet().stream()
-            .filter(key -> key.startsWith("kontiki.io/allow") && key.contains("namespace"))
-            .filter(key -> !key.equals(ANNOTATION))
-            .map(key -> "The annotation " + key + " has no effect. Write " + ANNOTATION);
     Stream<String> invalid =
         namespaces(all).stream()
             .filter(name ->
@@ -49,7 +44,7 @@ public final class AllowedNamespacesAnnotation {
         Stream.ofNullable(all.get(ANNOTATION))
             .filter(text -> text.chars().filter(c -> c == ',').count() >= MAX_NAMESPACES)
             .map(_ -> "Only the first " + MAX_NAMESPACES + " entries of " + ANNOTATION + " apply");
-    return Stream.of(misspelt, invalid, excess)
+    return Stream.of(invalid, excess)
         .flatMap(Stream::sorted)
         .findFirst()
         .map(text -> new ObjectProblem(object, IngressProblem.Reason.ANNOTATION_IGNORED, text));

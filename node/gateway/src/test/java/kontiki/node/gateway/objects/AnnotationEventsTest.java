@@ -100,8 +100,7 @@ class AnnotationEventsTest {
       delimiter = '|',
       value = {
         "kontiki.io/allowed-namespaces=b, c,*|",
-        "kontiki.io/allowed-namespaces=b c,d|'b c'",
-        "kontiki.io/allowed-namespace=b|Write kontiki.io/allowed-namespaces"
+        "kontiki.io/allowed-namespaces=b c,d|'b c'"
       })
   void reportsWrongSharing(String annotation, String expected) {
     assertThat(AllowedNamespacesAnnotation.problem(cluster.ingress("a/web", "h/*", annotation)))

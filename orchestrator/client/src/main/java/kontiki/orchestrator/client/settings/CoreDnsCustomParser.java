@@ -46,9 +46,9 @@ final class CoreDnsCustomParser {
       Map.of("A", 1, "CNAME", 5, "MX", 15, "TXT", 16, "AAAA", 28, "HTTPS", 65, "ANY", 255);
   private static final Set<String> CODES = Set.of("NOERROR", "NXDOMAIN", "REFUSED", "SERVFAIL");
   private static final Pattern RECORD =
-      Pattern.compile(
+      RegularExpressions.compile(
           "(?i)\\s*(?:\\{\\{\\s*\\.Name\\s*}}|(\\S+))(?:\\s+(\\d{1,9}))?(?:\\s+IN)?\\s+(A|AAAA|CNAME)\\s+(\\S+)\\s*");
-  private static final Pattern GROUP = Pattern.compile("\\{(\\d{1,2})}");
+  private static final Pattern GROUP = RegularExpressions.compile("\\{(\\d{1,2})}");
 
   private final SortedMap<String, String> data;
   private final CoreDnsCustomConfig config;
