@@ -13,7 +13,6 @@
     <!-- The executable brings in every component and the logging configuration. -->
     <dependency><groupId>kontiki</groupId><artifactId>node-host</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -42,6 +42,9 @@ class ImportsTest {
   private static Stream<String> fullNames(Path file) throws IOException {
     String code = NO_CODE.matcher(Files.readString(file)).replaceAll(" ");
     String body = code.replaceAll("(?m)^(?:import|package) .*$", "");
+    if (Stream.of("java.", "javax.", "kontiki.", "org.", "io.", "com.").noneMatch(body::contains)) {
+      return Stream.empty();
+    }
     String others = FULL_NAME.matcher(body).replaceAll(" ");
     return FULL_NAME
         .matcher(body)

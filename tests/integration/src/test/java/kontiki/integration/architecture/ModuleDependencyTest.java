@@ -1,10 +1,10 @@
 package kontiki.integration.architecture;
 
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.Dependency;
-import com.tngtech.archunit.core.domain.JavaClass;
+import com.google.common.graph.GraphBuilder;
+import com.google.common.graph.Graphs;
+import com.google.common.graph.MutableGraph;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,13 +28,10 @@ class ModuleDependencyTest {
   @MethodSource("modules")
   void modulesImportOnlyAllowedModules(ModuleGraph.Module module) {
     List<String> wrong = new ArrayList<>();
-    for (JavaClass origin : ModuleClassFiles.of(module)) {
-      for (Dependency dependency : origin.getDirectDependenciesFromSelf()) {
-        String target = dependency.getTargetClass().getBaseComponentType().getPackageName();
-        if (ModuleGraph.isIn(target, "kontiki") && !mayImport(module, origin, target)) {
-          wrong.add(dependency.getDescription());
-        }
-      }
+    for (CompiledClass origin : CompiledClass.of(module)) {
+      origin.usedPackages().stream()
+          .filter(target -> !mayImport(module, origin, target))
+          .forEach(target -> wrong.add(origin.name() + " uses " + target));
     }
     assertThat(wrong).isEmpty();
   }
@@ -42,11 +39,8 @@ class ModuleDependencyTest {
   @ParameterizedTest
   @MethodSource("modules")
   void modulesStayInTheirOwnPackage(ModuleGraph.Module module) {
-    assertThat(ModuleClassFiles.of(module))
-        .allSatisfy(one ->
-            assertThat(ModuleGraph.ownerOf(one.getPackageName()))
-                .as(one.getName())
-                .contains(module));
+    assertThat(CompiledClass.of(module).stream().map(CompiledClass::packageName).distinct())
+        .allSatisfy(name -> assertThat(ModuleGraph.ownerOf(name)).as(name).contains(module));
   }
 
   /** Reads the sources, so that it also sees tests, and constants that the compiler inlines. */
@@ -57,8 +51,12 @@ class ModuleDependencyTest {
     for (ModuleGraph.Module module : ModuleGraph.ALL_MODULES) {
       for (Path file :
           ModuleGraph.javaFiles(ModuleGraph.ROOT.resolve(module.directory() + "/src"))) {
+        String source = Files.readString(file);
+        if (!source.contains(".internal")) {
+          continue;
+        }
         internal
-            .matcher(Files.readString(file))
+            .matcher(source)
             .results()
             .filter(used -> !ModuleGraph.ownerOf(used.group()).orElseThrow().equals(module))
             .forEach(used -> wrong.add(ModuleGraph.ROOT.relativize(file) + ": " + used.group()));
@@ -70,7 +68,17 @@ class ModuleDependencyTest {
   @ParameterizedTest
   @MethodSource("modulesWithoutCycles")
   void packagesHaveNoCycles(ModuleGraph.Module module) {
-    slices().matching("kontiki.(**)").should().beFreeOfCycles().check(ModuleClassFiles.of(module));
+    MutableGraph<String> uses = GraphBuilder.directed().build();
+    for (CompiledClass origin : CompiledClass.of(module)) {
+      origin.usedPackages().stream()
+          .filter(target -> !target.equals(origin.packageName()))
+          .forEach(target -> uses.putEdge(origin.packageName(), target));
+    }
+    assertThat(uses.edges())
+        .isNotEmpty()
+        .filteredOn(edge -> Graphs.reachableNodes(uses, edge.target()).contains(edge.source()))
+        .as("the dependencies that are part of a cycle")
+        .isEmpty();
   }
 
   static Stream<ModuleGraph.Module> modulesWithoutCycles() {
@@ -92,14 +100,14 @@ class ModuleDependencyTest {
     }
   }
 
-  private static boolean mayImport(ModuleGraph.Module module, JavaClass origin, String target) {
+  private static boolean mayImport(ModuleGraph.Module module, CompiledClass origin, String target) {
     ModuleGraph.Module owner = ModuleGraph.ownerOf(target).orElseThrow();
     if (owner.directory().startsWith("tests/")) {
       return owner.equals(module);
     }
     if (module.directory().equals("orchestrator/apiserver")
         && owner.directory().equals("kvstore/api")) {
-      return ModuleGraph.isIn(origin.getPackageName(), "kontiki.orchestrator.apiserver.storage");
+      return ModuleGraph.isIn(origin.packageName(), "kontiki.orchestrator.apiserver.storage");
     }
     return module.mayImport(owner);
   }

@@ -2,17 +2,12 @@ package kontiki.integration.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.lang.classfile.ClassFile;
 import java.lang.classfile.constantpool.PoolEntry;
 import java.lang.classfile.constantpool.Utf8Entry;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import kontiki.orchestrator.client.settings.SettingChecker;
 import org.junit.jupiter.api.Test;
 
@@ -35,17 +30,15 @@ class SettingsInventoryTest {
 
   /** Class files have the keys that the source puts together from constants too. */
   @Test
-  void theCheckerKnowsEveryKey() throws IOException {
-    Map<String, Path> keys = new TreeMap<>();
+  void theCheckerKnowsEveryKey() {
+    Map<String, String> keys = new TreeMap<>();
     for (ModuleGraph.Module module : ModuleGraph.MODULES) {
-      try (Stream<Path> files = Files.walk(module.classes())) {
-        for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
-          for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {
-            if (entry instanceof Utf8Entry text && text.stringValue().contains("kontiki.io/")) {
-              KEY.matcher(text.stringValue())
-                  .results()
-                  .forEach(key -> keys.put(key.group(), file.getFileName()));
-            }
+      for (CompiledClass one : CompiledClass.of(module)) {
+        for (PoolEntry entry : one.model().constantPool()) {
+          if (entry instanceof Utf8Entry text && text.stringValue().contains("kontiki.io/")) {
+            KEY.matcher(text.stringValue())
+                .results()
+                .forEach(key -> keys.put(key.group(), one.name()));
           }
         }
       }

@@ -2,8 +2,6 @@ package kontiki.integration.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.AccessTarget;
-import com.tngtech.archunit.core.domain.JavaAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import kontiki.integration.architecture.CompiledClass.Member;
 import org.junit.jupiter.api.Test;
 
 /** Enforces the style rules that can be checked automatically. */
@@ -118,11 +118,9 @@ class StyleTest {
             accesses(
                 "kvstore/mvcc",
                 target ->
-                    Set.of("java.util.HashMap", "java.util.HashSet")
-                            .contains(target.getOwner().getName())
-                        || (Set.of("java.util.Map", "java.util.Set")
-                                .contains(target.getOwner().getName())
-                            && Set.of("of", "ofEntries", "copyOf").contains(target.getName()))))
+                    Set.of("java.util.HashMap", "java.util.HashSet").contains(target.owner())
+                        || (Set.of("java.util.Map", "java.util.Set").contains(target.owner())
+                            && Set.of("of", "ofEntries", "copyOf").contains(target.name()))))
         .isEmpty();
   }
 
@@ -147,7 +145,7 @@ class StyleTest {
             "io.grpc.netty.NettyServerBuilder");
     assertThat(
             accesses(
-                target -> listeners.contains(target.getOwner().getName()),
+                target -> listeners.contains(target.owner()),
                 one -> LISTENERS.stream().noneMatch(allowed -> ModuleGraph.isIn(one, allowed))))
         .isEmpty();
   }
@@ -162,8 +160,8 @@ class StyleTest {
     assertThat(
             accesses(
                 target ->
-                    without.contains(target.getName())
-                        && ModuleGraph.isIn(target.getOwner().getName(), "kontiki.pki.transport"),
+                    without.contains(target.name())
+                        && ModuleGraph.isIn(target.owner(), "kontiki.pki.transport"),
                 one ->
                     !one.startsWith("kontiki.kvstore.server.ClientListeners")
                         // External load balancers call health check node ports without TLS, as
@@ -188,8 +186,8 @@ class StyleTest {
     assertThat(
             accesses(
                 target ->
-                    target.getOwner().getName().startsWith("javax.naming.ldap.")
-                        || target.getName().equals("getRDNs"),
+                    target.owner().startsWith("javax.naming.ldap.")
+                        || target.name().equals("getRDNs"),
                 one -> true))
         .as("use CertificateSubject")
         .isEmpty();
@@ -200,8 +198,8 @@ class StyleTest {
     assertThat(
             accesses(
                 target ->
-                    target.getOwner().getName().equals("com.google.re2j.Pattern")
-                        && target.getName().equals("compile"),
+                    target.owner().equals("com.google.re2j.Pattern")
+                        && target.name().equals("compile"),
                 one -> !one.equals("kontiki.orchestrator.api.value.RegularExpressions")))
         .as("use RegularExpressions.compile")
         .isEmpty();
@@ -209,19 +207,34 @@ class StyleTest {
 
   /** Returns the forbidden accesses in the classes of all modules. */
   private static List<String> accesses(
-      Predicate<AccessTarget> forbidden, Predicate<String> isForbiddenTo) {
-    return ModuleGraph.MODULES.stream()
-        .flatMap(module -> ModuleClassFiles.of(module).stream())
-        .filter(one -> isForbiddenTo.test(one.getName()))
-        .flatMap(one -> one.getAccessesFromSelf().stream())
-        .filter(access -> forbidden.test(access.getTarget()))
-        .map(JavaAccess::getDescription)
+      Predicate<Member> forbidden, Predicate<String> isForbiddenTo) {
+    return accesses(
+        ModuleGraph.MODULES.stream()
+            .flatMap(module -> CompiledClass.of(module).stream())
+            .filter(one -> isForbiddenTo.test(one.name())),
+        forbidden);
+  }
+
+  private static List<String> accesses(String directory, Predicate<Member> forbidden) {
+    return accesses(CompiledClass.ofModule(directory).stream(), forbidden);
+  }
+
+  private static List<String> accesses(Stream<CompiledClass> classes, Predicate<Member> forbidden) {
+    return classes
+        .flatMap(one ->
+            one.usedMembers().stream().filter(forbidden).map(used -> one.name() + " uses " + used))
         .toList();
   }
 
-  private static boolean isEffect(AccessTarget target) {
-    String owner = target.getOwner().getName();
-    String name = target.getName();
+  @Test
+  void findsAccesses() {
+    assertThat(accesses("pki/base", StyleTest::isEffect))
+        .contains("kontiki.base.time.Poller uses " + new Member("java.lang.Thread", "sleep"));
+  }
+
+  private static boolean isEffect(Member target) {
+    String owner = target.owner();
+    String name = target.name();
     return switch (owner) {
       case "java.lang.System" -> name.equals("currentTimeMillis") || name.equals("nanoTime");
       case "java.lang.Math" -> name.equals("random");
@@ -238,13 +251,5 @@ class StyleTest {
               || owner.equals("java.io.FileOutputStream")
               || owner.equals("java.io.FileInputStream");
     };
-  }
-
-  private static List<String> accesses(String directory, Predicate<AccessTarget> forbidden) {
-    return ModuleClassFiles.of(directory).stream()
-        .flatMap(one -> one.getAccessesFromSelf().stream())
-        .filter(access -> forbidden.test(access.getTarget()))
-        .map(JavaAccess::getDescription)
-        .toList();
   }
 }

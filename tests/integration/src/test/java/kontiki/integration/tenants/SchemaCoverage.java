@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import kontiki.integration.architecture.ModuleClassFiles;
+import kontiki.integration.architecture.CompiledClass;
 import kontiki.orchestrator.api.schema.BuiltinSchemas;
 import kontiki.orchestrator.api.schema.Field;
 import kontiki.orchestrator.api.schema.Schema;
@@ -37,13 +37,12 @@ final class SchemaCoverage {
   /** Counts the fields whose getters these modules call; what is inside them is still walked. */
   SchemaCoverage readBy(String... modules) {
     for (String module : modules) {
-      ModuleClassFiles.of(module).stream()
-          .flatMap(one -> one.getAccessesFromSelf().stream())
-          .map(access -> access.getTarget())
-          .filter(target ->
-              target.getOwner().getPackageName().startsWith("io.fabric8.kubernetes.api.model"))
+      CompiledClass.ofModule(module).stream()
+          .flatMap(one -> one.usedMembers().stream())
+          .filter(target -> target.owner().startsWith("io.fabric8.kubernetes.api.model."))
           .forEach(target ->
-              getters.add(lowerCase(target.getOwner().getSimpleName() + "." + target.getName())));
+              getters.add(
+                  lowerCase(target.owner().replaceFirst(".*[.$]", "") + "." + target.name())));
     }
     return this;
   }
