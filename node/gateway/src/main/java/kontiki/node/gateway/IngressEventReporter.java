@@ -14,9 +14,9 @@ import kontiki.orchestrator.client.Events;
 import kontiki.orchestrator.client.Store;
 
 /**
- * Records the problems of objects as events: when a problem appears, and again before its event
- * expires. Events are rate-limited per namespace, so that one namespace cannot starve the others.
- * Not thread-safe.
+ * Records the problems of objects as events: when a problem appears, after each edit, and again
+ * before its event expires. Events are rate-limited per namespace, so that one namespace cannot
+ * starve the others. Not thread-safe.
  */
 final class IngressEventReporter {
   static final int MAX_PER_NAMESPACE_AND_SECOND = 20;
@@ -24,7 +24,8 @@ final class IngressEventReporter {
 
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private record Key(String object, String uid, IngressProblem problem) {}
+  /** Has the version, because readers take an event from before an edit to be out of date. */
+  private record Key(String object, String uid, String version, IngressProblem problem) {}
 
   private final Events events;
   private final InstantSource clock;
@@ -58,6 +59,7 @@ final class IngressEventReporter {
           new Key(
               found.object().getKind() + " " + Store.key(found.object()),
               String.valueOf(metadata.getUid()),
+              String.valueOf(metadata.getResourceVersion()),
               problem);
       Instant last = current.getOrDefault(key, written.get(key));
       if (last != null && now.isBefore(last.plus(REPEAT_INTERVAL))) {

@@ -351,6 +351,9 @@ class TlsSecretsTest {
         .containsExactly(
             "i InvalidCertificate Secret default/none does not exist, or its type is not"
                 + " kubernetes.io/tls");
+    ingresses.getFirst().getMetadata().setResourceVersion("2");
+    events.report(certificateCache.problems(ingresses));
+    assertThat(seen.warnings()).as("after an edit").hasSize(2);
   }
 
   @Test
