@@ -1,5 +1,7 @@
 package kontiki.node.gateway.route;
 
+import io.netty.handler.codec.http.HttpHeaderValidationUtil;
+
 /**
  * Checks text from API objects before it goes into an HTTP message (RFC 9110). Each check returns
  * its argument, or throws an {@link IllegalArgumentException} that does not repeat it.
@@ -20,11 +22,7 @@ public final class HttpSyntax {
   }
 
   public static boolean isToken(String text) {
-    return !text.isEmpty() && text.chars().allMatch(HttpSyntax::isTokenCharacter);
-  }
-
-  private static boolean isTokenCharacter(int c) {
-    return c < 0x7f && (Character.isLetterOrDigit(c) || "!#$%&'*+-.^_`|~".indexOf(c) >= 0);
+    return !text.isEmpty() && HttpHeaderValidationUtil.validateToken(text) < 0;
   }
 
   /** Returns whether a header determines where the body ends. */

@@ -9,9 +9,11 @@ import java.net.InetAddress;
  * @param port the port that the client connected to
  */
 public record OriginalClient(InetAddress address, boolean https, int port) {
+  private static final InetAddress UNKNOWN = InetAddress.ofLiteral("0.0.0.0");
+
   /** Returns a client of which only the scheme is known. */
   static OriginalClient unknown(boolean https) {
-    return new OriginalClient(InetAddress.ofLiteral("0.0.0.0"), https, https ? 443 : 80);
+    return new OriginalClient(UNKNOWN, https, https ? 443 : 80);
   }
 
   public String scheme() {

@@ -28,10 +28,7 @@ public final class PercentEncoding {
   }
 
   private static String encode(String bytes, IntPredicate isSafe) {
-    if (bytes.chars().allMatch(isSafe)) {
-      return bytes;
-    }
-    StringBuilder encoded = new StringBuilder();
+    StringBuilder encoded = new StringBuilder(bytes.length());
     for (int i = 0; i < bytes.length(); i++) {
       char c = bytes.charAt(i);
       if (isSafe.test(c)) {

@@ -147,7 +147,7 @@ final class BackendConnectionPool {
     int first = preferred >= 0 ? preferred : Math.floorMod(nextIndex++, pods.size());
     List<InetSocketAddress> order = new ArrayList<>();
     List<InetSocketAddress> last = new ArrayList<>();
-    for (int i = 0; i < pods.size(); i++) {
+    for (int i = 0; i < pods.size() && order.size() < MAX_PODS_PER_ATTEMPT; i++) {
       InetSocketAddress pod = pods.get((first + i) % pods.size());
       (isBackingOff(new PoolKey(pod, request.tls)) ? last : order).add(pod);
     }

@@ -1,5 +1,7 @@
 package kontiki.node.gateway.wire;
 
+import static java.util.stream.Collectors.joining;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -18,9 +20,10 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kontiki.node.gateway.route.HttpSyntax;
@@ -61,6 +64,7 @@ final class BackendHttpResponseDecoder extends ByteToMessageDecoder {
   /** The lines of the head, or of the trailers, so far. */
   private final List<String> lines = new ArrayList<>();
 
+  private final Matcher statusLine = STATUS.matcher("");
   private State state = State.IDLE;
   private int lineBytes;
   private int searched;
@@ -139,11 +143,7 @@ final class BackendHttpResponseDecoder extends ByteToMessageDecoder {
     if (end < 0) {
       return;
     }
-    char[] raw = in.readCharSequence(length, StandardCharsets.ISO_8859_1).toString().toCharArray();
-    for (int i = 0; i < raw.length; i++) {
-      raw[i] = (raw[i] < ' ' && raw[i] != '\t') || raw[i] == 0x7f ? ' ' : raw[i];
-    }
-    String line = new String(raw).stripTrailing();
+    String line = readText(in, length);
     if (state == State.CHUNK_SIZE) {
       Matcher size = CHUNK_SIZE.matcher(line);
       check(size.matches(), "a chunk has no size");
@@ -158,10 +158,26 @@ final class BackendHttpResponseDecoder extends ByteToMessageDecoder {
     }
   }
 
+  /** Replaces control characters with spaces, and drops white space at the end. */
+  private static String readText(ByteBuf in, int length) {
+    byte[] raw = new byte[length];
+    in.readBytes(raw);
+    int end = 0;
+    for (int i = 0; i < length; i++) {
+      int c = raw[i] & 0xff;
+      if (c > ' ' && c != 0x7f) {
+        end = i + 1;
+      } else if (c != '\t') {
+        raw[i] = ' ';
+      }
+    }
+    return new String(raw, 0, end, StandardCharsets.ISO_8859_1);
+  }
+
   private void addLine(String line, List<Object> out) throws ProtocolException {
     boolean isFirst = state == State.HEAD && lines.isEmpty();
     if (!line.isEmpty()) {
-      check(!isFirst || STATUS.matcher(line).matches(), "the status line is malformed");
+      check(!isFirst || statusLine.reset(line).matches(), "the status line is malformed");
       lines.add(line);
     } else if (!isFirst) {
       if (state == State.HEAD) {
@@ -185,26 +201,30 @@ final class BackendHttpResponseDecoder extends ByteToMessageDecoder {
       String line = lines.get(next++);
       int colon = line.indexOf(':');
       String name = line.substring(0, Math.max(0, colon)).strip();
-      StringBuilder value = new StringBuilder(line.substring(colon + 1));
+      String value = line.substring(colon + 1);
+      int folded = next;
       while (next < lines.size() && Character.isWhitespace(lines.get(next).charAt(0))) {
-        value.append(' ').append(lines.get(next++).strip());
+        next++;
+      }
+      if (next > folded) {
+        value +=
+            lines.subList(folded, next).stream().map(String::strip).collect(joining(" ", " ", ""));
       }
       if (HttpSyntax.isToken(name)) {
-        headers.add(name, value.toString().strip());
+        headers.add(name, value.strip());
       }
     }
   }
 
   private void endHead(List<Object> out) throws ProtocolException {
-    Matcher line = STATUS.matcher(lines.getFirst());
-    check(line.matches(), "the status line is malformed");
-    int status = Integer.parseInt(line.group(2));
+    int status = Integer.parseInt(statusLine.group(2));
+    String reason = statusLine.group(3);
     HttpResponse response =
         new DefaultHttpResponse(
-            line.group(1).equals("0") ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1,
-            line.group(3) == null
+            statusLine.group(1).equals("0") ? HttpVersion.HTTP_1_0 : HttpVersion.HTTP_1_1,
+            reason == null
                 ? HttpResponseStatus.valueOf(status)
-                : HttpResponseStatus.valueOf(status, line.group(3)));
+                : HttpResponseStatus.valueOf(status, reason));
     addHeaders(lines.subList(1, lines.size()), response.headers());
     State body = framing(response.headers());
     boolean isEmpty = isHead || status < 200 || status == 204 || status == 304;
@@ -250,11 +270,13 @@ final class BackendHttpResponseDecoder extends ByteToMessageDecoder {
   }
 
   private static List<String> values(HttpHeaders headers, CharSequence name) {
-    return headers.getAll(name).stream()
-        .flatMap(value -> Arrays.stream(value.split(",", -1)))
-        .map(value -> value.strip().toLowerCase(Locale.ROOT))
-        .distinct()
-        .toList();
+    Set<String> distinct = new LinkedHashSet<>();
+    for (String all : headers.getAll(name)) {
+      for (String value : all.split(",", -1)) {
+        distinct.add(value.strip().toLowerCase(Locale.ROOT));
+      }
+    }
+    return List.copyOf(distinct);
   }
 
   private static void check(boolean condition, String message) throws ProtocolException {

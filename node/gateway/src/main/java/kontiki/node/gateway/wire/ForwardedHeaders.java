@@ -2,10 +2,13 @@ package kontiki.node.gateway.wire;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.util.AsciiString;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import kontiki.node.gateway.route.HttpSyntax;
@@ -16,25 +19,26 @@ import kontiki.orchestrator.api.value.IpAddresses;
 final class ForwardedHeaders {
 
   private static final int MAX_HOPS = 5;
-  private static final String FOR = "x-forwarded-for";
-  private static final String PROTO = "x-forwarded-proto";
-  private static final String HOST = "x-forwarded-host";
-  private static final String PORT = "x-forwarded-port";
-  private static final String REAL_IP = "x-real-ip";
+  private static final AsciiString FOR = AsciiString.cached("x-forwarded-for");
+  private static final AsciiString PROTO = AsciiString.cached("x-forwarded-proto");
+  private static final AsciiString HOST = AsciiString.cached("x-forwarded-host");
+  private static final AsciiString PORT = AsciiString.cached("x-forwarded-port");
+  private static final AsciiString REAL_IP = AsciiString.cached("x-real-ip");
+  private static final AsciiString SCHEME = AsciiString.cached("x-forwarded-scheme");
 
   /** Applications trust these, because they expect a proxy to set them. */
   private static final Set<String> PROXY_HEADERS =
       Set.of(
-          FOR,
-          PROTO,
-          HOST,
-          PORT,
-          REAL_IP,
+          FOR.toString(),
+          PROTO.toString(),
+          HOST.toString(),
+          PORT.toString(),
+          REAL_IP.toString(),
           "forwarded",
           "x-forwarded-method",
           "x-forwarded-prefix",
           "x-forwarded-protocol",
-          "x-forwarded-scheme",
+          SCHEME.toString(),
           "x-forwarded-server",
           "x-forwarded-ssl",
           "x-forwarded-uri",
@@ -88,7 +92,7 @@ final class ForwardedHeaders {
         .set(FOR, before.isEmpty() ? address : before + ", " + address)
         .set(REAL_IP, IpAddresses.text(peer.address()))
         .set(PORT, peer.port())
-        .set("x-forwarded-scheme", peer.scheme());
+        .set(SCHEME, peer.scheme());
     if (!headers.contains(PROTO)) {
       headers.set(PROTO, peer.scheme());
     }
@@ -103,11 +107,13 @@ final class ForwardedHeaders {
    * @param names in lower case, with hyphens
    */
   static void removeAllSpellings(HttpHeaders headers, Collection<String> names) {
-    for (String name : headers.names().toArray(String[]::new)) {
-      if (names.contains(canonical(name))) {
-        headers.remove(name);
+    List<String> found = new ArrayList<>();
+    for (Map.Entry<String, String> header : headers) {
+      if (names.contains(canonical(header.getKey()))) {
+        found.add(header.getKey());
       }
     }
+    found.forEach(headers::remove);
   }
 
   static String canonical(String name) {

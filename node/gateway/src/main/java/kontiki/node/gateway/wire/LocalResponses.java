@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import kontiki.node.gateway.route.HttpModifiers.HeaderChange;
 import kontiki.node.gateway.route.RoutingDecision;
@@ -40,7 +41,7 @@ final class LocalResponses {
     List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
     // With HTTP/2 a client may repeat :authority in a header.
     boolean isAmbiguous =
-        (client.multiplexed() ? hosts.stream().distinct().count() : hosts.size()) > 1;
+        hosts.size() > 1 && (!client.multiplexed() || Set.copyOf(hosts).size() > 1);
     boolean isMissing =
         hosts.isEmpty()
             && !client.multiplexed()
@@ -50,11 +51,12 @@ final class LocalResponses {
       return reject(400, "a request needs exactly one Host header");
     }
     List<String> codings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
-    if (codings.size() > 1 || !codings.stream().allMatch("chunked"::equalsIgnoreCase)) {
+    if (!codings.isEmpty()
+        && (codings.size() > 1 || !codings.getFirst().equalsIgnoreCase("chunked"))) {
       return reject(400, "the only supported Transfer-Encoding is chunked");
     }
     String target = RoutingRequestAttributes.originForm(request.uri());
-    if (!hosts.stream().allMatch(AUTHORITY.asMatchPredicate())
+    if ((!hosts.isEmpty() && !AUTHORITY.matcher(hosts.getFirst()).matches())
         || !(target.startsWith("/") || target.equals("*"))) {
       return reject(400, "the host or the path is malformed");
     }
