@@ -1,14 +1,17 @@
 package kontiki.e2e;
 
+import static kontiki.e2e.fixture.NextRelease.install;
+import static kontiki.e2e.fixture.NextRelease.uninstall;
+import static kontiki.e2e.fixture.NextRelease.upgradeCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.NamespaceHost;
+import kontiki.e2e.fixture.NextRelease;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.RequestLoop;
 import kontiki.e2e.fixture.Result;
@@ -21,31 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Three control planes and a worker are upgraded by one command, under load. */
 @Tag("cluster")
 class RollingUpgradeTest {
-  private static final String NEXT = "/var/lib/next/kontiki";
+  private static final String NEXT = NextRelease.LAUNCHER;
   private static final String BROKEN = "/var/lib/next/broken";
-
-  /**
-   * Copies the launcher and its files, and puts another version first on the class path. The AOT
-   * caches need the original class path, so the copy has none and starts more slowly. On this host,
-   * the original launcher then runs the copy. Its kubelet fails while the file "broken" exists.
-   */
-  private static final String INSTALL_NEXT_RELEASE =
-      """
-      launcher=$(realpath "$0") next=/var/lib/next
-      cd "${launcher%/*}"
-      run=run jvm=jvm
-      [ -d run ] || run=node/executable/target/run jvm=node/executable/jvm
-      mkdir -p $next/run $next/classes/kontiki/node/host
-      printf 'version=99.0.0\\ncommit=other\\n' >$next/classes/kontiki/node/host/version.properties
-      cp "$launcher" $next
-      [ ! -d $jvm ] || cp -r $jvm $next
-      tar -C "$run" -ch --exclude='*.aot' --exclude=native --exclude='recording*' . | tar -C $next/run -x
-      sed -i "s|^\\"/|\\"$next/classes:/|" $next/run/*args
-      sed -i '2i case " $* " in *" kubelet "*) [ ! -e /var/lib/next/broken ] || { echo "error: broken"; exit 3; } ;; esac' $next/kontiki
-      printf '#!/bin/sh\\nexec %s "$@"\\n' $next/kontiki >$next/launcher
-      chmod +x $next/launcher
-      mount --bind $next/launcher "$launcher"
-      """;
 
   @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
 
@@ -138,17 +118,5 @@ class RollingUpgradeTest {
     worker
         .shell(kubectl + "label node delta node-role.kubernetes.io/control-plane=")
         .fails("forbidden");
-  }
-
-  private static Result upgradeCluster(Host host) {
-    return host.run(Duration.ofMinutes(15), "", List.of(NEXT, "upgrade", "cluster"));
-  }
-
-  private static void install(Host host) {
-    host.run("bash", "-euo", "pipefail", "-c", INSTALL_NEXT_RELEASE, host.launcher()).succeeds();
-  }
-
-  private static void uninstall(Host host) {
-    host.run("umount", host.launcher()).succeeds();
   }
 }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
 import kontiki.node.gateway.gatewayapi.GatewayServices;
 import kontiki.node.gateway.objects.IngressClasses;
+import kontiki.node.gateway.virtualip.VirtualIpController;
 import kontiki.node.gateway.wire.GatewayLimits;
 import kontiki.node.gateway.wire.GatewayServer;
 import kontiki.orchestrator.api.value.IpAddresses;
@@ -100,7 +101,7 @@ public final class GatewayCommand implements Callable<Integer> {
         "IP address or hostname at which clients reach the gateway, written to the status of",
         "Ingresses; can be repeated. Must be the same for all gateways of a cluster."
       })
-  private List<String> published = List.of();
+  private List<String> publishFlags = List.of();
 
   @Option(
       names = "--node",
@@ -146,11 +147,14 @@ public final class GatewayCommand implements Callable<Integer> {
 
   @Mixin private GatewayClusterNetworkFlags networkFlags = new GatewayClusterNetworkFlags();
 
+  @Mixin private GatewayFailoverFlags failoverFlags = new GatewayFailoverFlags();
+
   @Mixin private HealthFlags healthFlags = new HealthFlags();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     validateFlags();
+    List<String> published = publishFlags.isEmpty() ? failoverFlags.virtualIps() : publishFlags;
     Optional<GatewayServices.Node> localNode = Optional.ofNullable(node).map(this::parseNode);
     InstantSource clock = InstantSource.system();
     ComponentMetrics common = new ComponentMetrics();
@@ -166,11 +170,16 @@ public final class GatewayCommand implements Callable<Integer> {
                 Stream.concat(listeners(httpPort).stream(), listeners(httpsPort).stream())
                     .toList()),
             clock);
-    IngressStatusUpdater statuses = new IngressStatusUpdater(api, controller, published, clock);
+    List<Integer> ports = Stream.of(httpPort, httpsPort).filter(port -> port != 0).toList();
+    Optional<VirtualIpController> virtualIp =
+        failoverFlags
+            .virtualIp(ports.getLast())
+            .map(address -> new VirtualIpController(api, address, ports, clock));
     PrometheusRegistry metrics = new PrometheusRegistry();
     AtomicBoolean isListening = new AtomicBoolean();
     Health health =
-        health(controller, statuses)
+        health(controller)
+            .live("virtual-ip", () -> virtualIp.flatMap(VirtualIpController::stuck))
             .ready(
                 "listeners",
                 () -> isListening.get() ? Optional.empty() : Optional.of("not listening yet"));
@@ -184,12 +193,12 @@ public final class GatewayCommand implements Callable<Integer> {
     while (!ensureIngressClass(api, className, controller.classes().store().list())) {
       Thread.sleep(CLASS_RETRY_DELAY);
     }
-    if (!published.isEmpty()) {
-      statuses.start();
-    }
     GatewayServer.DynamicConfig sources =
         new GatewayServer.DynamicConfig(
-            controller::router, controller::certificates, this::isTrustedProxy);
+            controller::router,
+            controller::certificates,
+            this::isTrustedProxy,
+            failoverFlags::sendsProxyProtocol);
     GatewayServer server =
         GatewayServer.start(
             listeners(httpPort),
@@ -197,17 +206,45 @@ public final class GatewayCommand implements Callable<Integer> {
             sources,
             GatewayLimits.DEFAULT.withTimeouts(responseTimeout, idleTimeout),
             metrics);
+    for (InetSocketAddress address : listeners(failoverFlags.healthCheckPort())) {
+      var _ = server.listenForHealthChecks(address, sources);
+    }
     isListening.set(true);
     controller.serveDedicatedAddresses(server, sources);
+    virtualIp.ifPresent(VirtualIpController::start);
+    Runnable shutdown = () -> shutDown(server, virtualIp);
     Runtime.getRuntime()
-        .addShutdownHook(Thread.ofPlatform().name("gateway-end").unstarted(server::close));
+        .addShutdownHook(Thread.ofPlatform().name("gateway-end").unstarted(shutdown));
     LOG.info("gateway started addresses={}", server.addresses());
     Thread.currentThread().join();
     return 0;
   }
 
+  /** Lets the requests finish, and sends new clients to another gateway. */
+  private static void shutDown(GatewayServer server, Optional<VirtualIpController> virtualIp) {
+    LOG.info("draining connections");
+    virtualIp.ifPresent(VirtualIpController::stopCompeting);
+    try (server) {
+      server.drain();
+      if (virtualIp.isPresent()) {
+        virtualIp.get().handOver(server::finishConnections);
+      } else {
+        server.finishConnections();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    LOG.info("gateway stopped");
+  }
+
+  /** Throws if the gateway would not work with these flags on this host. */
+  public void checkFlags() throws IOException {
+    validateFlags();
+    failoverFlags.checkHost();
+  }
+
   private void validateFlags() {
-    for (int port : new int[] {httpPort, httpsPort}) {
+    for (int port : new int[] {httpPort, httpsPort, failoverFlags.healthCheckPort()}) {
       if (port < 0 || port > MAX_PORT) {
         throw new ParameterException(
             spec.commandLine(), port + " is not a valid port: use 0 to 65535");
@@ -248,10 +285,10 @@ public final class GatewayCommand implements Callable<Integer> {
     return trustedProxies.stream().anyMatch(proxy -> IpAddresses.isWithin(cidr, proxy));
   }
 
-  private Health health(GatewayController controller, IngressStatusUpdater statuses) {
+  private Health health(GatewayController controller) {
     return new Health()
         .live("routes", controller::stuck)
-        .live("ingress-status", statuses::stuck)
+        .live("ingress-status", controller::ingressStatusStuck)
         .ready(
             "informer-sync",
             () ->

@@ -72,6 +72,7 @@ final class GatewayController implements AutoCloseable {
   private final GatewayApiInformers gateways;
   private final GatewayCaBundlePoller cas;
   private final GatewayApiStatusWriter statuses;
+  private final IngressStatusUpdater ingressStatuses;
   private final EventRecorder events;
   private final Optional<DedicatedAddressController> dedicatedAddresses;
   private final IngressRoutePlanner ingressRoutes;
@@ -110,6 +111,7 @@ final class GatewayController implements AutoCloseable {
     gateways = new GatewayApiInformers(api, clock, events, this::scheduleRefresh);
     cas = new GatewayCaBundlePoller(api, clock, this::scheduleRefresh);
     statuses = new GatewayApiStatusWriter(api, clock);
+    ingressStatuses = new IngressStatusUpdater(api, addressConfig.addresses(), clock);
     ingressRoutes =
         new IngressRoutePlanner(api, events, clock, wait -> loop.queue().addAfter(ROUTES, wait));
     claims = new GatewayHostnameClaimStore(api, clock);
@@ -134,11 +136,6 @@ final class GatewayController implements AutoCloseable {
 
   private void scheduleRefresh() {
     loop.queue().addAfter(ROUTES, DEBOUNCE_DELAY);
-  }
-
-  /** Returns the informer, so that callers can add handlers before it starts. */
-  Informer<Ingress> ingresses() {
-    return ingresses;
   }
 
   Informer<IngressClass> classes() {
@@ -175,6 +172,7 @@ final class GatewayController implements AutoCloseable {
     cas.start();
     claims.start();
     statuses.start();
+    ingressStatuses.start();
     return true;
   }
 
@@ -187,6 +185,10 @@ final class GatewayController implements AutoCloseable {
         .or(gateways::stuck)
         .or(statuses::stuck)
         .or(() -> dedicatedAddresses.flatMap(DedicatedAddressController::stuck));
+  }
+
+  Optional<String> ingressStatusStuck() {
+    return ingressStatuses.stuck();
   }
 
   private @Nullable Duration refresh() {
@@ -220,6 +222,7 @@ final class GatewayController implements AutoCloseable {
               translation.dedicatedAddresses().stream().map(this::desiredGateway).toList()));
     }
     statuses.write(translation.statuses());
+    ingressStatuses.publish(served);
     certificateCache.dropUnused();
     hasSynced = true;
     LOG.debug(
@@ -285,6 +288,7 @@ final class GatewayController implements AutoCloseable {
     cas.close();
     claims.close();
     statuses.close();
+    ingressStatuses.close();
     dedicatedAddresses.ifPresent(DedicatedAddressController::close);
     events.close();
     loop.close();

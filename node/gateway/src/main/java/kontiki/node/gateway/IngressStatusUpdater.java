@@ -1,17 +1,16 @@
 package kontiki.node.gateway;
 
 import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
-import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressLoadBalancerIngress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import kontiki.node.gateway.objects.IngressClasses;
+import java.util.Set;
+import java.util.stream.Collectors;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.ApiClient;
-import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.Store;
 import kontiki.orchestrator.client.WorkLoop;
 import kontiki.orchestrator.client.WorkQueue;
@@ -23,29 +22,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class IngressStatusUpdater implements AutoCloseable {
   private final ApiClient api;
-  private final Store<Ingress> ingresses;
-  private final Store<IngressClass> classes;
   private final List<String> addresses;
   private final WorkLoop<String> loop;
+  private volatile Set<String> outdated = Set.of();
 
   /**
-   * Must be called before the informers start.
-   *
-   * @param addresses IP addresses or hostnames
+   * @param addresses IP addresses or hostnames; none to leave the status alone
    */
-  IngressStatusUpdater(
-      ApiClient api, GatewayController controller, List<String> addresses, InstantSource clock) {
+  IngressStatusUpdater(ApiClient api, List<String> addresses, InstantSource clock) {
     this.api = api;
-    this.ingresses = controller.ingresses().store();
-    this.classes = controller.classes().store();
     this.addresses = addresses;
     this.loop = new WorkLoop<>("ingress-status", new WorkQueue<>(clock), this::reconcile);
-    controller.ingresses().handler(ResourceHandler.each(one -> loop.queue().add(Store.key(one))));
-    controller
-        .classes()
-        .handler(
-            ResourceHandler.each(
-                one -> ingresses.list().forEach(each -> loop.queue().add(Store.key(each)))));
+  }
+
+  /** Takes the Ingresses whose routes are in use, because clients wait for the address. */
+  void publish(List<Ingress> served) {
+    outdated =
+        served.stream()
+            .filter(one -> !addresses.isEmpty() && !addresses.equals(publishedAddresses(one)))
+            .map(Store::key)
+            .collect(Collectors.toSet());
+    outdated.stream().filter(key -> loop.queue().failures(key) == 0).forEach(loop.queue()::add);
   }
 
   void start() {
@@ -57,10 +54,7 @@ final class IngressStatusUpdater implements AutoCloseable {
   }
 
   private @Nullable Duration reconcile(String key) {
-    Optional<Ingress> ingress = ingresses.get(key);
-    if (ingress.isPresent()
-        && IngressClasses.of(classes.list()).serves(ingress.get())
-        && !addresses.equals(publishedAddresses(ingress.get()))) {
+    if (outdated.contains(key)) {
       var entries = addresses.stream().map(IngressStatusUpdater::entry).toList();
       var patch = Map.of("status", Map.of("loadBalancer", Map.of("ingress", entries)));
       api.resource(Ingress.class)

@@ -15,11 +15,17 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
 import kontiki.node.gateway.objects.ClusterInternalDestinations;
+import kontiki.node.gateway.route.RoutingDecision;
+import kontiki.node.gateway.route.RoutingRequestAttributes;
 import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.Informer;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.ListOptions;
+import kontiki.orchestrator.client.ResourceHandler;
 import kontiki.orchestrator.client.memory.MemoryApi;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +35,46 @@ class GatewayControllerTest {
   private <T extends HasMetadata> void create(Class<T> type, String json) {
     api.resource(type)
         .create(Json.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type));
+  }
+
+  @Test
+  void publishesTheAddressOfAnIngressOnlyOnceItsRoutesAreInUse() throws InterruptedException {
+    create(
+        IngressClass.class,
+        "{'metadata': {'name': 'k'}, 'spec': {'controller': 'kontiki.io/gateway'}}");
+    var request = RoutingRequestAttributes.of(false, "GET", "a.test", "/", _ -> Optional.empty());
+    BlockingQueue<RoutingDecision> decisions = new LinkedBlockingQueue<>();
+    try (GatewayController controller = start(List.of("192.0.2.1"));
+        Informer<Ingress> ingresses = Informer.of(api.resource(Ingress.class))) {
+      ingresses
+          .handler(
+              ResourceHandler.each((Ingress ingress) -> {
+                if (ingress.getStatus() != null && ingress.getStatus().getLoadBalancer() != null) {
+                  decisions.add(controller.router().decide(request, "/", 0));
+                }
+              }))
+          .start();
+      create(
+          Ingress.class,
+          "{'metadata': {'namespace': 'default', 'name': 'web'}, 'spec': {'ingressClassName': 'k',"
+              + " 'defaultBackend': {'service': {'name': 'missing', 'port': {'number': 80}}}}}");
+      assertThat(decisions.take())
+          .isInstanceOfSatisfying(
+              RoutingDecision.Reject.class, reject -> assertThat(reject.status()).isEqualTo(503));
+    }
+  }
+
+  private GatewayController start(List<String> addresses) throws InterruptedException {
+    GatewayController controller =
+        new GatewayController(
+            api,
+            new GatewayApiTranslator.AddressConfig(80, 443, addresses, false),
+            Optional.empty(),
+            ClusterInternalDestinations.CLOSED,
+            InstantSource.system());
+    controller.start();
+    assertThat(controller.awaitSync(Duration.ofSeconds(30))).isTrue();
+    return controller;
   }
 
   @Test
@@ -47,15 +93,7 @@ class GatewayControllerTest {
         Ingress.class,
         "{'metadata': {%s}, 'spec': {'ingressClassName': 'k', 'tls': [{'secretName': 'web'}]}}"
             .formatted(metadata));
-    try (GatewayController controller =
-        new GatewayController(
-            api,
-            new GatewayApiTranslator.AddressConfig(80, 443, List.of(), false),
-            Optional.empty(),
-            ClusterInternalDestinations.CLOSED,
-            InstantSource.system())) {
-      controller.start();
-      assertThat(controller.awaitSync(Duration.ofSeconds(30))).isTrue();
+    try (GatewayController _ = start(List.of())) {
       await()
           .atMost(Duration.ofSeconds(30))
           .untilAsserted(() ->

@@ -27,10 +27,10 @@ import kontiki.orchestrator.client.Store;
 /**
  * Decides which externalIPs and load balancer IPs Services may use, in every proxy mode.
  *
- * <p>No Service gets the address of a pod, a ClusterIP, DNS or the API server, or a system port of
- * a node. An address that one namespace holds through a more trusted {@link Source} is denied to
- * other namespaces. Otherwise the oldest Service gets each port of an address. Pure; each instance
- * is used once.
+ * <p>No Service gets the address of a pod, a ClusterIP, DNS, the API server or the gateway, or a
+ * system port of a node. An address that one namespace holds through a more trusted {@link Source}
+ * is denied to other namespaces. Otherwise the oldest Service gets each port of an address. Pure;
+ * each instance is used once.
  */
 final class ProxyExternalIpValidator {
   /** The Node annotation that lists the namespaces whose Services may use the node's addresses. */
@@ -43,6 +43,9 @@ final class ProxyExternalIpValidator {
           10257, 10259, 51820);
 
   private static final String API_SERVER = "default/kubernetes";
+
+  /** A headless Service whose externalIPs are the virtual IPs of the gateway. */
+  private static final String GATEWAY = "kube-system/kontiki-gateway";
 
   /** Where an address comes from, the most trusted first. */
   private enum Source {
@@ -71,6 +74,7 @@ final class ProxyExternalIpValidator {
   private final List<Cidr> reserved;
   private final List<ProxySkippedObjectWarning> problems;
   private final Set<String> clusterIps = new HashSet<>();
+  private final Set<String> gatewayIps = new HashSet<>();
   private final Set<Frontend> nodePorts = new HashSet<>();
   private final Map<String, Integer> apiServerPorts = new HashMap<>();
   private final Map<String, List<Node>> nodes = new HashMap<>();
@@ -143,6 +147,10 @@ final class ProxyExternalIpValidator {
   }
 
   private void reserve(TranslatedService service) {
+    if (Store.key(service.service()).equals(GATEWAY) && service.plans().isEmpty()) {
+      ServiceTranslator.list(service.service().getSpec().getExternalIPs())
+          .forEach(address -> IpAddressParser.parse(address).ifPresent(gatewayIps::add));
+    }
     for (ServicePlan plan : service.plans()) {
       ServicePortInfo port = plan.service();
       clusterIps.addAll(port.clusterAddresses());
@@ -195,6 +203,9 @@ final class ProxyExternalIpValidator {
     if (clusterIps.contains(address)
         || reserved.stream().anyMatch(cidr -> cidr.contains(address))) {
       return Optional.of("it is reserved for pods, ClusterIPs or DNS");
+    }
+    if (gatewayIps.contains(address)) {
+      return Optional.of("it is the gateway's virtual IP");
     }
     List<Node> hosts = nodes.getOrDefault(address, List.of());
     if (hosts.isEmpty()) {

@@ -147,12 +147,16 @@ class ServicePlannerTest {
         "169.100.0.10",
         "10.200.0.1",
         "192.0.2.1",
+        "192.0.2.100",
         "127.0.0.1",
         "192.0.2.9 accept"
       })
   void otherNamespaceCannotTakeAddress(String address) {
     add("default", 443, "", "").getMetadata().setName("kubernetes");
     addSlice(services.getFirst(), "IPv4", List.of("10.200.0.1"));
+    Service gateway = add("kube-system", 443, external("192.0.2.100"), "");
+    gateway.getMetadata().setName("kontiki-gateway");
+    gateway.getSpec().setClusterIP("None");
     add("by-spec", 81, external(address), "");
     add("by-status", 82, "", balancer(address));
     add("owner", 80, "", POOL + balancer("192.0.2.1"));

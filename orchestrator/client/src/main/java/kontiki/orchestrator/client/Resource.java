@@ -80,7 +80,7 @@ public final class Resource<T extends HasMetadata> {
   }
 
   /** Returns a client for time-critical callers, which tries each request once with a timeout. */
-  Resource<T> withTimeout(Duration time) {
+  public Resource<T> withTimeout(Duration time) {
     return new Resource<>(client, ref, type, namespace, trimPods, time);
   }
 

@@ -43,11 +43,6 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
 
   private static final Logger LOG = LoggerFactory.getLogger(FrontendHandler.class);
 
-  /** The event that closes the connection after the current request. */
-  enum Drain {
-    NOW
-  }
-
   private final GatewayContext gateway;
   private final ClientConnectionInfo client;
   private final Supplier<IngressRequestRouter> routers;
@@ -105,8 +100,16 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
     } else if (isClosing) {
       close();
     } else {
-      closeAfter(gateway.limits().headerTimeout());
+      closeAfter(
+          gateway.isDraining() ? ConnectionDrainer.IDLE_GRACE : gateway.limits().headerTimeout());
       read();
+    }
+  }
+
+  /** Shortens the wait for the next request, once the gateway is draining. */
+  void drain() {
+    if (request == null && !isClosing) {
+      awaitRequest();
     }
   }
 
@@ -299,7 +302,11 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
     HttpRequest current = request;
     // Without 100 Continue the client may or may not send the body, so the start of the next
     // request is ambiguous.
-    return !isClosing && !awaitsContinue && current != null && HttpUtil.isKeepAlive(current);
+    return !isClosing
+        && !gateway.isDraining()
+        && !awaitsContinue
+        && current != null
+        && HttpUtil.isKeepAlive(current);
   }
 
   void write(Object message) {
@@ -347,7 +354,11 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   }
 
   /** Switches the connection to raw bytes after a protocol upgrade. */
-  void becomeTunnel() {
+  void becomeTunnel(boolean isWebSocket) {
+    if (isWebSocket) {
+      context().pipeline().addBefore(context().name(), null, new WebSocketCloseHandler());
+    }
+    context().channel().attr(ConnectionDrainer.TUNNEL).set(true);
     // The codec passes on its buffered bytes unchanged when it is removed.
     var codec = context().pipeline().remove(HttpServerCodec.class);
     assert codec != null;
@@ -376,18 +387,6 @@ final class FrontendHandler extends ChannelInboundHandlerAdapter {
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     if (exchange != null && isWritable()) {
       exchange.onClientWritable();
-    }
-  }
-
-  @Override
-  public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event == Drain.NOW) {
-      isClosing = true;
-      if (request == null) {
-        close();
-      }
-    } else {
-      ctx.fireUserEventTriggered(event);
     }
   }
 

@@ -17,6 +17,7 @@ final class GatewayContext {
   private final BasicAuthPasswordChecker passwords = new BasicAuthPasswordChecker();
   private final ClientRateLimiter rateLimiter = new ClientRateLimiter();
   private final Map<EventLoop, BackendConnectionPool> pools = new ConcurrentHashMap<>();
+  private volatile boolean isDraining;
 
   GatewayContext(GatewayLimits limits, GatewayMetrics metrics) {
     this.limits = limits;
@@ -48,6 +49,15 @@ final class GatewayContext {
 
   ClientRateLimiter rateLimiter() {
     return rateLimiter;
+  }
+
+  /** Returns whether each connection ends after its current request. */
+  boolean isDraining() {
+    return isDraining;
+  }
+
+  void startDraining() {
+    isDraining = true;
   }
 
   void close() {

@@ -8,16 +8,18 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import kontiki.base.time.Poller;
 import kontiki.node.gateway.route.IngressRequestRouter;
+import kontiki.node.gateway.route.RoutingDecision;
 import kontiki.pki.transport.EventLoops;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class GatewayServer implements AutoCloseable {
   private static final int BACKLOG = 1024;
+
+  /** The time for the requests that arrived while the earlier ones were drained. */
+  private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(3);
+
   private static final Logger LOG = LoggerFactory.getLogger(GatewayServer.class);
 
   /**
@@ -36,16 +42,27 @@ public final class GatewayServer implements AutoCloseable {
    * any time.
    *
    * @param trustedProxies the addresses whose forwarding headers are trusted
+   * @param proxyProtocolSenders the addresses whose connections start with a PROXY header
    */
   public record DynamicConfig(
       Supplier<IngressRequestRouter> routers,
       Supplier<SniCertificateSelector> certificates,
-      Predicate<InetAddress> trustedProxies) {}
+      Predicate<InetAddress> trustedProxies,
+      Predicate<InetAddress> proxyProtocolSenders) {
+    /** Creates the configuration of a port without the PROXY protocol. */
+    public DynamicConfig(
+        Supplier<IngressRequestRouter> routers,
+        Supplier<SniCertificateSelector> certificates,
+        Predicate<InetAddress> trustedProxies) {
+      this(routers, certificates, trustedProxies, _ -> false);
+    }
+  }
 
   private final GatewayContext gateway;
   private final Set<Channel> plain = ConcurrentHashMap.newKeySet();
   private final Set<Channel> secure = ConcurrentHashMap.newKeySet();
   private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+  private final List<InetSocketAddress> healthChecks = new CopyOnWriteArrayList<>();
 
   private GatewayServer(GatewayLimits limits, PrometheusRegistry registry) {
     GatewayMetrics metrics = new GatewayMetrics(registry);
@@ -106,6 +123,16 @@ public final class GatewayServer implements AutoCloseable {
     return (InetSocketAddress) bound.channel().localAddress();
   }
 
+  /** Like {@link #listen}, for a plain HTTP port that responds with 200 until {@link #drain}. */
+  public InetSocketAddress listenForHealthChecks(InetSocketAddress address, DynamicConfig shared)
+      throws IOException {
+    IngressRequestRouter healthy = (_, _, _) -> new RoutingDecision.Reject(200, "ok");
+    InetSocketAddress bound =
+        listen(address, false, new DynamicConfig(() -> healthy, shared.certificates(), _ -> false));
+    healthChecks.add(bound);
+    return bound;
+  }
+
   /** Stops accepting connections on an address that {@link #listen} returned. */
   public void stopListening(InetSocketAddress address) {
     for (Channel listener : listeners) {
@@ -125,34 +152,52 @@ public final class GatewayServer implements AutoCloseable {
   }
 
   /**
-   * Stops accepting connections, waits for requests in flight, and closes the rest after the drain
-   * timeout.
+   * Waits until the open connections have finished their requests, for at most the drain timeout.
+   * New connections are still served, but not kept alive, and upgraded ones stay open. With a port
+   * for health checks, it closes that and waits for the whole timeout, so that load balancers
+   * notice.
    */
+  public void drain() {
+    gateway.startDraining();
+    healthChecks.forEach(this::stopListening);
+    List<Channel> open = connections().toList();
+    open.forEach(ConnectionDrainer::drain);
+    var _ =
+        Poller.until(
+            gateway.limits().drainTimeout(),
+            () ->
+                healthChecks.isEmpty()
+                    && open.stream().allMatch(one -> !one.isOpen() || isTunnel(one)));
+  }
+
+  /** Stops accepting connections, and ends the remaining ones in order. Follows {@link #drain}. */
+  public void finishConnections() {
+    listeners.forEach(listener -> listener.close().syncUninterruptibly());
+    connections().forEach(ConnectionDrainer::drain);
+    var _ =
+        Poller.until(
+            FINISH_TIMEOUT,
+            () -> {
+              connections().filter(GatewayServer::isTunnel).forEach(ConnectionDrainer::closeTunnel);
+              return connections().findAny().isEmpty();
+            });
+  }
+
+  private Stream<Channel> connections() {
+    return Stream.concat(plain.stream(), secure.stream());
+  }
+
+  private static boolean isTunnel(Channel channel) {
+    return channel.hasAttr(ConnectionDrainer.TUNNEL);
+  }
+
+  /** Closes all listeners and connections at once. */
   @Override
   public void close() {
     listeners.forEach(listener -> listener.close().syncUninterruptibly());
-    List<Channel> open = Stream.of(plain, secure).flatMap(Set::stream).toList();
-    open.forEach(GatewayServer::drain);
-    long deadline = System.nanoTime() + gateway.limits().drainTimeout().toNanos();
-    for (Channel channel : open) {
-      long remainingNanos = deadline - System.nanoTime();
-      if (!channel.closeFuture().awaitUninterruptibly(remainingNanos, TimeUnit.NANOSECONDS)) {
-        channel.eventLoop().execute(() -> channel.unsafe().closeForcibly());
-      }
-    }
+    connections()
+        .forEach(channel ->
+            channel.eventLoop().execute(() -> channel.unsafe().close(channel.newPromise())));
     gateway.close();
-  }
-
-  private static void drain(Channel channel) {
-    channel
-        .eventLoop()
-        .execute(() -> {
-          if (channel.pipeline().get(FrontendHandler.class) != null) {
-            channel.pipeline().fireUserEventTriggered(FrontendHandler.Drain.NOW);
-          } else {
-            // An HTTP/2 codec first sends GOAWAY and waits for its streams.
-            var _ = channel.close();
-          }
-        });
   }
 }

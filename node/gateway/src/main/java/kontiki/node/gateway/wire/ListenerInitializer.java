@@ -19,7 +19,6 @@ import io.netty.handler.ssl.SniHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +82,9 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
                 new FlushConsolidationHandler(
                     FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true),
                 new IdleTimeoutHandler(gateway.limits().idleTimeout().toMillis()));
+    if (sources.proxyProtocolSenders().test(ProxyProtocolHandler.clientAddress(channel))) {
+      ProxyProtocolHandler.addTo(channel);
+    }
     if (secure) {
       SniHandler sni =
           new SniHandler(
@@ -98,10 +100,7 @@ final class ListenerInitializer extends ChannelInitializer<Channel> {
 
   private void install(ChannelHandlerContext ctx, boolean http2, TlsHandshakeInfo handshake) {
     Supplier<IngressRequestRouter> routers = () -> sources.routers().get().forHandshake(handshake);
-    InetAddress address =
-        ctx.channel().remoteAddress() instanceof InetSocketAddress inet
-            ? inet.getAddress()
-            : InetAddress.getLoopbackAddress();
+    InetAddress address = ProxyProtocolHandler.clientAddress(ctx.channel());
     ClientConnectionInfo client =
         new ClientConnectionInfo(address, sources.trustedProxies(), secure, http2);
     if (http2) {

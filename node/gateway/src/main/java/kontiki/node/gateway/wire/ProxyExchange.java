@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.handler.codec.http.HttpResponse;
@@ -354,7 +355,10 @@ final class ProxyExchange
       timers.request.stop();
       timers.attempt.stop();
       var _ = channel.pipeline().remove(HttpRequestEncoder.class);
-      frontend.becomeTunnel();
+      frontend.becomeTunnel(
+          finalResponse
+              .headers()
+              .contains(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true));
       frontend.read();
       readBackend(channel);
       return;

@@ -47,11 +47,7 @@ final class TestGateway implements AutoCloseable {
     certificates = new SniCertificateSelector(context(pair("nobody.example")));
     server =
         GatewayServer.start(
-            List.of(plain),
-            List.of(TestBackendServer.anyPort()),
-            new GatewayServer.DynamicConfig(() -> router, () -> certificates, address -> false),
-            limits,
-            registry);
+            List.of(plain), List.of(TestBackendServer.anyPort()), config(false), limits, registry);
   }
 
   static SelfSignedCertificates.Pair pair(String host) {
@@ -137,6 +133,23 @@ final class TestGateway implements AutoCloseable {
     ByteArrayOutputStream page = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(page, registry.scrape());
     return page.toString(StandardCharsets.UTF_8);
+  }
+
+  GatewayServer server() {
+    return server;
+  }
+
+  InetSocketAddress listenForHealthChecks() throws IOException {
+    return server.listenForHealthChecks(TestBackendServer.anyPort(), config(false));
+  }
+
+  InetSocketAddress listenWithProxyProtocol() throws IOException {
+    return server.listen(TestBackendServer.anyPort(), false, config(true));
+  }
+
+  private GatewayServer.DynamicConfig config(boolean usesProxyProtocol) {
+    return new GatewayServer.DynamicConfig(
+        () -> router, () -> certificates, _ -> false, _ -> usesProxyProtocol);
   }
 
   int plainPort() {

@@ -42,6 +42,12 @@ public record ComponentArguments(Map<String, List<String>> byComponent) {
     return of("kubelet").contains(EXTERNAL_CLOUD_PROVIDER);
   }
 
+  /** Returns whether all control plane nodes run a gateway, behind one address. */
+  public boolean hasSharedGatewayAddress() {
+    return of("gateway").stream()
+        .anyMatch(flag -> List.of("virtual-ip", "publish-address").contains(name(flag)));
+  }
+
   /** Returns whether this host's components get the {@link HardeningProfile}. */
   public boolean isHardened() {
     return of(HARDENED_KEY).contains("cis");

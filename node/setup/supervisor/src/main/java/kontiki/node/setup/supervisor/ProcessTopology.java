@@ -336,7 +336,7 @@ public final class ProcessTopology {
     return new ComponentConfig(node + "/proxy", arguments, probe);
   }
 
-  /** The gateway listens on the node's ports, so it publishes the node's addresses. */
+  /** The gateway listens on the node's ports, so by default it publishes the node's addresses. */
   private ComponentConfig gateway(LocalNode place) {
     ComponentArgsBuilder arguments =
         new ComponentArgsBuilder("gateway")
@@ -346,7 +346,9 @@ public final class ProcessTopology {
             .add("--cluster-cidr", network.podCidr() + "," + network.serviceCidr())
             .healthEndpoint(
                 place.address(), ClusterNetworkDefaults.GATEWAY_PORT, place.name(), pki);
-    spec.addresses(place).forEach(address -> arguments.add("--publish-address", address));
+    if (!spec.arguments().hasSharedGatewayAddress()) {
+      spec.addresses(place).forEach(address -> arguments.add("--publish-address", address));
+    }
     if (!spec.ingress().loadBalancerPool().isEmpty()) {
       arguments.add("--node", place.name() + "=" + place.address());
     }

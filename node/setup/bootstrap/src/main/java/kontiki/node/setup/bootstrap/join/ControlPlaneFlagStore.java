@@ -22,7 +22,7 @@ public final class ControlPlaneFlagStore {
   private static final String HARDENED = "hardened";
   private static final String PROXY_DISABLED = "proxy-disabled";
   private static final List<String> COMPONENTS =
-      List.of("etcd", "apiserver", "controllers", "scheduler");
+      List.of("etcd", "apiserver", "controllers", "scheduler", "gateway");
 
   private ControlPlaneFlagStore() {}
 

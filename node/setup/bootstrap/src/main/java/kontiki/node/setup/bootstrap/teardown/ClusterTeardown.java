@@ -43,6 +43,7 @@ import kontiki.node.setup.supervisor.ProcessTopology;
 public final class ClusterTeardown {
 
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(4);
+  private static final int GATEWAY_DRAIN_SECONDS = 13;
   private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
 
   private final ClusterSpec spec;
@@ -151,7 +152,7 @@ public final class ClusterTeardown {
 
   /**
    * Returns how long to wait for kubelets. During a host shutdown a kubelet first stops its pods,
-   * within its configured shutdown grace period.
+   * within its configured shutdown grace period. A gateway drains its connections.
    */
   private Duration kubeletGracePeriod() {
     Duration longest = Duration.ZERO;
@@ -164,7 +165,9 @@ public final class ClusterTeardown {
         progress.accept("not waiting for the pods on " + place.name() + ": " + e.getMessage());
       }
     }
-    return GRACE_PERIOD.plus(longest);
+    return GRACE_PERIOD
+        .plus(longest)
+        .plusSeconds(spec.ingress().gateway() ? GATEWAY_DRAIN_SECONDS : 0);
   }
 
   private void stopControlPlane() {

@@ -150,7 +150,8 @@ record ControlPlaneJoin(StepPrinter printer) {
             network.domain(),
             settings.endpoint(),
             network.secondaryAddress()),
-        new ExternalTrafficSettings(false, settings.balancerPool()),
+        new ExternalTrafficSettings(
+            node.arguments().hasSharedGatewayAddress(), settings.balancerPool()),
         Optional.empty(),
         node.proxyMode(),
         false,

@@ -11,6 +11,7 @@ import kontiki.base.cli.UsageErrorFormatter;
 import kontiki.kvstore.server.EtcdCommand;
 import kontiki.kvstore.server.EtcdFlagCheck;
 import kontiki.kvstore.server.EtcdMemberStartException;
+import kontiki.node.gateway.GatewayCommand;
 import kontiki.node.kubelet.settings.KubeletConfigFlags;
 import kontiki.node.proxy.ProxyCommand;
 import kontiki.node.setup.cli.componentflags.KubernetesFlagPreprocessor;
@@ -96,6 +97,9 @@ public final class ComponentFlagValidator {
       }
       if (parser.getCommand() instanceof ProxyCommand proxy) {
         var _ = proxy.ipvsScheduler();
+      }
+      if (parser.getCommand() instanceof GatewayCommand gateway) {
+        gateway.checkFlags();
       }
       return parser.getCommand() instanceof EtcdCommand etcd ? EtcdFlagCheck.check(etcd) : warnings;
     } catch (UnmatchedArgumentException unknown) {

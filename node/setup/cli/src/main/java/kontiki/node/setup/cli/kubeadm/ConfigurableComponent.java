@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import kontiki.kvstore.server.EtcdCommand;
+import kontiki.node.gateway.GatewayCommand;
 import kontiki.node.kubelet.KubeletCommand;
 import kontiki.node.proxy.ProxyCommand;
 import kontiki.node.setup.spec.ComponentArguments;
@@ -24,7 +25,8 @@ public enum ConfigurableComponent {
   CONTROLLERS("controllerManager.extraArgs", () -> new ControllersCommand()),
   SCHEDULER("scheduler.extraArgs", () -> new SchedulerCommand()),
   KUBELET("nodeRegistration.kubeletExtraArgs", () -> new KubeletCommand()),
-  PROXY("", () -> new ProxyCommand());
+  PROXY("", () -> new ProxyCommand()),
+  GATEWAY("", () -> new GatewayCommand());
 
   /** Flags for the addresses, identities and paths that connect the components to each other. */
   private static final Pattern RESERVED =
@@ -43,7 +45,7 @@ public enum ConfigurableComponent {
               "metrics-(target|service|proxy-port|client-.*|certificate-authority)",
               "certificate-metrics-dir",
               "leader-elect-identity|node-(name|ip)|hostname-override|container-runtime-.*",
-              "exit-on-config-change",
+              "exit-on-config-change|node|listen-address|https?-port",
               "cgroup-root|pod-infra-container-image|proxy-mode|pod-network|cni-.*"));
 
   private static final Pattern ALL_ADDRESSES =
@@ -112,7 +114,10 @@ public enum ConfigurableComponent {
    */
   public boolean isSettable(String flag) {
     return !isReserved(ComponentArguments.name(flag))
-        || isControlPlane() && this != ETCD && ALL_ADDRESSES.matcher(flag).matches();
+        || isControlPlane()
+            && this != ETCD
+            && this != GATEWAY
+            && ALL_ADDRESSES.matcher(flag).matches();
   }
 
   /** Returns whether the component has this flag and the user may set it to this value. */

@@ -61,6 +61,14 @@ public final class ComponentFlags {
       description = "Like --apiserver-arg, for the proxy.")
   private List<String> proxy = new ArrayList<>();
 
+  @Option(
+      names = "--gateway-arg",
+      paramLabel = LABEL,
+      description =
+          "Like --apiserver-arg, for the gateway. virtual-ip and publish-address also enable it,"
+              + " here and on control plane nodes that join.")
+  private List<String> gateway = new ArrayList<>();
+
   @Option(names = "--etcd-arg", paramLabel = LABEL, description = "Like --apiserver-arg, for etcd.")
   private List<String> etcd = new ArrayList<>();
 
@@ -105,6 +113,7 @@ public final class ComponentFlags {
               .flatMap(flags -> flags)
               .toList();
       case PROXY -> proxy;
+      case GATEWAY -> gateway;
     };
   }
 
@@ -128,6 +137,9 @@ public final class ComponentFlags {
         if (component.isControlPlane() && !cluster.hasControlPlane()) {
           throw new IllegalArgumentException("this host is not a control plane");
         }
+        if (component == ConfigurableComponent.GATEWAY && !cluster.runsNodes()) {
+          throw new IllegalArgumentException("this host does not run Kontiki's kubelet");
+        }
         arguments =
             arguments.with(
                 component.commandName(),
@@ -143,6 +155,11 @@ public final class ComponentFlags {
         throw new ParameterException(spec.commandLine(), prefix + invalid.getMessage(), invalid);
       }
     }
+    boolean enablesGateway = !gateway.isEmpty() && arguments.hasSharedGatewayAddress();
+    if (!gateway.isEmpty() && !enablesGateway && !cluster.ingress().gateway()) {
+      throw new ParameterException(
+          spec.commandLine(), "--gateway-arg: this host runs no gateway: add --gateway");
+    }
     if (!isNew && !registrationFlags(arguments).equals(registrationFlags(cluster.arguments()))) {
       spec.commandLine()
           .getErr()
@@ -151,9 +168,10 @@ public final class ComponentFlags {
                   + " 'kubectl label' and 'kubectl taint'");
     }
     try {
-      return cluster.withArguments(
-          jvmOptions.applyTo(
-              cluster.withArguments(arguments), isNew && spec.name().equals("join")));
+      return (enablesGateway ? cluster.withGateway() : cluster)
+          .withArguments(
+              jvmOptions.applyTo(
+                  cluster.withArguments(arguments), isNew && spec.name().equals("join")));
     } catch (IllegalArgumentException invalid) {
       throw new ParameterException(
           spec.commandLine(), JvmOptionsFlag.NAME + ": " + invalid.getMessage(), invalid);

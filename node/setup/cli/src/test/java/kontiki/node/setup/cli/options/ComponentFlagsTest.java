@@ -95,6 +95,14 @@ class ComponentFlagsTest {
   }
 
   @Test
+  void sharedAddressEnablesTheGatewayAndReplacesThatOfTheNode() {
+    ClusterSpec shared = choose(cluster(), "--gateway-arg=publish-address=lb.example");
+    assertThat(command(shared, "kn1/gateway"))
+        .filteredOn(word -> word.contains("publish-address"))
+        .containsExactly("--publish-address=lb.example");
+  }
+
+  @Test
   void schedulerOnAllAddressesAcceptsTokensAndGetsAService() {
     ClusterSpec open = choose(cluster(), "--scheduler-arg=bind-address=0.0.0.0");
 
@@ -173,6 +181,11 @@ class ComponentFlagsTest {
           --register-with-taints=gpu=true                 | needs one of the effects
           --proxy-arg=@/etc/passwd                        | use NAME=VALUE
           --proxy-arg=ipvs-scheduler=none                 | use one of rr, wrr, lc
+          --gateway-arg=http-port=8080                    | Kontiki sets --http-port itself
+          --gateway-arg=virtual-ip=a.example              | a.example is not an IP address
+          --gateway-arg=virtual-ip=127.0.0.9              | is in no subnet of this host
+          --gateway-arg=proxy-protocol-from=lb            | must be an IP address or a CIDR
+          --gateway-arg=trusted-proxy=10.0.0.0/8          | add --gateway
           --proxy-arg=cleanup                             | Kontiki sets --cleanup itself
           """)
   void rejectsFlagsThatWouldPreventStartup(String flag, String message) {

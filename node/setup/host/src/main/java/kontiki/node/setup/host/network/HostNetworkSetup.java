@@ -3,6 +3,7 @@ package kontiki.node.setup.host.network;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.net.RestartSynDropRules;
 import kontiki.base.process.CommandRunner;
 import kontiki.node.proxy.ProxyCommand;
 import kontiki.node.proxy.network.PodNetwork;

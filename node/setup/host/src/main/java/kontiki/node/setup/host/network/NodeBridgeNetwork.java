@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.net.RestartSynDropRules;
 import kontiki.base.process.CommandRunner;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.host.system.HostMounts;

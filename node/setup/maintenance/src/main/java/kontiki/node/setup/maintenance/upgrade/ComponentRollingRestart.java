@@ -8,12 +8,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import kontiki.base.cli.Step;
+import kontiki.base.net.RestartSynDropRules;
 import kontiki.base.time.Poller;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
-import kontiki.node.setup.host.network.RestartSynDropRules;
 import kontiki.node.setup.host.processes.ProcessIdentity;
 import kontiki.node.setup.maintenance.upgrade.UpgradePlan.RunningProcess;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
+import kontiki.node.setup.spec.ClusterNetworkDefaults;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.Release;
 import kontiki.node.setup.spec.SavedApiServerAddresses;
@@ -105,10 +106,26 @@ public final class ComponentRollingRestart {
     }
     for (RunningProcess target : due) {
       if (!target.isSupervisor() && !target.isControlPlane()) {
-        steps.add(step(List.of(target), "", () -> restart(List.of(target))));
+        steps.add(step(List.of(target), "", () -> restartNodeProcess(target)));
       }
     }
     return steps;
+  }
+
+  /** The clients of a gateway that has no others to take over wait until it listens again. */
+  private void restartNodeProcess(RunningProcess target) throws IOException, InterruptedException {
+    if (!spec.network().isHostNode()
+        || spec.arguments().hasSharedGatewayAddress()
+        || target.components().stream().noneMatch(name -> name.endsWith("/gateway"))) {
+      restart(List.of(target));
+      return;
+    }
+    try (var hold =
+        new RestartSynDropRules(
+            ClusterNetworkDefaults.HTTP_PORT, ClusterNetworkDefaults.HTTPS_PORT)) {
+      hold.holdUntilListening(stopTimeout.plus(HEALTH_TIMEOUT));
+      restart(List.of(target));
+    }
   }
 
   private static Step step(List<RunningProcess> targets, String detail, Step.Action action) {

@@ -1,4 +1,4 @@
-package kontiki.node.setup.host.network;
+package kontiki.base.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,17 +1,21 @@
-package kontiki.node.setup.host.network;
+package kontiki.base.net;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
 import kontiki.base.process.CommandRunner;
 
 /**
- * Uses nftables rules to make clients of a local port wait while its server restarts. A client
+ * Uses nftables rules to make clients of local ports wait while their server restarts. A client
  * whose SYN is dropped retransmits it, whereas a refused client gives up. The rules expire, so the
  * port does not stay blocked if the caller crashes. Not thread-safe.
  */
 public final class RestartSynDropRules implements AutoCloseable {
   private static final String TABLE = "inet kontiki-hold";
-  private static final String DELETE_TABLE = "table %1$s\ndelete table %1$s\n".formatted(TABLE);
+
+  /** A gateway holds connections on its own, also during an upgrade. */
+  private static final String VIRTUAL_IP_TABLE = "inet kontiki-hold-virtual-ip";
 
   /** Keeps new connections from reaching a server that is about to stop. */
   private static final String DROP_SYN_RULE =
@@ -22,11 +26,22 @@ public final class RestartSynDropRules implements AutoCloseable {
       "type filter hook output priority raw; tcp sport @held tcp flags & rst == rst"
           + " tcp sequence 0 drop";
 
-  private final int port;
+  private final String table;
+  private final List<Integer> ports;
 
   /** Creates a hold without installing any rule. */
-  public RestartSynDropRules(int port) {
-    this.port = port;
+  public RestartSynDropRules(Integer... ports) {
+    this(TABLE, List.of(ports));
+  }
+
+  private RestartSynDropRules(String table, List<Integer> ports) {
+    this.table = table;
+    this.ports = ports;
+  }
+
+  /** Creates a hold that is independent of the others. */
+  public static RestartSynDropRules forVirtualIp(List<Integer> ports) {
+    return new RestartSynDropRules(VIRTUAL_IP_TABLE, ports);
   }
 
   /** Makes new connections wait even if a server is listening. */
@@ -40,24 +55,32 @@ public final class RestartSynDropRules implements AutoCloseable {
   }
 
   private void install(String rule, Duration timeout) throws IOException {
-    String table =
+    String elements =
+        ports.stream()
+            .map(port -> "%d timeout %ds".formatted(port, timeout.toSeconds()))
+            .collect(Collectors.joining(", "));
+    String rules =
         """
         table %s {
-          set held { type inet_service; flags timeout; elements = { %d timeout %ds }; }
+          set held { type inet_service; flags timeout; elements = { %s }; }
           chain hold { %s; }
         }
         """
-            .formatted(TABLE, port, timeout.toSeconds(), rule);
-    CommandRunner.runWithInput(DELETE_TABLE + table, "nft", "-f", "-");
+            .formatted(table, elements, rule);
+    CommandRunner.runWithInput(delete(table) + rules, "nft", "-f", "-");
+  }
+
+  private static String delete(String table) {
+    return "table %1$s\ndelete table %1$s\n".formatted(table);
   }
 
   @Override
   public void close() throws IOException {
-    remove();
+    CommandRunner.runWithInput(delete(table), "nft", "-f", "-");
   }
 
-  /** Removes the rules, if there are any. */
+  /** Removes the rules of all holds, if there are any. */
   public static void remove() throws IOException {
-    CommandRunner.runWithInput(DELETE_TABLE, "nft", "-f", "-");
+    CommandRunner.runWithInput(delete(TABLE) + delete(VIRTUAL_IP_TABLE), "nft", "-f", "-");
   }
 }

@@ -1,0 +1,172 @@
+package kontiki.node.gateway.virtualip;
+
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import kontiki.base.time.MonotonicClock;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.Resource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides through a Lease whether this gateway has the virtual IP. Moving the address breaks its
+ * connections, so unlike a leader election this prefers the holder: it keeps the address while the
+ * API is down, and a standby takes over only if the Lease is stale and the address refuses
+ * connections too (docs/decisions/0078-gateway-failover.md). Not thread-safe.
+ */
+final class VirtualIpElection {
+  static final String NAMESPACE = "kube-system";
+  static final String NAME = "kontiki-gateway";
+  static final Duration RENEW_INTERVAL = Duration.ofSeconds(1);
+  static final Duration READ_INTERVAL = Duration.ofMillis(400);
+  static final Duration STALE_AFTER = Duration.ofSeconds(2);
+
+  /** Long enough for the Lease to become stale, so that another gateway can take over. */
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+
+  private static final Duration ASSIGN_INTERVAL = VirtualIp.LIFETIME.dividedBy(5);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
+  private static final Logger LOG = LoggerFactory.getLogger(VirtualIpElection.class);
+
+  private final Resource<Lease> leases;
+  private final VirtualIp address;
+  private final InstantSource clock;
+  private final InstantSource monotonic;
+
+  private boolean isHolder;
+  private String observedVersion = "";
+  private Instant observedAt = Instant.MIN;
+  private Instant assignedAt = Instant.MIN;
+
+  /** True at first, because an earlier process may have crashed. */
+  private boolean mayHaveAddress = true;
+
+  private String lastProblem = "";
+
+  VirtualIpElection(ApiClient api, VirtualIp address, InstantSource clock) {
+    this.leases = api.resource(Lease.class).inNamespace(NAMESPACE).withTimeout(REQUEST_TIMEOUT);
+    this.address = address;
+    this.clock = clock;
+    this.monotonic = MonotonicClock.of(clock);
+  }
+
+  boolean isHolder() {
+    return isHolder;
+  }
+
+  /** Makes one attempt to get or keep the address, and returns the delay until the next. */
+  Duration tick() {
+    String problem = "";
+    try {
+      try {
+        updateLease();
+      } catch (ApiException e) {
+        problem =
+            e.isConflict() || e.isAlreadyExists() ? "" : "cannot use the Lease: " + e.getMessage();
+      }
+      updateAddress();
+    } catch (IOException e) {
+      isHolder = false;
+      warn(String.valueOf(e.getMessage()));
+      return RETRY_DELAY;
+    }
+    warn(problem);
+    return isHolder() ? RENEW_INTERVAL : READ_INTERVAL;
+  }
+
+  private void warn(String problem) {
+    if (!problem.isEmpty() && !problem.equals(lastProblem)) {
+      LOG.warn("virtual IP: {}", problem);
+    }
+    lastProblem = problem;
+  }
+
+  private void updateLease() throws IOException {
+    String identity = address.identity();
+    Optional<Lease> current = leases.find(NAME);
+    String holder = current.map(VirtualIpElection::holder).orElse("");
+    if (current.isPresent() ? !holder.equals(identity) : !isHolder()) {
+      isHolder = false;
+      updateAddress();
+      if (!mayTakeOver(current)) {
+        return;
+      }
+    }
+    Lease next = heldBy(identity, current);
+    var _ = current.isPresent() ? leases.update(next) : leases.create(next);
+    isHolder = true;
+  }
+
+  private static String holder(Lease lease) {
+    return lease.getSpec() == null || lease.getSpec().getHolderIdentity() == null
+        ? ""
+        : lease.getSpec().getHolderIdentity();
+  }
+
+  private boolean mayTakeOver(Optional<Lease> current) throws IOException {
+    if (current.isEmpty()) {
+      if (address.isServed()) {
+        throw new IOException("a host that does not hold the Lease uses the address");
+      }
+      return true;
+    }
+    String version = current.get().getMetadata().getResourceVersion();
+    if (!observedVersion.equals(version)) {
+      observedVersion = version;
+      observedAt = monotonic.instant();
+    }
+    return holder(current.get()).isEmpty()
+        || (hasPassed(observedAt, STALE_AFTER) && !address.isServed());
+  }
+
+  private boolean hasPassed(Instant since, Duration time) {
+    return !monotonic.instant().isBefore(since.plus(time));
+  }
+
+  private Lease heldBy(String identity, Optional<Lease> current) {
+    return new LeaseBuilder(current.orElseGet(Lease::new))
+        .editOrNewMetadata()
+        .withName(NAME)
+        .endMetadata()
+        .withNewSpec()
+        .withHolderIdentity(identity)
+        .withLeaseDurationSeconds((int) STALE_AFTER.toSeconds())
+        .withRenewTime(clock.instant().truncatedTo(ChronoUnit.MICROS).atZone(ZoneOffset.UTC))
+        .endSpec()
+        .build();
+  }
+
+  private void updateAddress() throws IOException {
+    if (isHolder() && hasPassed(assignedAt, ASSIGN_INTERVAL)) {
+      mayHaveAddress = true;
+      address.assign();
+      if (assignedAt.equals(Instant.MIN)) {
+        LOG.info("this gateway has the virtual IP");
+      }
+      assignedAt = monotonic.instant();
+    } else if (!isHolder() && mayHaveAddress) {
+      address.remove();
+      mayHaveAddress = false;
+      assignedAt = Instant.MIN;
+      LOG.info("this gateway does not have the virtual IP");
+    }
+  }
+
+  /** Gives up the address, so that a standby takes it at once. */
+  void release() throws IOException {
+    isHolder = false;
+    updateAddress();
+    Lease current = leases.get(NAME);
+    if (holder(current).equals(address.identity())) {
+      leases.update(heldBy("", Optional.of(current)));
+    }
+  }
+}
