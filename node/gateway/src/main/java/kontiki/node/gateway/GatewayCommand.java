@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import kontiki.node.gateway.gatewayapi.GatewayApiTranslator;
 import kontiki.node.gateway.gatewayapi.GatewayServices;
@@ -158,8 +159,9 @@ public final class GatewayCommand implements Callable<Integer> {
     Optional<GatewayServices.Node> localNode = Optional.ofNullable(node).map(this::parseNode);
     InstantSource clock = InstantSource.system();
     ComponentMetrics common = new ComponentMetrics();
-    ApiClient api =
-        common.instrument(ApiClient.forComponent(KubeConfig.load(kubeconfig), "kontiki-gateway"));
+    KubeConfig config = KubeConfig.load(kubeconfig);
+    Supplier<ApiClient> clients = () -> ApiClient.forComponent(config, "kontiki-gateway");
+    ApiClient api = common.instrument(clients.get());
     GatewayController controller =
         new GatewayController(
             api,
@@ -174,7 +176,7 @@ public final class GatewayCommand implements Callable<Integer> {
     Optional<VirtualIpController> virtualIp =
         failoverFlags
             .virtualIp(ports.getLast())
-            .map(address -> new VirtualIpController(api, address, ports, clock));
+            .map(address -> new VirtualIpController(api, clients, address, ports, clock));
     PrometheusRegistry metrics = new PrometheusRegistry();
     AtomicBoolean isListening = new AtomicBoolean();
     Health health =

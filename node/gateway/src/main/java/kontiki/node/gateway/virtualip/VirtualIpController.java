@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import kontiki.base.net.RestartSynDropRules;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.client.ApiClient;
@@ -47,13 +48,18 @@ public final class VirtualIpController {
   private volatile boolean isStopping;
 
   /**
+   * @param clients creates a client with its own connection
    * @param ports the ports that clients connect to
    */
   public VirtualIpController(
-      ApiClient api, InterfaceVirtualIp address, List<Integer> ports, InstantSource clock) {
+      ApiClient api,
+      Supplier<ApiClient> clients,
+      InterfaceVirtualIp address,
+      List<Integer> ports,
+      InstantSource clock) {
     services = api.resource(Service.class).inNamespace(VirtualIpElection.NAMESPACE);
     addresses = address.addresses().stream().map(IpAddresses::text).toList();
-    election = new VirtualIpElection(api, address, clock);
+    election = new VirtualIpElection(clients, address, clock);
     hold = RestartSynDropRules.forVirtualIp(ports);
     loop =
         new WorkLoop<>(

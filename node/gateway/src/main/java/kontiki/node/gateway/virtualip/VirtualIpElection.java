@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.function.Supplier;
 import kontiki.base.time.MonotonicClock;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
@@ -27,20 +28,23 @@ final class VirtualIpElection {
   static final String NAME = "kontiki-gateway";
   static final Duration RENEW_INTERVAL = Duration.ofSeconds(1);
   static final Duration READ_INTERVAL = Duration.ofMillis(400);
-  static final Duration STALE_AFTER = Duration.ofSeconds(2);
+  static final Duration STALE_AFTER = Duration.ofMillis(1_500);
 
   /** Long enough for the Lease to become stale, so that another gateway can take over. */
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
   private static final Duration ASSIGN_INTERVAL = VirtualIp.LIFETIME.dividedBy(5);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration FIRST_REQUEST_TIMEOUT = Duration.ofSeconds(5);
   private static final Logger LOG = LoggerFactory.getLogger(VirtualIpElection.class);
 
-  private final Resource<Lease> leases;
+  private final Supplier<ApiClient> clients;
   private final VirtualIp address;
   private final InstantSource clock;
   private final InstantSource monotonic;
 
+  private ApiClient api;
+  private boolean hasResponded;
   private boolean isHolder;
   private String observedVersion = "";
   private Instant observedAt = Instant.MIN;
@@ -51,8 +55,12 @@ final class VirtualIpElection {
 
   private String lastProblem = "";
 
-  VirtualIpElection(ApiClient api, VirtualIp address, InstantSource clock) {
-    this.leases = api.resource(Lease.class).inNamespace(NAMESPACE).withTimeout(REQUEST_TIMEOUT);
+  /**
+   * @param clients creates a client with its own connection
+   */
+  VirtualIpElection(Supplier<ApiClient> clients, VirtualIp address, InstantSource clock) {
+    this.clients = clients;
+    this.api = clients.get();
     this.address = address;
     this.clock = clock;
     this.monotonic = MonotonicClock.of(clock);
@@ -69,6 +77,9 @@ final class VirtualIpElection {
       try {
         updateLease();
       } catch (ApiException e) {
+        if (e.code() == 0) {
+          reconnect();
+        }
         problem =
             e.isConflict() || e.isAlreadyExists() ? "" : "cannot use the Lease: " + e.getMessage();
       }
@@ -82,6 +93,22 @@ final class VirtualIpElection {
     return isHolder() ? RENEW_INTERVAL : READ_INTERVAL;
   }
 
+  /**
+   * The connection may lead to the host that has just failed, even if it was made to this one: a
+   * control plane node redirects connections while its own API server starts.
+   */
+  private void reconnect() {
+    api.close();
+    api = clients.get();
+    hasResponded = false;
+  }
+
+  private Resource<Lease> leases() {
+    return api.resource(Lease.class)
+        .inNamespace(NAMESPACE)
+        .withTimeout(hasResponded ? REQUEST_TIMEOUT : FIRST_REQUEST_TIMEOUT);
+  }
+
   private void warn(String problem) {
     if (!problem.isEmpty() && !problem.equals(lastProblem)) {
       LOG.warn("virtual IP: {}", problem);
@@ -91,7 +118,8 @@ final class VirtualIpElection {
 
   private void updateLease() throws IOException {
     String identity = address.identity();
-    Optional<Lease> current = leases.find(NAME);
+    Optional<Lease> current = leases().find(NAME);
+    hasResponded = true;
     String holder = current.map(VirtualIpElection::holder).orElse("");
     if (current.isPresent() ? !holder.equals(identity) : !isHolder()) {
       isHolder = false;
@@ -101,7 +129,7 @@ final class VirtualIpElection {
       }
     }
     Lease next = heldBy(identity, current);
-    var _ = current.isPresent() ? leases.update(next) : leases.create(next);
+    var _ = current.isPresent() ? leases().update(next) : leases().create(next);
     isHolder = true;
   }
 
@@ -138,7 +166,7 @@ final class VirtualIpElection {
         .endMetadata()
         .withNewSpec()
         .withHolderIdentity(identity)
-        .withLeaseDurationSeconds((int) STALE_AFTER.toSeconds())
+        .withLeaseDurationSeconds((int) Math.ceilDiv(STALE_AFTER.toMillis(), 1_000))
         .withRenewTime(clock.instant().truncatedTo(ChronoUnit.MICROS).atZone(ZoneOffset.UTC))
         .endSpec()
         .build();
@@ -164,9 +192,9 @@ final class VirtualIpElection {
   void release() throws IOException {
     isHolder = false;
     updateAddress();
-    Lease current = leases.get(NAME);
+    Lease current = leases().get(NAME);
     if (holder(current).equals(address.identity())) {
-      leases.update(heldBy("", Optional.of(current)));
+      leases().update(heldBy("", Optional.of(current)));
     }
   }
 }

@@ -35,14 +35,15 @@ class VirtualIpElectionTest {
     boolean isRunning = true;
     boolean isConnected = true;
     boolean cannotAssign;
+    boolean hasDeadConnection;
 
     Host(String name) {
       this.name = name;
-      election = new VirtualIpElection(new ApiClient(this), this, () -> now);
+      election = new VirtualIpElection(() -> new ApiClient(this), this, () -> now);
     }
 
     void restart() {
-      election = new VirtualIpElection(new ApiClient(this), this, () -> now);
+      election = new VirtualIpElection(() -> new ApiClient(this), this, () -> now);
       isRunning = true;
     }
 
@@ -81,7 +82,7 @@ class VirtualIpElectionTest {
 
     @Override
     public Answer send(ApiRequest request) throws IOException {
-      if (isApiDown || !isConnected) {
+      if (isApiDown || !isConnected || hasDeadConnection) {
         throw new IOException("connection refused");
       }
       return memory.send(request);
@@ -93,7 +94,9 @@ class VirtualIpElectionTest {
     }
 
     @Override
-    public void close() {}
+    public void close() {
+      hasDeadConnection = false;
+    }
   }
 
   private void run(Duration time) {
@@ -135,6 +138,7 @@ class VirtualIpElectionTest {
       switch (random.nextInt(6)) {
         case 0 -> {
           holder.isRunning = false;
+          hosts.forEach(host -> host.hasDeadConnection = host != holder && random.nextBoolean());
           run(TAKEOVER);
           assertThat(holder()).isNotSameAs(holder);
           holder.restart();
