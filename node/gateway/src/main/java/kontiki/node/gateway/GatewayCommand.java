@@ -242,6 +242,15 @@ public final class GatewayCommand implements Callable<Integer> {
   /** Throws if the gateway would not work with these flags on this host. */
   public void checkFlags() throws IOException {
     validateFlags();
+    if (publishFlags.stream().anyMatch(String::isBlank)) {
+      throw new ParameterException(
+          spec.commandLine(), "--publish-address is empty: give an IP address or a hostname");
+    }
+    if (spec.commandLine().getParseResult().hasMatchedOption("--virtual-ip")
+        && failoverFlags.virtualIps().isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "--virtual-ip is empty: give an IP address, such as 10.0.0.100");
+    }
     failoverFlags.checkHost();
   }
 

@@ -1,6 +1,7 @@
 package kontiki.node.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.networking.v1.IngressClass;
 import io.fabric8.kubernetes.api.model.networking.v1.IngressClassBuilder;
@@ -58,5 +59,13 @@ class GatewayCommandTest {
   void acceptsBothNamesOfResponseTimeout(String flag) {
     var parsed = new CommandLine(new GatewayCommand()).parseArgs("--kubeconfig=k", flag, "7s");
     assertThat(parsed.matchedOptionValue("--response-timeout", Duration.ZERO)).hasSeconds(7);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--publish-address=", "--publish-address= ", "--virtual-ip=,"})
+  void refusesAnEmptySharedAddress(String flag) {
+    GatewayCommand command =
+        CommandLine.populateCommand(new GatewayCommand(), "--kubeconfig=unused", flag);
+    assertThatThrownBy(command::checkFlags).hasMessageContaining("is empty");
   }
 }
