@@ -200,13 +200,14 @@ public final class EtcdMembership implements AutoCloseable {
 
   /** Returns all members, using a linearizable read. */
   public List<Member> all() throws IOException, InterruptedException {
-    return withRetries(
-        "cannot list the etcd members",
-        () ->
-            client
-                .cluster()
-                .memberList(MemberListRequest.newBuilder().setLinearizable(true).build())
-                .getMembersList());
+    return withRetries("cannot list the etcd members", this::requestAll);
+  }
+
+  private List<Member> requestAll() {
+    return client
+        .cluster()
+        .memberList(MemberListRequest.newBuilder().setLinearizable(true).build())
+        .getMembersList();
   }
 
   private Optional<Member> findByPeerUrl(String peerUrl) throws IOException, InterruptedException {
@@ -278,10 +279,17 @@ public final class EtcdMembership implements AutoCloseable {
             .formatted(name, ProgramName.NAME, name),
         timeout,
         EtcdError.MEMBER_NOT_LEARNER,
-        () ->
-            client
-                .cluster()
-                .memberPromote(MemberPromoteRequest.newBuilder().setID(learner.getID()).build()));
+        () -> {
+          // A learner can catch up before it has published its name and client URLs. Without them,
+          // the next member cannot name it, and it does not count as a voter.
+          if (requestAll().stream()
+              .anyMatch(one -> one.getID() == learner.getID() && one.getClientURLsCount() == 0)) {
+            throw EtcdError.LEARNER_NOT_READY.asException();
+          }
+          return client
+              .cluster()
+              .memberPromote(MemberPromoteRequest.newBuilder().setID(learner.getID()).build());
+        });
   }
 
   private void remove(Member member) throws IOException, InterruptedException {
