@@ -94,9 +94,10 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
 
   private void simulate() throws InterruptedException {
     api.send("create namespace", "POST", NAMESPACES, BenchNamespace.named(NAMESPACE));
-    try {
-      Future<?> heartbeats = startTask(() -> nodes.runHeartbeats(executor));
-      Future<?> podWatch = startTask(pods::runWatch);
+    // Closing waits for the last heartbeats, before their leases are deleted.
+    try (ExecutorService background = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<?> heartbeats = startTask(background, nodes::runHeartbeats);
+      Future<?> podWatch = startTask(executor, pods::runWatch);
       try {
         registerNodes();
         createPods();
@@ -117,7 +118,7 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     void run() throws InterruptedException;
   }
 
-  private Future<?> startTask(Task task) {
+  private static Future<?> startTask(ExecutorService executor, Task task) {
     return executor.submit(() -> {
       task.run();
       return "";
@@ -128,13 +129,15 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     AtomicInteger registered = new AtomicInteger();
     long start = System.nanoTime();
     Future<?> creation =
-        startTask(() ->
-            SimulationApiClient.forEachParallel(
-                options.nodes,
-                number -> {
-                  nodes.register(number, true, options.nodeIps());
-                  registered.incrementAndGet();
-                }));
+        startTask(
+            executor,
+            () ->
+                SimulationApiClient.forEachParallel(
+                    options.nodes,
+                    number -> {
+                      nodes.register(number, true, options.nodeIps());
+                      registered.incrementAndGet();
+                    }));
     await("nodes", options.nodes, registered::get, start, creation);
     printPhase(
         options.nodes + " nodes registered in " + options.zones + " zones", start, options.nodes);
@@ -152,14 +155,16 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     long start = System.nanoTime();
     JsonObject template = options.kind.template();
     Future<?> creation =
-        startTask(() -> {
-          if (options.deployment) {
-            createDeployment(template);
-          } else {
-            SimulationApiClient.forEachParallel(
-                options.pods, number -> createPod(template, number));
-          }
-        });
+        startTask(
+            executor,
+            () -> {
+              if (options.deployment) {
+                createDeployment(template);
+              } else {
+                SimulationApiClient.forEachParallel(
+                    options.pods, number -> createPod(template, number));
+              }
+            });
     await("pods scheduled", options.pods, pods::bound, start, creation);
     printPhase(options.pods + " pods scheduled", start, options.pods);
     await("pods running", options.pods, pods::running, start, creation);
@@ -209,15 +214,17 @@ final class SimulatedNodesLoadTest implements AutoCloseable {
     long start = System.nanoTime();
     int existing = pods.present();
     Future<?> deletion =
-        startTask(() -> {
-          if (options.deployment) {
-            JsonObject none = JsonObject.of("spec", JsonObject.of("replicas", 0L));
-            api.send("scale deployment", "PATCH", DEPLOYMENTS + "/simulated/scale", none);
-          } else {
-            String namespace = NAMESPACES + "/" + NAMESPACE;
-            api.send("delete namespace", "DELETE", namespace, new JsonObject());
-          }
-        });
+        startTask(
+            executor,
+            () -> {
+              if (options.deployment) {
+                JsonObject none = JsonObject.of("spec", JsonObject.of("replicas", 0L));
+                api.send("scale deployment", "PATCH", DEPLOYMENTS + "/simulated/scale", none);
+              } else {
+                String namespace = NAMESPACES + "/" + NAMESPACE;
+                api.send("delete namespace", "DELETE", namespace, new JsonObject());
+              }
+            });
     await("pods deleted", existing, () -> existing - pods.present(), start, deletion);
     printPhase(existing + " pods deleted", start, existing);
   }

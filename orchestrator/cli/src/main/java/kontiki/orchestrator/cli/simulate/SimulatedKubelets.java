@@ -35,7 +35,7 @@ public final class SimulatedKubelets implements AutoCloseable {
         count, number -> nodes.register(number, false, Optional.empty()));
     var _ =
         executor.submit(() -> {
-          nodes.runHeartbeats(executor);
+          nodes.runHeartbeats();
           return "";
         });
     var _ =

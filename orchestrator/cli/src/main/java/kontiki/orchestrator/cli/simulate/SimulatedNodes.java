@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAccumulator;
 import kontiki.orchestrator.api.tree.Json;
@@ -70,7 +72,7 @@ public final class SimulatedNodes {
   /** The latest lease of each node; null if the node sends no heartbeats. */
   private final AtomicReferenceArray<@Nullable JsonObject> leases;
 
-  /** The nodes with a renewal in flight. A second renewal would conflict with it. */
+  /** The nodes with a renewal queued or in flight. A second renewal would conflict with it. */
   private final Set<Integer> renewing = ConcurrentHashMap.newKeySet();
 
   private final LongAccumulator longestIntervalMillis = new LongAccumulator(Math::max, 0);
@@ -127,8 +129,23 @@ public final class SimulatedNodes {
             Json.parseObject(LEASE.formatted(name, Timestamps.micros(clock.instant())))));
   }
 
-  /** Renews the leases round-robin until the thread is interrupted. */
-  public void runHeartbeats(Executor executor) throws InterruptedException {
+  /**
+   * Renews the leases round-robin until the thread is interrupted. It then drops the queued
+   * renewals and waits for those in flight, so that none fails when the leases are deleted.
+   */
+  public void runHeartbeats() throws InterruptedException {
+    try (ExecutorService renewals =
+        Executors.newFixedThreadPool(
+            SimulationApiClient.MAX_CONCURRENCY, Thread.ofVirtual().factory())) {
+      try {
+        scheduleRenewals(renewals);
+      } finally {
+        stopHeartbeats(count);
+      }
+    }
+  }
+
+  private void scheduleRenewals(Executor executor) throws InterruptedException {
     long start = System.nanoTime();
     for (long tick = 0; ; tick++) {
       long wait = start + tick * RENEW_INTERVAL.toNanos() / count - System.nanoTime();

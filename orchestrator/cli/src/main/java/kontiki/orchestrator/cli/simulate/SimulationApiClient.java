@@ -23,7 +23,8 @@ public final class SimulationApiClient {
   /** The operation of the cleanup requests, most of which delete a whole collection. */
   public static final String CLEANUP = "remove";
 
-  private static final int MAX_CONCURRENCY = 64;
+  static final int MAX_CONCURRENCY = 64;
+
   private static final long MAX_MICROS = Duration.ofMinutes(10).toNanos() / 1000;
   private static final int DIGITS = 3;
   private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(2);
