@@ -57,6 +57,12 @@ class ApiClientTest {
   }
 
   @Test
+  void discoveryOfAnUnknownGroupIsNotFound() {
+    assertThatThrownBy(() -> client.get("/apis/example.com/v1"))
+        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.isNotFound()).isTrue());
+  }
+
+  @Test
   void listsWithPaginationAndSelector() {
     for (int i = 0; i < 7; i++) {
       pods.create(pod("p" + i, i % 2 == 0 ? "even" : "odd"));

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.orchestrator.client.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /** A parsed API path: {@code /apis/GROUP/VERSION/namespaces/NS/PLURAL/NAME/SUB?query}. */
@@ -24,6 +25,9 @@ record FakeApiRequestPath(
     List<String> parts = new ArrayList<>();
     for (String part : plain.substring(1).split("/", -1)) {
       parts.add(URLDecoder.decode(part, StandardCharsets.UTF_8));
+    }
+    if (parts.size() < (parts.getFirst().equals("apis") ? 4 : 3)) {
+      throw new ApiException(404, "NotFound", "the server could not find the requested resource");
     }
     int at = 0;
     String group = "";
