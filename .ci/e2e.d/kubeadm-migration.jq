@@ -10,6 +10,10 @@ def stable:
   elif .kind == "CustomResourceDefinition" then del(bookkeeping, .status.observedGeneration)
   # The controllers of Kubernetes 1.34 do not count terminating pods yet.
   elif .kind == "Deployment" or .kind == "ReplicaSet" then del(bookkeeping, (.status.terminatingReplicas | select(. == 0)))
+  # Nor does that release have this default and this condition.
+  elif .kind == "StatefulSet" then del(.spec.updateStrategy.rollingUpdate.maxUnavailable | select(. == 1))
+  elif .kind == "PersistentVolumeClaim" then
+    del(bookkeeping, (.status.conditions | select(. != null and map([.type, .status]) == [["Unused", "False"]])))
   elif .kind == "Endpoints" then del(bookkeeping) | .subsets[]?.addresses |= sort_by(.ip)
   elif id == "EndpointSlice default/kubernetes" then del(bookkeeping, .metadata.generation)
   elif id | test("^ConfigMap kube-.*/(cluster-info|kubeadm-config|extension-apiserver-authentication)$") then
