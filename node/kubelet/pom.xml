@@ -4,6 +4,8 @@
   <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>1.1.0</version></parent>
   <artifactId>node-kubelet</artifactId>
   <name>Node: kubelet</name>
+  <!-- These tests mostly wait, and the modules in node/setup wait for them. -->
+  <properties><forkCount>3</forkCount></properties>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-csi</artifactId></dependency>

@@ -65,14 +65,14 @@ class KubeletMetricsTest {
       assertThat(value(kubelet, "volume_manager_total_volumes", EMPTY_DIR, "actual_state_of_world"))
           .isOne();
       assertThat(value(kubelet, "rest_client_requests_total", "201", "POST")).isPositive();
+      awaitValue(kubelet, 1, "kubelet_pleg_relist_interval_seconds_count");
+      assertThat(value(kubelet, "kubelet_pleg_relist_duration_seconds_count")).isGreaterThan(1);
 
       kubelet.delete("web");
       awaitValue(
           kubelet, 1, "storage_operation_duration_seconds_count", "volume_unmount", EMPTY_DIR);
-      awaitValue(kubelet, 1, "kubelet_pleg_relist_interval_seconds_count");
       awaitValue(kubelet, 1, "kubelet_pod_worker_duration_seconds_count", "kill");
       awaitValue(kubelet, 1, "kubelet_cgroup_manager_duration_seconds_count", "destroy");
-      assertThat(value(kubelet, "kubelet_pleg_relist_duration_seconds_count")).isGreaterThan(1);
       assertThat(kubelet.text("/metrics")).doesNotContain("plugin_name=\"" + EMPTY_DIR);
     }
   }
