@@ -91,7 +91,9 @@ class DashboardEditorTest extends DashboardChangesFixture {
               errors(
                   client,
                   "apiVersion: example.com/v1\nkind: Cache\nsize: 10\nextra: {b: 1}\nsise: 1"))
-          .containsExactly("3:1 size must not be greater than 9", "5:1 Cache has no field sise");
+          .containsExactly(
+              "3:1 size must not be greater than 9",
+              "5:1 Cache has no field sise: did you mean size?");
       assertThat(
               client
                   .get("schema?apiVersion=example.com/v1&kind=Cache&path=size")
