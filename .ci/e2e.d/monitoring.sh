@@ -20,6 +20,7 @@ part_monitoring() {
   [ -z "${RULES:-}" ] || check 'the workload faults are staged' stage_workload_faults
   check 'a failed backup raises KontikiBackupFailed until one succeeds' backup_alert
   check 'a failed snapshot raises KontikiSnapshotFailed until one succeeds' snapshot_alert
+  check 'the status of backups raises KontikiBackupDamaged and KontikiBackupSuspended' backup_status_alerts
   check 'a backup schedule sets the time for KontikiBackupOverdue' backup_schedule_metric
   check 'a certificate with 5 days left raises KontikiCertificateExpiresSoon' certificate_alert
   check 'invalid log export settings raise KontikiLogExportFailing' log_export_alert
@@ -148,6 +149,13 @@ snapshot_alert() { # a file takes the place of the snapshots' directory
   local snapshot=("$kontiki" backup create --snapshot --data-dir "$data") directory=$data/backups/snapshots
   rm -rf "$directory" && install -D /dev/null "$directory" && fails snapshots "${snapshot[@]}" && fires KontikiSnapshotFailed &&
     rm "$directory" && "${snapshot[@]}" && within 60 no_series 'ALERTS{alertname="KontikiSnapshotFailed"}'
+}
+
+backup_status_alerts() { # writes what a failed check and a restore write
+  local patch=("$kubectl" patch configmap -n kube-system kontiki-backups --patch)
+  "${patch[@]}" '{"data": {"check-error": "a pack is missing", "suspended": "1234"}}' &&
+    fires KontikiBackupDamaged && fires KontikiBackupSuspended &&
+    "${patch[@]}" '{"data": {"check-error": null, "suspended": null}}' && within 60 no_series 'ALERTS{alertname=~"KontikiBackup.*"}'
 }
 
 backup_schedule_metric() {
