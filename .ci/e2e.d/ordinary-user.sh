@@ -90,7 +90,8 @@ other_cluster_is_untouched() {
 
 stop_recording() { # it would take minutes. Its script leads a session, and exits when the rest of that is killed.
   local leader
-  leader=$(on_laptop pgrep --oldest --full '^bash .*/[.]ci/record$') || return 0
+  leader=$(on_laptop pgrep --oldest --full '^bash .*/record --after') ||
+    { on_laptop test -s "$home/kontiki/node/executable/target/run/kontiki.aot"; return; } # it has finished
   within 60 on_laptop sh -c '! pgrep --session $0 || { kill -9 $(pgrep --session $0 | grep -vx $0); false; }' "$leader"
 }
 
