@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Pods;
+import kontiki.orchestrator.client.Resource;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.TlsIdentity;
@@ -108,11 +109,11 @@ class ExtenderComparisonTest {
                   false,
                   "",
                   client + "serverName: kubernetes, caFile: " + cluster.pki.caCertificate(set)),
-          // Victims disappear at once here, which races with asynchronous preemption.
+          // With asynchronous preemption, the nomination races with the deletion of victims.
           "--feature-gates=SchedulerAsyncPreemption=false");
-      assertThat(schedule(cluster, "first", "")).isEqualTo("b");
-      assertThat(schedule(cluster, "second", "")).isEqualTo("a");
-      assertThat(schedule(cluster, "third", "priorityClassName: high")).isEqualTo("a");
+      assertThat(schedule(cluster, "first")).isEqualTo("b");
+      assertThat(schedule(cluster, "second")).isEqualTo("a");
+      assertThat(preempt(cluster, "third", "second")).isEqualTo("a");
       assertThat(cluster.resource(Pod.class).find("second")).isEmpty();
     }
     assertThat(requests)
@@ -121,9 +122,29 @@ class ExtenderComparisonTest {
     return requests;
   }
 
-  private static String schedule(LoopbackControlPlane cluster, String pod, String fields)
+  private static String schedule(LoopbackControlPlane cluster, String pod)
       throws InterruptedException {
-    cluster.pod(pod, "cpu: '1'", "automountServiceAccountToken: false, " + fields);
+    cluster.pod(pod, "cpu: '1'", "automountServiceAccountToken: false");
+    return awaitNode(cluster, pod);
+  }
+
+  /**
+   * Keeps the victim until the pod has its nominated node. If kube-scheduler sees the deletion
+   * first, it filters all nodes and not only that one.
+   */
+  private static String preempt(LoopbackControlPlane cluster, String pod, String victim)
+      throws InterruptedException {
+    Resource<Pod> pods = cluster.resource(Pod.class);
+    pods.mergePatch(victim, Map.of("metadata", Map.of("finalizers", List.of("example.com/test"))));
+    cluster.pod(pod, "cpu: '1'", "automountServiceAccountToken: false, priorityClassName: high");
+    FederationCluster.await(
+        "a nominated node", () -> pods.get(pod).getStatus().getNominatedNodeName() != null);
+    pods.mergePatch(victim, Map.of("metadata", Map.of("finalizers", List.of())));
+    return awaitNode(cluster, pod);
+  }
+
+  private static String awaitNode(LoopbackControlPlane cluster, String pod)
+      throws InterruptedException {
     Supplier<String> node = () -> Pods.nodeName(cluster.resource(Pod.class).get(pod));
     FederationCluster.await("a node for " + pod, () -> !node.get().isEmpty());
     return node.get();
