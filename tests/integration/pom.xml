@@ -57,7 +57,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <!-- This module is built last, when no other module uses the second core. -->
-        <configuration><forkCount>3</forkCount></configuration>
+        <configuration><forkCount>2</forkCount></configuration>
       </plugin>
     </plugins>
   </build>
