@@ -10,7 +10,7 @@ def stable:
   elif .kind == "CustomResourceDefinition" then del(bookkeeping, .status.observedGeneration)
   # The controllers of Kubernetes 1.34 do not count terminating pods yet.
   elif .kind == "Deployment" or .kind == "ReplicaSet" then del(bookkeeping, (.status.terminatingReplicas | select(. == 0)))
-  # Nor does that release have this default and this condition.
+  # Kubernetes 1.34 does not default maxUnavailable, and does not set the PVC condition Unused.
   elif .kind == "StatefulSet" then del(.spec.updateStrategy.rollingUpdate.maxUnavailable | select(. == 1))
   elif .kind == "PersistentVolumeClaim" then
     del(bookkeeping, (.status.conditions | select(. != null and map([.type, .status]) == [["Unused", "False"]])))
