@@ -276,7 +276,10 @@ final class GeneratedCluster {
   /** Returns a client that also serves the facts of pods, which no kubelet reports here. */
   ApiClient withListeners() {
     String facts =
-        "{'listeners':[{'protocol':'%1$s','address':'*','port':8080},{'protocol':'%1$s','address':'*','port':9090}]}"
+        """
+        {'listeners':[{'protocol':'%1$s','address':'*','port':8080},{'protocol':'%1$s','address':'*','port':9090},
+         {'protocol':'UDP','address':'*','port':53}]}
+        """
             .formatted(protocol)
             .replace('\'', '"');
     record Response(int status, InputStream body) implements ApiTransport.Answer {
