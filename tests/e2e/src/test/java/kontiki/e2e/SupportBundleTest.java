@@ -58,7 +58,7 @@ class SupportBundleTest {
     cluster.up(host.launcher(), "--isolated", "--jvm-options", "node=-Dword=planted-option");
     cluster.apply(OBJECTS);
     within(
-        90, () -> cluster.kubectl("get events").succeeds("probe failed: planted-env planted-data"));
+        90, () -> cluster.kubectl("get events").succeeds("probe failed: planted-env \\[redacted]"));
 
     testbed.step("the cluster is running");
     Map<String, String> files = bundle(host, "running.zip");
