@@ -15,6 +15,8 @@ import java.util.List;
 import kontiki.pki.ca.CertificateRequest.NameKind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A host generates a key, has its CSR signed by another host, and stores the pair. */
 class KeyRequestTest {
@@ -60,6 +62,23 @@ class KeyRequestTest {
     assertThat(request.names(NameKind.IP)).containsExactly("10.0.0.11");
     assertThat(CertificateRequest.parse(KeyRequest.of("a", "b", List.of()).pem()).nameKinds())
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "system:node:ip-10-0-1-23.a-long-name-of-a-region-of-a-cloud.compute.internal",
+        "#0c0161",
+        "#ops",
+        "\\ops"
+      })
+  void subjectIsSignedAsGiven(String name) {
+    X509Certificate certificate =
+        Pem.certificates(sign(KeyRequest.of(name, name, HOSTS)), "it").getFirst();
+
+    CertificateSubject subject = CertificateSubject.of(certificate.getSubjectX500Principal());
+    assertThat(subject.user()).isEqualTo(name);
+    assertThat(subject.organizations()).containsExactly(name);
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.List;
 import kontiki.base.tls.RsaKeys;
 import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiException;
+import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -244,10 +245,14 @@ public final class CertificateAuthority {
     return new BigInteger(127, RANDOM).setBit(127);
   }
 
+  /**
+   * Encodes the values itself. Given a String, Bouncy Castle decodes one that starts with # or a
+   * backslash, and rejects a common name of more than 64 characters, which nodes can have.
+   */
   public static X500Name subject(String commonName, List<String> groups) {
     X500NameBuilder builder = new X500NameBuilder(BCStyle.INSTANCE);
-    groups.forEach(group -> builder.addRDN(BCStyle.O, group));
-    return builder.addRDN(BCStyle.CN, commonName).build();
+    groups.forEach(group -> builder.addRDN(BCStyle.O, new DERUTF8String(group)));
+    return builder.addRDN(BCStyle.CN, new DERUTF8String(commonName)).build();
   }
 
   private static ExtendedKeyUsage extendedKeyUsage(LeafCertificateSpec.Use use) {
