@@ -62,5 +62,5 @@ skipped:
     ctl rollout pause, ctl rollout restart, ctl rollout resume, ctl rollout undo]
   they are servers: [apiserver, controllers, dashboard, etcd, gateway, kubelet, proxy, scheduler, together]
   their user can read every Secret or the pod's: [kv, backup show, backup verify, ctl exec, ctl port-forward]
-  they do not read the cluster: [chaos, completion, config, envtest, monitoring rules, pki]
+  they do not read the cluster: [chaos, completion, config, envtest, monitoring rules, pki, test-cluster]
   they read only their own projects or a hub: [compose, federation]

@@ -64,7 +64,6 @@ class SecretDisclosureTest {
     var random = new Random(seed);
     List<SecretCase> cases = SecretCase.generate(random);
     testbed.step("SEED=%d: %d cases".formatted(seed, cases.size()));
-    OutputReader.assertComplete();
     startCluster();
 
     testbed.step("the Secrets are used");

@@ -2,16 +2,11 @@ package kontiki.e2e.disclosure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -19,7 +14,6 @@ import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.DashboardSession;
 import kontiki.e2e.fixture.Documents;
 import kontiki.e2e.fixture.Host;
-import kontiki.e2e.fixture.LocalCommands;
 import kontiki.e2e.fixture.Result;
 import org.assertj.core.api.SoftAssertions;
 import tools.jackson.databind.JsonNode;
@@ -29,8 +23,7 @@ import tools.jackson.databind.JsonNode;
  * asserts that each has its usual content. Not thread-safe.
  */
 public final class OutputReader {
-  private static final JsonNode FILE =
-      Documents.yaml(Documents.resource("disclosure/outputs.yaml"));
+  static final JsonNode FILE = Documents.yaml(Documents.resource("disclosure/outputs.yaml"));
   private static final String NODE = "/api/v1/nodes/kn1/proxy/";
 
   private static final String PLACEHOLDER = "\\$(POD|SECRET)";
@@ -54,37 +47,7 @@ public final class OutputReader {
     return outputs;
   }
 
-  /** Asserts that the list of outputs has each of the product's commands and dashboard routes. */
-  public static void assertComplete() throws IOException {
-    Path api = Path.of("orchestrator/dashboard/src/main/resources/dashboard/api.d.ts");
-    String queries =
-        matches(
-                "(?s)interface Queries \\{(.*?)\n}",
-                Files.readString(LocalCommands.ROOT.resolve(api)))
-            .getFirst();
-    assertThat(FILE.path("dashboard").propertyNames())
-        .containsExactlyInAnyOrderElementsOf(matches("(?m)^  \"?([\\w-]+)\"?:", queries));
-
-    Set<String> commands = new TreeSet<>();
-    try (Stream<Path> pages = Files.list(LocalCommands.ROOT.resolve("docs/reference"))) {
-      for (Path page : pages.toList()) {
-        commands.addAll(matches("(?m)^#+ kontiki ([a-z -]+)$", Files.readString(page)));
-      }
-    }
-    List<String> listed = new ArrayList<>(FILE.path("commands").propertyNames());
-    FILE.path("skipped").forEach(names -> names.forEach(name -> listed.add(name.asString())));
-    assertThat(commands).containsAll(listed);
-    assertThat(commands)
-        .as("commands that disclosure/outputs.yaml neither runs nor skips")
-        .filteredOn(name -> listed.stream().noneMatch(one -> isIn(name, one) || isIn(one, name)))
-        .isEmpty();
-  }
-
-  private static boolean isIn(String command, String group) {
-    return (command + " ").startsWith(group + " ");
-  }
-
-  private static List<String> matches(String pattern, String text) {
+  static List<String> matches(String pattern, String text) {
     return Pattern.compile(pattern).matcher(text).results().map(one -> one.group(1)).toList();
   }
 
