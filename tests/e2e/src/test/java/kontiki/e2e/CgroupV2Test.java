@@ -132,9 +132,15 @@ class CgroupV2Test {
     host.run("systemctl", "daemon-reload").succeeds();
     podSlice("memory.max").succeeds("^" + (150 << 20) + "$");
 
-    testbed.step("a reboot lets a preStop hook of 20 seconds finish");
+    testbed.step("a restart of the kubelet does not reload systemd");
+    long reloads = systemdReloads();
+    assertThat(reloads).isPositive();
+    host.run("kill", "-KILL", Cluster.componentPids(host).get("kn1/kubelet")).succeeds();
     cluster.apply(SLOW_TO_STOP);
     cluster.awaitReadyPods(1, "app=slow");
+    assertThat(systemdReloads()).isEqualTo(reloads);
+
+    testbed.step("a reboot lets a preStop hook of 20 seconds finish");
     host.run("systemctl", "enable", "kontiki").succeeds();
     host.reboot();
     assertThat(host.read("/var/lib/hook/steps")).isEqualTo("started\nfinished\n");
@@ -161,6 +167,14 @@ class CgroupV2Test {
         .as("the supervisor, two components, containerd and a shim")
         .hasSizeGreaterThan(4);
     return cgroups;
+  }
+
+  private long systemdReloads() {
+    return host.shell("journalctl --sync && journalctl --output=cat _PID=1")
+        .output()
+        .lines()
+        .filter(line -> line.startsWith("Reloading finished"))
+        .count();
   }
 
   private Result inApp(String command) {

@@ -1,6 +1,5 @@
 package kontiki.node.kubelet.runtime;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,9 +23,11 @@ final class SystemdSlices {
   private static final String DROP_IN = "kontiki-shutdown.conf";
   private static final ReentrantLock DROP_IN_LOCK = new ReentrantLock();
 
-  /** Whether systemd has read the drop-ins. */
-  @GuardedBy("DROP_IN_LOCK")
-  private static boolean isReloaded;
+  /**
+   * Marks a drop-in that systemd has read. A reload makes systemd reset the memory.oom.group of
+   * running containers, so a restart of the kubelet must not cause one.
+   */
+  private static final String LOADED = "kontiki-loaded";
 
   private SystemdSlices() {}
 
@@ -54,17 +55,19 @@ final class SystemdSlices {
     }
     DROP_IN_LOCK.lock();
     try {
-      directories.removeIf(directory -> Files.exists(directory.resolve(DROP_IN)));
-      isReloaded &= directories.isEmpty();
+      directories.removeIf(directory -> Files.exists(directory.resolve(LOADED)));
+      if (directories.isEmpty()) {
+        return;
+      }
       for (Path directory : directories) {
         DurableFiles.writeUnsynced(
             Files.createDirectories(directory).resolve(DROP_IN),
             "[Unit]\nDefaultDependencies=no\n".getBytes(StandardCharsets.US_ASCII));
       }
-      if (!isReloaded) {
-        // The slices of an earlier release may be running.
-        systemctl(RELOAD, List.of());
-        isReloaded = true;
+      // The slices of an earlier release may be running.
+      systemctl(RELOAD, List.of());
+      for (Path directory : directories) {
+        DurableFiles.writeUnsynced(directory.resolve(LOADED), new byte[0]);
       }
     } finally {
       DROP_IN_LOCK.unlock();
