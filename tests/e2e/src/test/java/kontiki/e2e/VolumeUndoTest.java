@@ -147,8 +147,34 @@ class VolumeUndoTest {
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void upgradeAndRollbackLeaveNoDataBehind() {
+  void deletedVolumesOutlastAnUpgradeAndARollback() {
     String release = Release.launcher(testbed, Release.LAST);
+    host = testbed.addHost("alpha");
+    cluster = new Cluster(host);
+    host.run(release, "init", "--yes").succeeds();
+    createNamespace("shop");
+    delete("data", createVolume("data", "echo invoices >/data/file"));
+
+    testbed.step("this version restores what the last release kept");
+    host.kontiki("upgrade apply --yes").succeeds();
+    Poll.within(120, () -> ctl("claims --deleted").succeeds("^data "));
+    ctl("undo pvc/data").succeeds();
+    assertThat(inNewPod("data", "cat /data/file")).isEqualTo("invoices");
+
+    testbed.step("the last release restores what this version kept");
+    delete("data", volumeOf("data"));
+    LastReleaseUpgradeTest.rollBack(host, release);
+    Poll.within(
+        120, () -> host.run(release, "ctl", "claims", "--deleted", EDITOR).succeeds("^data "));
+    host.run(release, "ctl", "undo", "pvc/data", EDITOR).succeeds();
+    assertThat(inNewPod("data", "cat /data/file")).isEqualTo("invoices");
+    cluster.reset(host);
+  }
+
+  @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void releaseWithoutUndoLeavesNoDataBehind() {
+    String release = Release.launcher(testbed, "0.1.0-3c69692d");
     host = testbed.addHost("alpha");
     Host worker = testbed.addHost("beta");
     cluster = new Cluster(host, worker);
@@ -159,7 +185,7 @@ class VolumeUndoTest {
     apply(PVC.formatted("remote", "volume.kubernetes.io/selected-node: beta", ""));
     inNewPod("remote", "echo remote >/data/file");
 
-    testbed.step("a kubelet of the last release deletes the data at once");
+    testbed.step("a kubelet of that release deletes the data at once");
     host.kontiki("upgrade apply --yes").succeeds();
     String remote = volumeOf("remote");
     for (String each : List.of(volume, remote)) {
@@ -170,7 +196,7 @@ class VolumeUndoTest {
         .isEmpty();
     ctl("undo pvc/remote").fails("do not keep deleted volumes: beta");
 
-    testbed.step("a volume of the last release can be restored");
+    testbed.step("a volume of that release can be restored");
     delete("data", volume);
     ctl("undo pvc/data").succeeds();
     assertThat(inNewPod("data", "cat /data/file")).isEqualTo("invoices");
