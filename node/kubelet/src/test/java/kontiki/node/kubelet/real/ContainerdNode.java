@@ -14,8 +14,8 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import kontiki.node.cri.CriClient;
 import kontiki.node.cri.CriException;
@@ -39,6 +39,7 @@ final class ContainerdNode implements AutoCloseable {
   private static final Path SHIM_SOCKETS = Path.of("/run/containerd/s");
   private static final Path BUSYBOX = Path.of("/bin/busybox");
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final AtomicInteger STARTED = new AtomicInteger();
 
   private final String name;
   private final int subnet;
@@ -73,11 +74,10 @@ final class ContainerdNode implements AutoCloseable {
   }
 
   static ContainerdNode start() throws Exception {
-    int id = ThreadLocalRandom.current().nextInt(2, 250);
     ContainerdNode node =
         new ContainerdNode(
-            "kt" + ProcessHandle.current().pid() + "x" + id,
-            id,
+            "kt" + ProcessHandle.current().pid() + "x" + STARTED.incrementAndGet(),
+            reserveSubnet(),
             Files.createTempDirectory(Path.of("/tmp"), "kt"));
     try {
       node.createNetwork();
@@ -88,6 +88,20 @@ final class ContainerdNode implements AutoCloseable {
     } catch (Exception | AssertionError failure) {
       node.close();
       throw failure;
+    }
+  }
+
+  /** Creates the node's link. Only one process can create a name, so that reserves the subnet. */
+  private static int reserveSubnet() throws Exception {
+    for (int subnet = 2; ; subnet++) {
+      try {
+        run("ip", "link", "add", "kt" + subnet + "h", "type", "veth", "peer", "kt" + subnet + "n");
+        return subnet;
+      } catch (IllegalStateException failure) {
+        if (subnet == 255 || !failure.toString().contains("File exists")) {
+          throw failure;
+        }
+      }
     }
   }
 
@@ -170,7 +184,7 @@ final class ContainerdNode implements AutoCloseable {
     run("ip", "netns", "add", name);
     run("ip", "-n", name, "link", "set", "lo", "up");
     String host = "kt" + subnet + "h";
-    run("ip", "link", "add", host, "type", "veth", "peer", "name", "eth0", "netns", name);
+    run("ip", "link", "set", "kt" + subnet + "n", "netns", name, "name", "eth0");
     run("ip", "addr", "add", hostAddress() + "/24", "dev", host);
     run("ip", "link", "set", host, "up");
     run("ip", "-n", name, "addr", "add", nodeAddress() + "/24", "dev", "eth0");
