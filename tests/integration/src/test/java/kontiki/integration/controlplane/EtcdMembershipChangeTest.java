@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import kontiki.base.time.Poller;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
+import kontiki.node.setup.bootstrap.controlplane.ControlPlaneRemover;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
 import kontiki.node.setup.spec.CertificatePlanner;
 import kontiki.node.setup.spec.ClusterSpec;
@@ -21,6 +22,7 @@ import kontiki.node.setup.spec.EtcdJoinState;
 import kontiki.node.setup.spec.ExternalTrafficSettings;
 import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.ProcessMode;
+import kontiki.node.setup.spec.SavedApiServerAddresses;
 import kontiki.node.setup.supervisor.ProcessTopology;
 import kontiki.pki.ca.PkiDirectory;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +99,30 @@ class EtcdMembershipChangeTest {
 
   private static long voters(List<Member> members) {
     return members.stream().filter(EtcdMembership::isVoter).count();
+  }
+
+  @Test
+  void stoppedLastMemberNeedsNoOthersUntilOneJoins() throws Exception {
+    ClusterSpec one = machine(1);
+    PkiDirectory pki =
+        PkiDirectory.create(
+            one.layout().pki(), CertificatePlanner.plan(one), InstantSource.system());
+    // The list is outdated, as it is for a while after the second control plane has left.
+    List<String> both = List.of("127.0.9.1:6443", "127.0.9.2:6443");
+    SavedApiServerAddresses.write(one.layout(), both);
+    var remover = new ControlPlaneRemover(one);
+    var joined = new ControlPlaneRemover(one.withJoined(new EtcdJoinState("", Optional.empty())));
+    assertThat(remover.hasOthers()).isTrue();
+    try (ComponentProcess member = start(one, pki)) {
+      awaitServing(member);
+      assertThat(remover.leave()).isFalse();
+    }
+
+    assertThat(remover.hasOthers()).isFalse();
+    SavedApiServerAddresses.write(one.layout(), both.subList(0, 1));
+    assertThat(joined.hasOthers()).isFalse();
+    SavedApiServerAddresses.write(one.layout(), both);
+    assertThat(remover.hasOthers()).isTrue();
   }
 
   @Test

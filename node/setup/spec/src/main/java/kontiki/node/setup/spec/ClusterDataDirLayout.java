@@ -58,6 +58,11 @@ public record ClusterDataDirLayout(Path root) {
     return root.resolve("kubeconfig").resolve("servers");
   }
 
+  /** Returns the file that exists once {@code reset} has found no other etcd member. */
+  public Path lastMemberMarker() {
+    return root.resolve("last-member");
+  }
+
   /** Returns the file from which {@code kontiki kv} reads a named cluster's etcd endpoint. */
   public Path etcdEndpoint() {
     return root.resolve("etcd-endpoint");

@@ -63,6 +63,9 @@ public final class SavedApiServerAddresses {
     if (Files.exists(file) && Files.readAllLines(file).equals(sorted)) {
       return false;
     }
+    if (sorted.size() > 1) {
+      Files.deleteIfExists(layout.lastMemberMarker());
+    }
     Files.createDirectories(Objects.requireNonNull(file.getParent()));
     ClusterSpec.writeAtomically(file, String.join("\n", sorted) + "\n");
     return true;

@@ -4,10 +4,12 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import kontiki.base.cli.Step;
+import kontiki.base.files.DurableFiles;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
@@ -39,18 +41,24 @@ public record ControlPlaneRemover(ClusterSpec spec) {
 
   /** Returns whether this host knows of other control planes. Reads only local files. */
   public boolean hasOthers() throws IOException {
-    return spec.joined().isPresent() || SavedApiServerAddresses.read(spec).size() > 1;
+    return !Files.exists(spec.layout().lastMemberMarker())
+        && (spec.joined().isPresent() || SavedApiServerAddresses.read(spec).size() > 1);
   }
 
   /**
-   * Removes this host's etcd member.
+   * Removes this host's etcd member. If it is the last one, that is recorded instead, because a
+   * reset that is run again after it has stopped the member cannot ask anyone.
    *
    * @return whether other members remain
    */
   public boolean leave() throws IOException, InterruptedException {
     try (EtcdMembership members = EtcdMembership.connect(etcdEndpoints(), pki())) {
-      return members.leave(EtcdMembership.peerUrl(spec.network().address()));
+      if (members.leave(EtcdMembership.peerUrl(spec.network().address()))) {
+        return true;
+      }
     }
+    DurableFiles.write(spec.layout().lastMemberMarker(), new byte[0]);
+    return false;
   }
 
   /**

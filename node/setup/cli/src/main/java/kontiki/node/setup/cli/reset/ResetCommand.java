@@ -284,10 +284,16 @@ public final class ResetCommand extends HostCommand {
       return selected.stream().map(phase -> phase.description() + " ").collect(Collectors.joining())
           + "Continue?";
     }
-    return cluster.hasControlPlane() && !new ControlPlaneRemover(cluster).hasOthers()
-        ? "This stops the whole cluster and deletes all its data in %s. Continue?"
-            .formatted(cluster.dataDirectory())
-        : "This stops the pods of node %s and deletes their data in %s. Continue?"
-            .formatted(cluster.network().node(), cluster.dataDirectory());
+    if (cluster.hasControlPlane() && !new ControlPlaneRemover(cluster).hasOthers()) {
+      return "This stops the whole cluster and deletes all its data in %s. Continue?"
+          .formatted(cluster.dataDirectory());
+    }
+    return "This stops the pods of node %s and deletes their data in %s.%s Continue?"
+        .formatted(
+            cluster.network().node(),
+            cluster.dataDirectory(),
+            cluster.hasControlPlane()
+                ? " If no other control plane is left, it deletes the whole cluster."
+                : "");
   }
 }
