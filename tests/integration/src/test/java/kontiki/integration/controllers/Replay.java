@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 
 /** A copy of a story on Kubernetes alone, which looks for the other outcomes of its races. */
@@ -51,6 +52,7 @@ final class Replay implements Play {
   private final SplittableRandom random;
   private final List<Map<String, String>> factsByStep = new ArrayList<>();
   private final AtomicBoolean isRestarting = new AtomicBoolean();
+  private final AtomicLong schedulerWrites = new AtomicLong();
   private Map<String, String> facts = Map.of();
   private int changes;
   private int changesAtRetry;
@@ -86,9 +88,13 @@ final class Replay implements Play {
     }
   }
 
-  /** A third of the controllers write only after the others have reacted. Thread-safe. */
+  /**
+   * A third of the controllers write only after the others have reacted. The scheduler binds pods
+   * concurrently, so the choice is made anew for each of its writes. Thread-safe.
+   */
   void delayWrite(String user) {
-    if (new SplittableRandom(user.hashCode() + (long) copy.number).nextInt(3) == 0) {
+    long write = user.equals("system:kube-scheduler") ? schedulerWrites.getAndIncrement() : 0;
+    if (new SplittableRandom((write << 32) + user.hashCode() + copy.number).nextInt(3) == 0) {
       awaitReaction(isRestarting.getAndSet(false) ? CONTROLLER_START : QUIET.multipliedBy(3));
     }
   }
