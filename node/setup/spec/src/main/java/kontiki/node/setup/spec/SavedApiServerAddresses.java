@@ -1,6 +1,7 @@
 package kontiki.node.setup.spec;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import kontiki.base.files.DurableFiles;
 
 /**
  * The last known API servers (host and port) of a multi-node cluster, saved on disk so that
@@ -67,7 +69,7 @@ public final class SavedApiServerAddresses {
       Files.deleteIfExists(layout.lastMemberMarker());
     }
     Files.createDirectories(Objects.requireNonNull(file.getParent()));
-    ClusterSpec.writeAtomically(file, String.join("\n", sorted) + "\n");
+    DurableFiles.write(file, (String.join("\n", sorted) + "\n").getBytes(StandardCharsets.UTF_8));
     return true;
   }
 

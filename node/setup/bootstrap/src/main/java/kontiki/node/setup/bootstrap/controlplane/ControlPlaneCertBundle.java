@@ -136,7 +136,9 @@ public final class ControlPlaneCertBundle {
       copy.writeTo(pki);
     }
     writePrivate(pki.serviceAccountKey(), text(files, SERVICE_ACCOUNT_PRIVATE_KEY));
-    Files.writeString(pki.serviceAccountPublicKey(), text(files, SERVICE_ACCOUNT_PUBLIC_KEY));
+    DurableFiles.write(
+        pki.serviceAccountPublicKey(),
+        text(files, SERVICE_ACCOUNT_PUBLIC_KEY).getBytes(StandardCharsets.UTF_8));
     // A bundle from an older release has no encryption keys.
     if (files.containsKey(SecretEncryptionKeys.FILE)) {
       writePrivate(SecretEncryptionKeys.path(pki.root()), text(files, SecretEncryptionKeys.FILE));

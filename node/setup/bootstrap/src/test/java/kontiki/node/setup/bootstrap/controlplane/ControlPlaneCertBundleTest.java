@@ -1,5 +1,8 @@
 package kontiki.node.setup.bootstrap.controlplane;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,8 +21,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ProcessMode;
+import kontiki.node.setup.spec.SavedApiServerAddresses;
 import kontiki.node.setup.supervisor.ProcessTopology;
 import kontiki.pki.ca.AuthorityFiles;
 import kontiki.pki.ca.CertificateSet;
@@ -54,6 +61,33 @@ class ControlPlaneCertBundleTest {
     assertThat(second.serviceAccountKey()).hasSameTextualContentAs(first.serviceAccountKey());
     assertThat(second.serviceAccountPublicKey())
         .hasSameTextualContentAs(first.serviceAccountPublicKey());
+  }
+
+  /** Nothing writes these files again, so one that a power failure empties would stay empty. */
+  @Test
+  void joiningControlPlaneSyncsEveryFileThatItWrites() throws IOException {
+    Map<String, byte[]> files = ControlPlaneCertBundle.read(first());
+    var layout = new ClusterDataDirLayout(directory.resolve("joining"));
+    Path events = directory.resolve("events.jfr");
+    try (var recording = new Recording()) {
+      recording.enable("jdk.FileWrite");
+      recording.enable("jdk.FileForce");
+      recording.start();
+      ControlPlaneCertBundle.write(files, PkiDirectory.empty(layout.pki()));
+      SavedApiServerAddresses.write(layout, List.of("10.0.0.1:6443"));
+      recording.dump(events);
+    }
+
+    Map<String, List<String>> paths =
+        RecordingFile.readAllEvents(events).stream()
+            .filter(event -> ("" + event.getString("path")).startsWith(layout.root().toString()))
+            .collect(
+                groupingBy(
+                    event -> event.getEventType().getName(),
+                    mapping(event -> event.getString("path"), toList())));
+    assertThat(paths.get("jdk.FileWrite"))
+        .hasSizeGreaterThan(files.size())
+        .isSubsetOf(paths.get("jdk.FileForce"));
   }
 
   private PkiDirectory first() {

@@ -275,7 +275,7 @@ public final class ClusterBackup {
     ClusterDataDirLayout layout = target.layout();
     ControlPlaneCertBundle.write(content.caFiles(), PkiDirectory.empty(layout.pki()));
     if (content.resolvConf().length > 0) {
-      Files.write(layout.userResolvConf(), content.resolvConf());
+      DurableFiles.write(layout.userResolvConf(), content.resolvConf());
     }
     restoreDatastore(content.store(), target, restore);
   }
