@@ -68,7 +68,11 @@ class TextFuzzTest {
     Quantity quantity = read(input, Quantity::parse);
     if (quantity != null) {
       Quantity again = Quantity.parse(quantity.toString());
-      assertThat(again).isEqualTo(quantity).hasToString(quantity.toString());
+      assertThat(again).isEqualTo(quantity);
+      // As in kubectl, 62.5Ki is printed as 64000, which is read as decimal and printed as 64k.
+      boolean lostBinarySuffix = text(input).contains("i") && quantity.toString().endsWith("000");
+      Quantity stable = lostBinarySuffix ? again : quantity;
+      assertThat(Quantity.parse(stable.toString())).hasToString(stable.toString());
       assertThat(quantity.minus(quantity).isZero()).isTrue();
       assertThat(quantity.milli()).isBetween(-Long.MAX_VALUE - 1, Long.MAX_VALUE);
     }
