@@ -86,7 +86,12 @@ class EtcdMembershipChangeTest {
   private PkiDirectory certificates(ClusterSpec spec, PkiDirectory first) throws IOException {
     PkiDirectory own = PkiDirectory.empty(spec.layout().pki());
     ControlPlaneCertBundle.write(ControlPlaneCertBundle.read(first), own);
-    return PkiDirectory.create(own.root(), CertificatePlanner.plan(spec), InstantSource.system());
+    return createPki(spec);
+  }
+
+  private static PkiDirectory createPki(ClusterSpec spec) throws IOException {
+    return PkiDirectory.create(
+        spec.layout().pki(), CertificatePlanner.plan(spec), InstantSource.system());
   }
 
   private static String peer(ClusterSpec spec) {
@@ -104,9 +109,7 @@ class EtcdMembershipChangeTest {
   @Test
   void stoppedLastMemberNeedsNoOthersUntilOneJoins() throws Exception {
     ClusterSpec one = machine(1);
-    PkiDirectory pki =
-        PkiDirectory.create(
-            one.layout().pki(), CertificatePlanner.plan(one), InstantSource.system());
+    PkiDirectory pki = createPki(one);
     // The list is outdated, as it is for a while after the second control plane has left.
     List<String> both = List.of("127.0.9.1:6443", "127.0.9.2:6443");
     SavedApiServerAddresses.write(one.layout(), both);
@@ -128,9 +131,7 @@ class EtcdMembershipChangeTest {
   @Test
   void joinsKeepQuorumAndAnyMemberCanLeave() throws Exception {
     ClusterSpec one = machine(1);
-    PkiDirectory pki =
-        PkiDirectory.create(
-            one.layout().pki(), CertificatePlanner.plan(one), InstantSource.system());
+    PkiDirectory pki = createPki(one);
     try (ComponentProcess first = start(one, pki)) {
       awaitServing(first);
       ClusterSpec two = machine(2);
@@ -202,9 +203,7 @@ class EtcdMembershipChangeTest {
   @Test
   void reportsUnreachableMember() throws IOException {
     ClusterSpec one = machine(7);
-    PkiDirectory pki =
-        PkiDirectory.create(
-            one.layout().pki(), CertificatePlanner.plan(one), InstantSource.system());
+    PkiDirectory pki = createPki(one);
     assertThatThrownBy(() -> EtcdMembership.connect(client(one), pki))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("no etcd member responds at https://127.0.9.7:2379");

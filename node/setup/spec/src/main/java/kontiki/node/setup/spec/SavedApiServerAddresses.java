@@ -66,6 +66,7 @@ public final class SavedApiServerAddresses {
       return false;
     }
     if (sorted.size() > 1) {
+      // Another control plane has joined, so the next reset must leave etcd.
       Files.deleteIfExists(layout.lastMemberMarker());
     }
     Files.createDirectories(Objects.requireNonNull(file.getParent()));
