@@ -258,6 +258,18 @@ class DashboardSectionsTest extends DashboardChangesFixture {
   }
 
   @Test
+  void aListItemWithOnlyANameIsShown() {
+    Target widget =
+        create(
+            "widgets.example.com",
+            "default",
+            "{metadata: {name: uneven}, spec: {parts: [{name: axle}, {sizes: ["
+                + "1, ".repeat(100)
+                + "]}]}}");
+    assertThat(text(summary(widget).get("sections"))).contains("axle");
+  }
+
+  @Test
   void noValueOfAnyShapeIsLost() {
     long seed = Long.getLong("seed", 1);
     System.out.println("seed=" + seed);

@@ -13,7 +13,10 @@ import kontiki.orchestrator.dashboard.section.Section.Field;
 import kontiki.orchestrator.dashboard.section.Section.Value;
 import org.jspecify.annotations.Nullable;
 
-/** Collects a {@link Section}. Empty fields, columns and sections are left out. Not thread-safe. */
+/**
+ * Collects a {@link Section}. Empty fields and columns are left out, as are empty sections without
+ * a name. Not thread-safe.
+ */
 final class SectionBuilder {
   private static final int MAX_ITEMS = 250;
   private static final int MAX_VALUES_PER_PAGE = 10_000;
@@ -132,7 +135,8 @@ final class SectionBuilder {
         children.stream()
             .map(SectionBuilder::build)
             .filter(one ->
-                !one.fields().isEmpty()
+                !one.name().isEmpty()
+                    || !one.fields().isEmpty()
                     || !one.rows().isEmpty()
                     || !one.sections().isEmpty()
                     || !one.note().isEmpty())
