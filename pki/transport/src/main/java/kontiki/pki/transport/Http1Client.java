@@ -206,10 +206,11 @@ public final class Http1Client implements AutoCloseable {
 
     Http2Client.Response exchange(String method, byte[] head, byte[] body, Duration timeout)
         throws IOException {
+      // Read first, so that the abort cannot come before the timeout has passed by this clock.
+      long start = System.nanoTime();
       // A socket has no timeout for writes.
       Future<?> deadline =
           ForkJoinPool.commonPool().schedule(this::abort, timeout.toNanos(), TimeUnit.NANOSECONDS);
-      long start = System.nanoTime();
       try {
         sockets.tcp().setSoTimeout(0);
         Http1Response response = request(method, head, body);

@@ -147,6 +147,20 @@ class Http1ClientTest {
     }
   }
 
+  /** The timer may abort the connection before the caller's thread runs again. */
+  @Test
+  void reportsEveryShortTimeoutAsATimeout() throws Exception {
+    try (TlsServer server = serve("127.0.0.1", 0);
+        Http1Client client = connect(pki.admin(), server)) {
+      for (int micros = 100; micros <= 3000; micros += 100) {
+        Duration timeout = Duration.ofNanos(micros * 1000L);
+        assertThat(peer(client, "GET")).contains("admin");
+        assertThatThrownBy(() -> client.send("POST", "/silent", Headers.empty(), EMPTY, timeout))
+            .isExactlyInstanceOf(HttpTimeoutException.class);
+      }
+    }
+  }
+
   @Test
   void namesTheTimeoutOfASilentHandshake() throws Exception {
     try (var silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
