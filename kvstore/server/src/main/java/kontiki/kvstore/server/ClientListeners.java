@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import kontiki.kvstore.server.front.ClientHttpHandler;
 import kontiki.pki.transport.HttpHandler;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * The listeners for {@code --listen-client-urls} and, if set, {@code --listen-client-http-urls} and
  * {@code --listen-metrics-urls}. Either all are opened or none. Thread-safe.
  */
-final class ClientListeners implements AutoCloseable {
+final class ClientListeners {
   private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
 
   private final List<TlsServer> servers = new ArrayList<>();
@@ -63,7 +64,7 @@ final class ClientListeners implements AutoCloseable {
       }
       return listeners;
     } catch (IOException failure) {
-      listeners.close();
+      listeners.closeWhenIdle(() -> false);
       throw failure;
     }
   }
@@ -104,8 +105,8 @@ final class ClientListeners implements AutoCloseable {
     return servers.stream().flatMap(server -> server.addresses().stream()).toList();
   }
 
-  @Override
-  public void close() {
-    servers.forEach(TlsServer::close);
+  /** See {@link TlsServer#closeWhenIdle}. */
+  void closeWhenIdle(BooleanSupplier isBusy) {
+    servers.forEach(server -> server.closeWhenIdle(isBusy));
   }
 }

@@ -74,7 +74,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class EtcdServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
-  private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(300);
+
+  /** Shorter than the 4 seconds after which {@code kontiki down} kills a member. */
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(3);
 
   private static final int NO_LEADER_ELECTION_TIMEOUTS = 3;
 
@@ -105,6 +107,7 @@ public final class EtcdServer implements AutoCloseable {
   private final CorruptionCheck corruption;
   private final EtcdPeriodicTasks housekeeping;
   private final JsonGateway gateway;
+  private final CallTrackingInterceptor calls;
   private final ClientListeners server;
   private boolean closed;
 
@@ -213,14 +216,16 @@ public final class EtcdServer implements AutoCloseable {
     });
     KvService kv = new KvService(node, authInterceptor, limits, quota, compaction, meters, scans);
     GrpcServerMetrics rpcs = new GrpcServerMetrics();
+    this.calls =
+        new CallTrackingInterceptor(
+            rpcs,
+            new EtcdRequestLogger(config.limits().slowRequest()),
+            System::nanoTime,
+            Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CALL);
     List<ServerServiceDefinition> services =
         GrpcServices.of(
             rpcs,
-            new CallTrackingInterceptor(
-                rpcs,
-                new EtcdRequestLogger(config.limits().slowRequest()),
-                System::nanoTime,
-                Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CALL),
+            calls,
             authInterceptor,
             new LearnerInterceptor(membership::isLearner),
             leaderMonitor,
@@ -336,7 +341,7 @@ public final class EtcdServer implements AutoCloseable {
     // Clients then wait milliseconds for a new leader instead of seconds.
     var _ = membership.transferLeadership();
     hub.close();
-    server.close();
+    server.closeWhenIdle(calls::isBusy);
     gateway.close();
     housekeeping.close();
     lessor.close();

@@ -2,10 +2,12 @@ package kontiki.kvstore.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.StatusResponse;
@@ -13,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a leader hands over before it exits on SIGTERM. */
+/** Tests that a leader hands over, and a member responds, before it exits on SIGTERM. */
 @Tag("long")
 class GracefulShutdownTest {
   @TempDir Path directory;
@@ -38,6 +40,34 @@ class GracefulShutdownTest {
           .contains("leadership transferred")
           .doesNotContain("leadership transfer failed");
     }
+  }
+
+  @Test
+  void respondsToSlowRequestInProgress() throws IOException, InterruptedException {
+    try (ProcessCluster cluster = new ProcessCluster(directory, 1)) {
+      cluster.startAll();
+      cluster.awaitServing();
+      try (KvClient client = cluster.client(List.of(1), Duration.ofSeconds(20))) {
+        ByteString key = ByteString.copyFromUtf8("k");
+        cluster.failAt(1, "beforeCommit=1*sleep(1500)");
+        Runnable writeUntilDelayed =
+            () -> {
+              while (!isDelayed(cluster)) {
+                client.put(key, key);
+              }
+            };
+        var writes = CompletableFuture.runAsync(writeUntilDelayed, Thread.ofVirtual()::start);
+        TestCluster.await("a delayed write", () -> isDelayed(cluster));
+
+        cluster.terminate(1);
+
+        assertThat(writes).succeedsWithin(TestCluster.TIMEOUT);
+      }
+    }
+  }
+
+  private static boolean isDelayed(ProcessCluster cluster) {
+    return cluster.readLog(1).contains("failpoint beforeCommit sleeping");
   }
 
   private static StatusResponse status(ProcessCluster cluster, int member) {

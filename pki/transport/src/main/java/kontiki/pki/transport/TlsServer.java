@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import kontiki.pki.transport.internal.grpc.GrpcCallExecutor;
 import kontiki.pki.transport.internal.grpc.GrpcServerAdapter;
@@ -39,6 +40,8 @@ import org.slf4j.LoggerFactory;
 public final class TlsServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TlsServer.class);
   private static final int BACKLOG = 1024;
+
+  private static final long BUSY_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
   /** How long TLS tries to send close_notify to a peer that is not reading. */
   private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
@@ -96,6 +99,14 @@ public final class TlsServer implements AutoCloseable {
    */
   @Override
   public void close() {
+    closeWhenIdle(() -> true);
+  }
+
+  /**
+   * Like {@link #close()}, for a server with streams that never end by themselves. Asks {@code
+   * isBusy} every 300 ms, and stops waiting once it returns false.
+   */
+  public void closeWhenIdle(BooleanSupplier isBusy) {
     listeners.forEach(listener -> listener.close().syncUninterruptibly());
     if (grpc != null) {
       grpc.stop();
@@ -105,12 +116,12 @@ public final class TlsServer implements AutoCloseable {
       channel.eventLoop().execute(() -> closeGracefully(channel));
     }
     long deadline = System.nanoTime() + limits.drain().toNanos();
+    boolean waiting = true;
     for (Channel channel : open) {
-      boolean closed =
-          channel
-              .closeFuture()
-              .awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-      if (!closed) {
+      while (waiting && !awaitClosed(channel, deadline)) {
+        waiting = deadline - System.nanoTime() > 0 && isBusy.getAsBoolean();
+      }
+      if (!channel.closeFuture().isDone()) {
         channel.eventLoop().execute(() -> forceClose(channel));
       }
     }
@@ -119,6 +130,11 @@ public final class TlsServer implements AutoCloseable {
         LOG.warn("timed out closing a connection: remote={}", channel.remoteAddress());
       }
     }
+  }
+
+  private static boolean awaitClosed(Channel channel, long deadline) {
+    long nanos = Math.min(BUSY_CHECK_NANOS, deadline - System.nanoTime());
+    return channel.closeFuture().awaitUninterruptibly(nanos, TimeUnit.NANOSECONDS);
   }
 
   /** Closes the connection after the drain timeout. Called on the event loop. */

@@ -237,12 +237,14 @@ class TransportLimitsTest {
     }
   }
 
-  @Test
-  void closesRemainingConnectionsAfterDrainTimeout() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void closesRemainingConnectionsAfterDrainTimeoutOrWhenIdle(boolean busy) throws Exception {
     CountDownLatch ended = new CountDownLatch(1);
     TlsServer server =
         server(
-            TransportLimits.DEFAULT.withDrain(SHORT),
+            TransportLimits.DEFAULT.withDrain(
+                busy ? SHORT : Duration.ofMillis(2 * DEADLINE_MILLIS)),
             x -> {
               CountDownLatch gone = new CountDownLatch(1);
               x.onClose(gone::countDown);
@@ -253,7 +255,7 @@ class TransportLimitsTest {
             });
     try (HttpsClient client = HttpsClient.create(pki.admin())) {
       assertThat(get(server, client).statusCode()).isEqualTo(200);
-      server.close();
+      server.closeWhenIdle(() -> busy);
       assertThat(ended.await(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
     }
   }

@@ -9,6 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -29,11 +30,15 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
   private static final Metadata.Key<String> API_VERSION =
       Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final long SEND_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
   private final GrpcServerMetrics meters;
   private final EtcdRequestLogger log;
   private final LongSupplier nanoTime;
   private final long maxOpenCalls;
   private final AtomicLong openCalls = new AtomicLong();
+  private final AtomicLong openUnaryCalls = new AtomicLong();
+  private volatile long lastUnaryCallFinished;
 
   /** Limits concurrent calls to {@code maxOpenCalls}. The clock is like {@link System#nanoTime}. */
   public CallTrackingInterceptor(
@@ -42,6 +47,12 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
     this.meters = meters;
     this.log = log;
     this.nanoTime = nanoTime;
+    this.lastUnaryCallFinished = nanoTime.getAsLong() - SEND_NANOS;
+  }
+
+  /** Returns whether a unary call is in progress, or its response may not have been sent yet. */
+  public boolean isBusy() {
+    return openUnaryCalls.get() > 0 || nanoTime.getAsLong() - lastUnaryCallFinished < SEND_NANOS;
   }
 
   @Override
@@ -74,6 +85,9 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
       this.meter = meters.of(call.getMethodDescriptor());
       meter.started();
       openCalls.incrementAndGet();
+      if (unary) {
+        openUnaryCalls.incrementAndGet();
+      }
     }
 
     ServerCall.Listener<Q> wrapListener(ServerCall.Listener<Q> listener) {
@@ -129,6 +143,10 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
       }
       openCalls.decrementAndGet();
       long now = nanoTime.getAsLong();
+      if (trace != null) {
+        lastUnaryCallFinished = now;
+        openUnaryCalls.decrementAndGet();
+      }
       meter.handled(status, now - started);
       if (trace != null && log.shouldLog(now - started)) {
         log.logCompleted(
