@@ -45,11 +45,7 @@ public final class UpgradeResponder {
         UpgradeReport result = handle(api, request.get());
         printer.step(
             "request " + result.requestId() + ": " + result.state() + " " + result.message());
-        var _ =
-            ApiRetry.call(() -> {
-              result.write(api, node);
-              return result;
-            });
+        write(api, result);
       }
     }
   }
@@ -92,10 +88,20 @@ public final class UpgradeResponder {
 
   private void send(ApiClient api, UpgradeReport progress) {
     try {
-      progress.write(api, node);
+      write(api, progress);
     } catch (ApiException failed) {
       printer.step("warning: cannot report progress: " + failed.getMessage());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
     }
+  }
+
+  private void write(ApiClient api, UpgradeReport report) throws InterruptedException {
+    var _ =
+        ApiRetry.call(() -> {
+          report.write(api, node);
+          return report;
+        });
   }
 
   private UpgradePlan plan() {
