@@ -13,10 +13,11 @@ import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.api.tree.TreeSyntaxException;
 
 /**
  * The supervisor's status report on disk. Only the supervisor writes it, always atomically, and any
- * process may read it.
+ * process may read it. It is not synced, so a power cut can leave it empty.
  */
 public final class SupervisorStateFile {
 
@@ -41,7 +42,7 @@ public final class SupervisorStateFile {
           ? Optional.empty()
           : Optional.of(new ProcessIdentity(json.integer("pid", 0), json.integer("startTicks", 0)))
               .filter(ProcessIdentity::isAlive);
-    } catch (NoSuchFileException | IllegalArgumentException none) {
+    } catch (NoSuchFileException | TreeSyntaxException | IllegalArgumentException none) {
       return Optional.empty();
     }
   }
@@ -51,7 +52,10 @@ public final class SupervisorStateFile {
     try {
       JsonObject json = Json.parseObject(Files.readAllBytes(file));
       return json.objects("components").stream().map(ComponentReport::of).toList();
-    } catch (NoSuchFileException | IllegalArgumentException | DateTimeException none) {
+    } catch (NoSuchFileException
+        | TreeSyntaxException
+        | IllegalArgumentException
+        | DateTimeException none) {
       return List.of();
     }
   }
