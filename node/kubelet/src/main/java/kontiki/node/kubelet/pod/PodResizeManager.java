@@ -35,13 +35,16 @@ import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.Timestamps;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the resources allocated to one pod, which can lag behind its spec (KEP-1287). The
- * allocation is checkpointed in the pod directory, so it survives kubelet restarts. Used only by
- * the pod worker thread.
+ * allocation is checkpointed in the pod directory, so it survives restarts and power cuts. Used
+ * only by the pod worker thread.
  */
 final class PodResizeManager {
+  private static final Logger LOG = LoggerFactory.getLogger(PodResizeManager.class);
   private static final String POD = PodResizePlanner.POD;
   private static final String IN_PROGRESS = "PodResizeInProgress";
 
@@ -319,6 +322,10 @@ final class PodResizeManager {
       return Files.exists(file) ? Json.read(Files.readAllBytes(file), Allocation.class) : null;
     } catch (IOException unreadable) {
       throw new UncheckedIOException("cannot read " + file, unreadable);
+    } catch (IllegalArgumentException damaged) {
+      // Earlier releases did not sync the file, so a power cut could leave it empty.
+      LOG.warn("path={} event=allocation-damaged: using the resources in the pod's spec", file);
+      return null;
     }
   }
 
@@ -328,7 +335,7 @@ final class PodResizeManager {
     }
     try {
       Files.createDirectories(file.getParent());
-      DurableFiles.writeUnsynced(file, Json.write(current));
+      DurableFiles.write(file, Json.write(current));
     } catch (IOException failure) {
       throw new UncheckedIOException("cannot write " + file, failure);
     }

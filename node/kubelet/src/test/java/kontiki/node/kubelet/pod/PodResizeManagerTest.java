@@ -1,5 +1,7 @@
 package kontiki.node.kubelet.pod;
 
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Container;
@@ -20,6 +22,7 @@ import java.util.Map;
 import kontiki.node.kubelet.FakeNode;
 import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.runtime.CgroupLayout;
+import kontiki.node.kubelet.runtime.PodPaths;
 import kontiki.orchestrator.client.DeleteOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +97,23 @@ class PodResizeManagerTest {
       Pod fifth = kubelet.await("a", "less again", pod -> has(pod, "cpu", "100m"));
       assertThat(pending(fifth)).isEmpty();
       assertThat(shares(node, fifth)).isEqualTo(102);
+    }
+  }
+
+  @Test
+  void syncsPodWhoseCheckpointIsEmpty() throws IOException {
+    try (FakeNode node = FakeNode.start(directory)) {
+      KubeletUnderTest kubelet = node.kubelet();
+      String uid = node.ready("a", container()).getMetadata().getUid();
+      kubelet.stop();
+      Path podDirectory = new PodPaths(directory.resolve("kubelet"), directory).pod(uid);
+      Files.write(podDirectory.resolve("resources.json"), new byte[0], TRUNCATE_EXISTING, WRITE);
+      kubelet.startAgain();
+
+      requestResize(kubelet, "memory", "128Mi");
+
+      Pod resized = kubelet.await("a", "more memory", pod -> has(pod, "memory", "128Mi"));
+      assertThat(has(resized, "cpu", "100m")).isTrue();
     }
   }
 
