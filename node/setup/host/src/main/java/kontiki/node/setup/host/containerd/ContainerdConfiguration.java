@@ -17,6 +17,7 @@ public final class ContainerdConfiguration {
   static final String NRI = "io.containerd.nri.v1.nri";
 
   private static final String GC = "io.containerd.gc.v1.scheduler";
+  private static final String DIFF = "io.containerd.service.v1.diff-service";
 
   /**
    * containerd looks for garbage at an interval of its average GC pause divided by this fraction.
@@ -57,6 +58,7 @@ public final class ContainerdConfiguration {
             "plugins",
             JsonObject.of()
                 .put(GC, JsonObject.of("pause_threshold", GC_PAUSE_FRACTION))
+                .put(DIFF, JsonObject.of("sync_fs", true))
                 .put(OPT, JsonObject.of("path", runtimeDirectory.resolve("opt").toString()))
                 .put(
                     NRI,
@@ -78,6 +80,8 @@ public final class ContainerdConfiguration {
     JsonObject runc = JsonObject.of("runtime_type", "io.containerd.runc.v2", "options", options);
     return JsonObject.of()
         .put("sandbox_image", ImageArchive.SANDBOX)
+        // Without it, a power cut soon after a pull leaves the image's files empty for good.
+        .put("image_pull_with_sync_fs", true)
         .put("netns_mounts_under_state_dir", true)
         .put("stream_server_address", "127.0.0.1")
         .put("stream_server_port", "0")

@@ -1,18 +1,19 @@
 package kontiki.node.setup.host.images;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import kontiki.base.process.CommandRunner;
 import kontiki.node.cri.CriException;
 import kontiki.node.kubelet.image.Architecture;
 import kontiki.node.kubelet.image.ImageArchive;
-import kontiki.node.setup.host.containerd.ContainerdDropIns;
 import kontiki.node.setup.host.packages.SystemPackages;
+import kontiki.node.setup.host.system.ProgressBar;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.LocalNode;
@@ -50,7 +51,11 @@ public final class BuiltInImageImporter {
   public static boolean arePresent(ClusterSpec spec) {
     for (LocalNode node : spec.localNodes()) {
       try {
-        List<String> names = ctr(spec.layout(), node.name(), "ls", "--quiet").lines().toList();
+        String socket = spec.layout().runtimeSocket(node.name()).toString();
+        List<String> names =
+            CommandRunner.run("ctr", "--address", socket, "-n", "k8s.io", "images", "ls", "--quiet")
+                .lines()
+                .toList();
         if (!names.containsAll(List.of(ImageArchive.SANDBOX, ImageArchive.KUBIA))) {
           return false;
         }
@@ -60,15 +65,6 @@ public final class BuiltInImageImporter {
       }
     }
     return true;
-  }
-
-  private static String ctr(
-      ClusterDataDirLayout layout, String node, String verb, String... arguments)
-      throws IOException {
-    String socket = layout.runtimeSocket(node).toString();
-    Stream<String> command =
-        Stream.of("ctr", "--address", socket, "--namespace", "k8s.io", "images", verb);
-    return CommandRunner.run(Stream.concat(command, Stream.of(arguments)).toArray(String[]::new));
   }
 
   /** Runs until its thread is interrupted. */
@@ -109,10 +105,10 @@ public final class BuiltInImageImporter {
     boolean check() {
       try {
         if (Files.exists(layout.runtimeSocket(images.node()))) {
-          List<String> names =
-              images.list().stream().flatMap(image -> image.getRepoTagsList().stream()).toList();
-          importMissing(names);
+          // First, because an import would reuse their layers, which may be damaged.
           discardLeftovers();
+          importMissing(
+              images.list().stream().flatMap(image -> image.getRepoTagsList().stream()).toList());
           lastLoggedError = "";
           return true;
         }
@@ -146,10 +142,24 @@ public final class BuiltInImageImporter {
       isFirstCheck = false;
     }
 
-    private void add(Path archive) throws IOException {
-      String snapshotter = new ContainerdDropIns(layout, images.node()).snapshotter();
-      ctr(layout, images.node(), "import", "--snapshotter=" + snapshotter, archive.toString());
-      LOG.info("imported: node={} archive={}", images.node(), archive.getFileName());
+    /** Imports as a load does: a power cut could otherwise leave the image with empty files. */
+    private void add(Path file) throws IOException {
+      var silent = new ProgressBar(new PrintWriter(Writer.nullWriter()), false);
+      try (FileChannel content = FileChannel.open(file)) {
+        var archive = new TarFile(content);
+        ArchivedImage image =
+            new ImageArchiveReader(archive, Architecture.host().oci(), silent).images().getFirst();
+        if (images.has(image)) {
+          return;
+        }
+        try (FileChannel lock = HostImageStore.lockFile(layout)) {
+          lock.lock();
+          images.stage(image, archive, silent);
+          images.commit(image);
+          images.discardStaged();
+        }
+      }
+      LOG.info("imported: node={} archive={}", images.node(), file.getFileName());
     }
 
     private void discardLeftovers() throws IOException {

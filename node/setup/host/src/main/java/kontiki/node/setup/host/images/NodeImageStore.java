@@ -6,11 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import kontiki.base.time.Poller;
 import kontiki.node.cri.CriClient;
 import kontiki.node.cri.pb.Container;
@@ -32,6 +36,10 @@ final class NodeImageStore implements AutoCloseable {
   static final String STAGING_PREFIX = "kontiki.invalid/loading:";
 
   private static final Duration CRI_TIMEOUT = Duration.ofSeconds(60);
+
+  /** A row of {@code ctr leases list}: the ID, the creation time and the labels. */
+  private static final Pattern EXPIRING_LEASE =
+      Pattern.compile("(?m)^(\\w\\S*) +(\\d{4}-\\S+) +containerd\\.io/gc\\.expire=");
 
   private final ClusterDataDirLayout layout;
   private final String node;
@@ -57,6 +65,13 @@ final class NodeImageStore implements AutoCloseable {
 
   Optional<Image> find(String nameOrId) {
     return cri.imageStatus(ImageSpec.newBuilder().setImage(nameOrId).build());
+  }
+
+  /** Returns whether all names of an image already refer to it. */
+  boolean has(ArchivedImage image) {
+    return find(image.id())
+        .filter(found -> found.getRepoTagsList().containsAll(image.names()))
+        .isPresent();
   }
 
   /** Returns the pods with a running container of an image, as NAMESPACE/NAME. */
@@ -160,10 +175,26 @@ final class NodeImageStore implements AutoCloseable {
         }
       }
     }
+    deleteLeasesFromBeforeBoot();
     // Deleting a lease this way makes containerd collect garbage now.
     String lease = "kontiki-" + UUID.randomUUID();
     run(command("leases", "create", "--id", lease, "--expires", "1m"));
     run(command("leases", "delete", "--sync", lease));
+  }
+
+  /**
+   * The lease of an import keeps its layers for a day. After a power cut their files can be empty,
+   * and the next import would reuse them.
+   */
+  private void deleteLeasesFromBeforeBoot() throws IOException {
+    Instant boot =
+        ProcessHandle.of(1).flatMap(init -> init.info().startInstant()).orElse(Instant.MIN);
+    Matcher lease = EXPIRING_LEASE.matcher(run(command("leases", "list")));
+    while (lease.find()) {
+      if (OffsetDateTime.parse(lease.group(2)).toInstant().isBefore(boot)) {
+        run(command("leases", "delete", lease.group(1)));
+      }
+    }
   }
 
   private void untag(String name) throws IOException {
