@@ -55,12 +55,14 @@ class GuestTest {
     host.reboot();
     assertThat(host.read(BOOT_ID)).isNotEqualTo(firstBoot);
 
-    host.shell(noWriteback + "cd /var/lib; echo synced >>file; sync; echo unsynced >>file")
+    host.shell(noWriteback + "cd /var/lib; echo synced | tee -a file replaced; sync").succeeds();
+    host.shell("cd /var/lib; echo new >new; mv new replaced; sync .; echo unsynced >>file")
         .succeeds();
     assertThat(host.read("/var/lib/file")).isEqualTo("before reboot\nsynced\nunsynced\n");
     host.powerOff();
     host.powerOn();
     assertThat(host.read("/var/lib/file")).isEqualTo("before reboot\nsynced\n");
+    assertThat(host.read("/var/lib/replaced")).isEmpty();
   }
 
   @Test

@@ -75,8 +75,6 @@ class NodeDurabilityTest {
   /** From now on, the guest writes only what is synced. */
   private void start() {
     host.shell("sync; echo 0 >/proc/sys/vm/dirty_writeback_centisecs").succeeds();
-    // By default, ext4 also writes a file that is renamed over another.
-    host.run("mount", "-o", "remount,noauto_da_alloc", "/").succeeds();
     host.shell("echo 90 | tee /proc/sys/vm/dirty_ratio /proc/sys/vm/dirty_background_ratio")
         .succeeds();
     cluster.up(host.launcher(), "--isolated", "--insecure-registry=http://" + REGISTRY);
