@@ -34,7 +34,6 @@ import kontiki.orchestrator.scheduler.model.NodeInfo;
 import kontiki.orchestrator.scheduler.model.PodInfo;
 import kontiki.orchestrator.scheduler.profile.SchedulerProfile;
 import org.junit.jupiter.api.Tag;
-import org.rocksdb.Snapshot;
 
 /**
  * Runs the resource claim controller and the allocator. Each namespace's pod is tried on its own
