@@ -111,7 +111,7 @@ final class PodPlanRunner {
         .isLessThan(2 * KubeletPodSpecLimits.MAX_METADATA_BYTES);
     results.add(sandbox);
     results.add(HostsFile.of(pod, POD_IPS, "", config.clusterDomain()));
-    ContainerConfigBuilder spec =
+    ContainerConfigBuilder builder =
         new ContainerConfigBuilder(
             paths,
             objects,
@@ -140,7 +140,7 @@ final class PodPlanRunner {
           results.add(
               new PullSecretCredentials(objects, (_, _, _, _, _) -> {})
                   .of(pod, container.getImage()));
-          results.add(configure(spec, pod, container));
+          results.add(configure(builder, pod, container));
           runs.add(started(pod, container));
         } catch (ContainerConfigException documented) {
           waiting.put(
@@ -160,7 +160,7 @@ final class PodPlanRunner {
         new PodRuntimeState(
             sandboxes,
             PodSpecContainers.all(pod.getSpec()).stream()
-                .map(one -> instance(one, true, 1))
+                .map(container -> instance(container, true, 1))
                 .toList());
     runs = runs.withReset(Set.copyOf(RestartRules.instancesToReset(pod.getSpec(), runs)));
     return List.of(
@@ -169,7 +169,7 @@ final class PodPlanRunner {
         status(pod, runs, Map.of(), Optional.empty()));
   }
 
-  private ContainerConfig configure(ContainerConfigBuilder spec, Pod pod, Container container) {
+  private ContainerConfig configure(ContainerConfigBuilder builder, Pod pod, Container container) {
     if (container.getLivenessProbe() != null && container.getLivenessProbe().getExec() != null) {
       assertThat(
               ProbeCommandExpander.expand(
@@ -179,7 +179,7 @@ final class PodPlanRunner {
     Map<String, Path> volumes =
         pod.getSpec().getVolumes().stream()
             .collect(Collectors.toMap(Volume::getName, _ -> directory));
-    var around =
+    var context =
         new ContainerConfigBuilder.RunContext(
             new DownwardApiResolver(POD_IPS, NODE_IPS, ALLOCATABLE),
             volumes,
@@ -187,10 +187,10 @@ final class PodPlanRunner {
             0,
             null,
             () -> true);
-    return spec.build(
+    return builder.build(
         pod,
         PodAdmissionChecks.withAppArmorAnnotation(pod, container),
-        around,
+        context,
         config ->
             Boolean.FALSE.equals(pod.getSpec().getHostUsers())
                 ? new IdRange(65536, 65536).applyTo(config, pod.getSpec(), container)

@@ -18,13 +18,13 @@ import kontiki.node.kubelet.runtime.KubeletApiObjectLookup;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** Gives the kubelet's planners the objects of a snapshot. */
-record SnapshotObjectLookup(Snapshot all, Node node) implements KubeletApiObjectLookup {
+record SnapshotObjectLookup(Snapshot snapshot, Node node) implements KubeletApiObjectLookup {
   private <T extends HasMetadata> Optional<T> find(Class<T> kind, String namespace, String name) {
     List<JsonObject> named =
-        all.all().stream()
-            .filter(one ->
-                namespace.equals(one.stringAt("metadata", "namespace"))
-                    && name.equals(one.stringAt("metadata", "name")))
+        snapshot.all().stream()
+            .filter(object ->
+                namespace.equals(object.stringAt("metadata", "namespace"))
+                    && name.equals(object.stringAt("metadata", "name")))
             .toList();
     return new Snapshot(named).of(kind).stream().findFirst();
   }
