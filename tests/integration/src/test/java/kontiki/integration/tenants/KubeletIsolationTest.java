@@ -103,7 +103,9 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
       nodeName: n1
       restartPolicy: Never
       resources: {requests: {cpu: 1500m, memory: 100Mi}, limits: {cpu: '2', memory: 1Gi}}
-      containers: [{name: a, image: a}, {name: b, image: b, resources: {limits: {cpu: '1'}}}]
+      containers:
+      - {name: a, image: a, envFrom: [{secretRef: {name: missing, optional: %3$s}}]}
+      - {name: b, image: b, resources: {limits: {cpu: '1'}}}
     ---
     apiVersion: v1
     kind: Pod
@@ -123,7 +125,7 @@ class KubeletIsolationTest extends NamespaceIsolationProperty {
         - {action: Restart, exitCodes: {operator: In, values: [42]}}
         - {action: RestartAllContainers, exitCodes: {operator: NotIn, values: [0]}}
     """
-        .formatted(namespace, namespace.equals(TENANT) ? 8080 : 8081);
+        .formatted(namespace, namespace.equals(TENANT) ? 8080 : 8081, namespace.equals(BYSTANDER));
   }
 
   @Override
