@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
  * restart. The model knows only the length of each text, and a list of each server's writes.
  */
 class NamespaceLimitsModelTest {
-  private static final int STEPS = 600;
+  private static final int MIN_STEPS = 600;
+  private static final int MAX_STEPS = 20_000;
+  private static final List<String> OUTCOMES = List.of("200", "200 with a warning", "403", "429");
   private static final long MIB = 1 << 20;
   private static final long SHARE = 2 * MIB;
   private static final long RATE = 8 << 10;
@@ -77,7 +79,8 @@ class NamespaceLimitsModelTest {
     servers.addAll(List.of(start(), start()));
     servers.getFirst().setMode("kube-system", clusterMode);
     namespaces.forEach(each -> servers.getFirst().setMode(each.name, ""));
-    for (int step = 0; step < STEPS; step++) {
+    // Some seeds need more steps to reach every outcome.
+    for (int step = 0; step < (outcomes.containsAll(OUTCOMES) ? MIN_STEPS : MAX_STEPS); step++) {
       servers.forEach(LimitedWritePath::awaitCaches);
       Namespace namespace = namespaces.get(random.nextInt(2));
       int index = random.nextInt(2);
@@ -85,7 +88,7 @@ class NamespaceLimitsModelTest {
           .isBetween(namespace.used(), namespace.used() + TOLERANCE);
       step(namespace, index, "c" + random.nextInt(6));
     }
-    assertThat(outcomes).containsExactly("200", "200 with a warning", "403", "429");
+    assertThat(outcomes).containsExactlyElementsOf(OUTCOMES);
   }
 
   private LimitedWritePath start() {
