@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import kontiki.base.cli.ConfirmationPrompt;
 import kontiki.base.cli.Step;
 import kontiki.node.setup.bootstrap.start.ClusterReconfigurer;
 import kontiki.node.setup.bootstrap.start.ClusterUpSequence;

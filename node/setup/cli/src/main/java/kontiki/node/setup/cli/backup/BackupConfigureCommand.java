@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import kontiki.base.text.Units;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.ClusterFlags;
-import kontiki.node.setup.host.system.ProgressBar;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupRepository;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
@@ -256,7 +256,7 @@ final class BackupConfigureCommand extends HostCommand {
             "Local snapshots: %s, keeping %d within %s%n",
             describe(settings.snapshots()),
             settings.snapshots().keep(),
-            ProgressBar.formatSize(settings.snapshotBudgetBytes()));
+            Units.formatSize(settings.snapshotBudgetBytes()));
     if (settings.destination() == null) {
       out().println("Whole backups:   none, because there is no destination");
       return;
@@ -283,7 +283,7 @@ final class BackupConfigureCommand extends HostCommand {
             HumanDuration.of(Duration.ofSeconds(settings.namespaceLimits().seconds())),
             settings.namespaceLimits().bytes() == 0
                 ? "four times the disk's size"
-                : ProgressBar.formatSize(settings.namespaceLimits().bytes()));
+                : Units.formatSize(settings.namespaceLimits().bytes()));
     if (location != null) {
       out()
           .printf(

@@ -7,10 +7,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import kontiki.base.cli.ErrorFormatter;
+import kontiki.base.text.Units;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.ClusterFlags;
-import kontiki.node.setup.host.system.ProgressBar;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupCreator;
 import kontiki.node.setup.maintenance.backup.BackupLease;
@@ -183,9 +183,9 @@ final class BackupCreateCommand extends HostCommand {
             "Backup %s is in %s: %s, of which %s is new. Volumes: %d.%n",
             manifest.id(),
             destination,
-            ProgressBar.formatSize(outcome.bytes()),
+            Units.formatSize(outcome.bytes()),
             // restic counts its own metadata as new data, but not in the total.
-            ProgressBar.formatSize(Math.min(outcome.bytes(), outcome.addedBytes())),
+            Units.formatSize(Math.min(outcome.bytes(), outcome.addedBytes())),
             manifest.volumes().size());
     manifest.omitted().forEach(omitted -> out().println("Left out: " + omitted));
     if (!settings.images()) {

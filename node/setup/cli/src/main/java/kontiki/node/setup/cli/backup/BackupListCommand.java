@@ -8,10 +8,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.base.cli.TextColumns;
+import kontiki.base.text.Units;
 import kontiki.node.setup.cli.ClusterStarter;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.ClusterFlags;
-import kontiki.node.setup.host.system.ProgressBar;
 import kontiki.node.setup.maintenance.backup.BackupIds;
 import kontiki.node.setup.maintenance.backup.BackupRepository;
 import kontiki.node.setup.maintenance.backup.BackupRepository.Entry;
@@ -89,9 +89,7 @@ final class BackupListCommand extends HostCommand {
     for (LocalSnapshots.Snapshot snapshot : new LocalSnapshots(cluster).list()) {
       rows.add(
           List.of(
-              snapshot.file().toString(),
-              age(snapshot.id()),
-              ProgressBar.formatSize(snapshot.bytes())));
+              snapshot.file().toString(), age(snapshot.id()), Units.formatSize(snapshot.bytes())));
     }
     print(out(), "Local snapshots", rows);
     out().println();
@@ -116,7 +114,7 @@ final class BackupListCommand extends HostCommand {
           List.of(
               entry.id(),
               age(entry.id()),
-              ProgressBar.formatSize(entry.bytes()),
+              Units.formatSize(entry.bytes()),
               Long.toString(entry.volumes()),
               entry.isComplete() ? "complete" : "incomplete"));
     }

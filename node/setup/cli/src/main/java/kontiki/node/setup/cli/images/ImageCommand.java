@@ -12,6 +12,7 @@ import java.util.Optional;
 import kontiki.base.cli.GroupCommand;
 import kontiki.base.platform.Platform;
 import kontiki.base.platform.Terminal;
+import kontiki.base.text.Units;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.container.ClusterContainer;
 import kontiki.node.setup.cli.container.ContainerFlags;
@@ -169,7 +170,7 @@ public final class ImageCommand extends GroupCommand {
       for (HostImageStore.ImageRow row : rows) {
         String nodes = String.join(",", row.nodes());
         out.printf(
-            format, row.name(), row.id(), ProgressBar.formatSize(row.bytes()), row.source(), nodes);
+            format, row.name(), row.id(), Units.formatSize(row.bytes()), row.source(), nodes);
       }
       return 0;
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import kontiki.base.text.Units;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
 import kontiki.node.setup.bootstrap.controlplane.EtcdQuorumStatus;
 import kontiki.node.setup.cli.HostCommand;
@@ -268,22 +269,8 @@ public final class StatusCommand extends HostCommand {
   private static String uptime(ProcessIdentity process) {
     return ProcessHandle.of(process.pid())
         .flatMap(handle -> handle.info().startInstant())
-        .map(start -> formatAge(Duration.between(start, Instant.now())))
+        .map(start -> Units.formatAge(Duration.between(start, Instant.now())))
         .orElse("-");
-  }
-
-  /** Formats an age as kubectl does, with the two largest units. */
-  static String formatAge(Duration age) {
-    long seconds = Math.max(0, age.toSeconds());
-    if (seconds < 120) {
-      return seconds + "s";
-    }
-    if (seconds < 7200) {
-      return seconds / 60 + "m" + seconds % 60 + "s";
-    }
-    return seconds < 172_800
-        ? seconds / 3600 + "h" + seconds % 3600 / 60 + "m"
-        : seconds / 86_400 + "d" + seconds % 86_400 / 3600 + "h";
   }
 
   static void printTable(List<Row> rows, PrintWriter out) {

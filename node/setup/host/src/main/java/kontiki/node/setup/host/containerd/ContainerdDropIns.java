@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import kontiki.base.text.Units;
 import kontiki.node.setup.host.registry.PrivateFiles;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.host.system.ErrorText;
-import kontiki.node.setup.host.system.ProgressBar;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -125,8 +125,7 @@ public final class ContainerdDropIns {
 
   private static JsonObject read(Path file) throws IOException, RejectedException {
     if (Files.size(file) > MAX_FILE_BYTES) {
-      throw new RejectedException(
-          file, "it is larger than " + ProgressBar.formatSize(MAX_FILE_BYTES));
+      throw new RejectedException(file, "it is larger than " + Units.formatSize(MAX_FILE_BYTES));
     }
     JsonObject table;
     try {

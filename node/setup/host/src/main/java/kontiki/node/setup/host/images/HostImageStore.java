@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import kontiki.base.files.LockFiles;
+import kontiki.base.text.Units;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.kubelet.image.Architecture;
@@ -171,8 +172,8 @@ public final class HostImageStore implements AutoCloseable {
           "not enough disk space in %s: it needs at least %s, and %s is free. Free some space, for"
                   .formatted(
                       layout.root(),
-                      ProgressBar.formatSize(needed + ImageArchiveOpener.RESERVE_BYTES),
-                      ProgressBar.formatSize(free))
+                      Units.formatSize(needed + ImageArchiveOpener.RESERVE_BYTES),
+                      Units.formatSize(free))
               + " example with '"
               + ProgramName.NAME
               + " image rm'");

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import kontiki.base.text.Units;
 import kontiki.node.setup.host.system.ProgressBar;
 
 /**
@@ -106,7 +107,7 @@ final class TarFile {
   /** Reads the content of a small file. */
   byte[] read(Entry entry, int maxBytes) throws IOException {
     if (entry.size() > maxBytes) {
-      throw new IOException("it has metadata larger than " + ProgressBar.formatSize(maxBytes));
+      throw new IOException("it has metadata larger than " + Units.formatSize(maxBytes));
     }
     ByteBuffer buffer = ByteBuffer.allocate((int) entry.size());
     while (buffer.hasRemaining()) {

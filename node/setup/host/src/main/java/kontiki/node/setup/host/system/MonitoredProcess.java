@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import kontiki.base.process.CommandRunner;
 import kontiki.base.process.RunningCommand;
+import kontiki.base.text.Units;
 
 /**
  * A child process that may run for hours. It reports how much it has read, and is stopped if it
@@ -92,9 +93,7 @@ final class MonitoredProcess {
       if (now - deadline >= 0 || now - lastProgress > STALL_TIMEOUT.toNanos()) {
         return Optional.empty();
       }
-      command
-          .progress()
-          .accept(command.activity() + ": " + ProgressBar.formatSize(bytes) + " read");
+      command.progress().accept(command.activity() + ": " + Units.formatSize(bytes) + " read");
     }
   }
 

@@ -2,7 +2,7 @@ package kontiki.node.setup.host.system;
 
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.Locale;
+import kontiki.base.text.Units;
 import kontiki.pki.ca.TerminalWriter;
 
 /**
@@ -50,12 +50,12 @@ public final class ProgressBar implements AutoCloseable {
 
   private void show() {
     shownAtNanos = System.nanoTime();
-    String amount = doneBytes == 0 ? "" : formatSize(doneBytes);
+    String amount = doneBytes == 0 ? "" : Units.formatSize(doneBytes);
     if (totalBytes > 0) {
       int filled = (int) Math.min(WIDTH, doneBytes * WIDTH / totalBytes);
       String bar = "[" + "#".repeat(filled) + "-".repeat(WIDTH - filled) + "] ";
-      String done = doneBytes == 0 && !isTerminal ? "" : formatSize(doneBytes) + " of ";
-      amount = (isTerminal ? bar : "") + done + formatSize(totalBytes);
+      String done = doneBytes == 0 && !isTerminal ? "" : Units.formatSize(doneBytes) + " of ";
+      amount = (isTerminal ? bar : "") + done + Units.formatSize(totalBytes);
     }
     if (isTerminal) {
       // A line that wraps cannot be redrawn.
@@ -74,15 +74,5 @@ public final class ProgressBar implements AutoCloseable {
       out.print(ERASE_LINE);
       out.flush();
     }
-  }
-
-  /** Formats a size, such as {@code 12.5 MiB}. */
-  public static String formatSize(long bytes) {
-    if (bytes < 1024) {
-      return bytes + " B";
-    }
-    int unit = Math.clamp((63 - Long.numberOfLeadingZeros(bytes)) / 10, 1, 3);
-    double amount = (double) bytes / (1L << (10 * unit));
-    return String.format(Locale.ROOT, "%.1f %siB", amount, "KMG".charAt(unit - 1));
   }
 }

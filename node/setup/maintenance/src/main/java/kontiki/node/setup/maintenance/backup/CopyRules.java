@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.base.text.Units;
 import kontiki.node.setup.host.system.FileTrees;
-import kontiki.node.setup.host.system.ProgressBar;
 import kontiki.node.setup.maintenance.backup.Manifest.Consistency;
 import kontiki.node.setup.maintenance.backup.NodeTask.PodHooks;
 import kontiki.node.setup.spec.ProgramName;
@@ -59,8 +59,8 @@ final class CopyRules {
       return Optional.of(
           "it has %s, counting sparse files and hard links, and its namespace has %s left on this node: see '%s backup configure --namespace-size'"
               .formatted(
-                  ProgressBar.formatSize(volume.bytes()),
-                  ProgressBar.formatSize(Math.max(0, left)),
+                  Units.formatSize(volume.bytes()),
+                  Units.formatSize(Math.max(0, left)),
                   ProgramName.NAME));
     }
     return Optional.empty();

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import kontiki.base.text.Units;
 import kontiki.node.setup.host.system.ErrorText;
-import kontiki.node.setup.host.system.ProgressBar;
 import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
 import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -65,7 +65,7 @@ public final class VolumeReport {
     return List.of(
         copy.claim(),
         copy.isGood() ? HumanDuration.of(Duration.between(copy.time(), now)) + " ago" : "none",
-        copy.details().time() == 0 ? "-" : ProgressBar.formatSize(copy.details().bytes()),
+        copy.details().time() == 0 ? "-" : Units.formatSize(copy.details().bytes()),
         note);
   }
 

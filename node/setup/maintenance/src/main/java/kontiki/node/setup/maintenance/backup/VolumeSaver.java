@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.base.text.Units;
 import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.host.system.FileTrees;
 import kontiki.node.setup.host.system.Host;
-import kontiki.node.setup.host.system.ProgressBar;
 import kontiki.node.setup.host.system.Stopwatch;
 import kontiki.node.setup.host.system.TimedOutException;
 import kontiki.node.setup.maintenance.backup.Manifest.Consistency;
@@ -183,7 +183,7 @@ final class VolumeSaver {
             "saved %s, %s, %s%s"
                 .formatted(
                     volume.claim(),
-                    ProgressBar.formatSize(files.bytes()),
+                    Units.formatSize(files.bytes()),
                     consistency.description(),
                     pause));
   }
