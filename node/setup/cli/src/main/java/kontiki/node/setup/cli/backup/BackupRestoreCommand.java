@@ -3,36 +3,26 @@ package kontiki.node.setup.cli.backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.host.preflight.PreflightChecks;
 import kontiki.node.setup.host.system.LocalHost;
-import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupSuspension;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
 import kontiki.node.setup.maintenance.backup.WorkDirectory;
 import kontiki.node.setup.maintenance.backup.restore.BackupSource;
-import kontiki.node.setup.maintenance.backup.restore.ClaimRestorer;
 import kontiki.node.setup.maintenance.backup.restore.DatastoreRollback;
 import kontiki.node.setup.maintenance.backup.restore.HostCommands;
 import kontiki.node.setup.maintenance.backup.restore.HostRestorer;
-import kontiki.node.setup.maintenance.backup.restore.NamespaceContent;
-import kontiki.node.setup.maintenance.backup.restore.NamespaceRestorer;
 import kontiki.node.setup.maintenance.backup.restore.RestoreMarker;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
-import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.supervisor.ClusterLocator;
-import kontiki.orchestrator.client.ApiClient;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,37 +69,7 @@ final class BackupRestoreCommand extends HostCommand {
   @Option(names = "--no-join", description = "With --node: only restore the files.")
   private boolean noJoin;
 
-  @Option(
-      names = {"-n", "--namespace"},
-      paramLabel = "NAME",
-      description = "Restore only this namespace, into the running cluster.")
-  private @Nullable String namespace;
-
-  @Option(
-      names = "--pvc",
-      paramLabel = "NAME",
-      description =
-          "With --namespace: restore only this PVC. If it exists, its data is replaced, and its"
-              + " pods are deleted.")
-  private @Nullable String claim;
-
-  @Option(
-      names = "--kept-volumes",
-      description =
-          "With --namespace: prefer the data that the nodes still keep of the deleted namespace.")
-  private boolean keptVolumes;
-
-  @Option(
-      names = "--as",
-      paramLabel = "NAME",
-      description = "With --namespace: the name of the new namespace, or PVC (default: the same).")
-  private @Nullable String newName;
-
-  @Option(
-      names = "--to-node",
-      paramLabel = "[OLD=]NEW",
-      description = "With --namespace: the node for all volumes, or for those of OLD. Repeatable.")
-  private List<String> newNodes = List.of();
+  @Mixin private NamespaceRestoreFlags namespace = new NamespaceRestoreFlags();
 
   @Option(
       names = "--apiserver-advertise-address",
@@ -128,8 +88,12 @@ final class BackupRestoreCommand extends HostCommand {
   public Integer call() throws IOException, InterruptedException {
     checkOptions();
     StepPrinter printer = new StepPrinter(out());
-    if (namespace != null) {
-      return restoreNamespace(namespace, printer);
+    if (namespace.isGiven()) {
+      ClusterSpec cluster = dataDir.controlPlane();
+      try (WorkDirectory work = lock(cluster.layout())) {
+        namespace.restore(this, cluster, open(id, work, printer), work.path());
+      }
+      return 0;
     }
     Path directory = dataDir.possibleDirectory();
     if (reportProblems(PreflightChecks.basicProblems(directory))) {
@@ -203,41 +167,19 @@ final class BackupRestoreCommand extends HostCommand {
   }
 
   private void checkOptions() {
-    if (namespace == null && (newName != null || !newNodes.isEmpty())) {
-      throw usageError("--as and --to-node need --namespace");
-    }
-    if (namespace == null && (claim != null || keptVolumes)) {
-      throw usageError("--pvc and --kept-volumes need --namespace");
-    }
-    if (keptVolumes && (claim != null || newName != null)) {
-      throw usageError("--kept-volumes restores a whole namespace under its own name");
-    }
+    namespace.check();
     if (node == null && (server != null || noJoin)) {
       throw usageError("--server and --no-join need --node");
     }
-    if (namespace != null && (node != null || address != null)) {
+    if (namespace.isGiven() && (node != null || address != null)) {
       throw usageError(
           "--namespace restores into a running cluster: use --to-node for its volumes");
     }
-    if (namespace == null && source == null) {
+    if (!namespace.isGiven() && source == null) {
       throw usageError("name the SOURCE to restore, or a --namespace of the running cluster");
     }
     if (id != null && source != null && BackupAccessFlags.isFile(source)) {
       throw usageError("a file is one backup: omit --id");
-    }
-    for (String name :
-        Stream.of(namespace, claim == null ? newName : null).filter(Objects::nonNull).toList()) {
-      if (!name.matches("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")) {
-        throw usageError("'" + name + "' is not the name of a namespace");
-      }
-    }
-    for (String name : Stream.of(claim, newName).filter(Objects::nonNull).toList()) {
-      if (!name.matches("[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?")) {
-        throw usageError("'" + name + "' is not the name of a PVC");
-      }
-    }
-    if (newNodes.stream().anyMatch(one -> !one.matches("([a-z0-9.-]+=)?[a-z0-9][a-z0-9.-]*"))) {
-      throw usageError("--to-node takes a node's name, or OLD=NEW");
     }
   }
 
@@ -262,44 +204,6 @@ final class BackupRestoreCommand extends HostCommand {
     commands.check(restored, true);
     commands.start(restored);
     reportSuspension(restored, snapshot);
-    return 0;
-  }
-
-  private int restoreNamespace(String name, StepPrinter printer) throws IOException {
-    ClusterSpec cluster = dataDir.controlPlane();
-    Map<String, String> nodes = new HashMap<>();
-    for (String move : newNodes) {
-      int equals = move.indexOf('=');
-      nodes.put(move.substring(0, Math.max(0, equals)), move.substring(equals + 1));
-    }
-    try (WorkDirectory work = lock(cluster.layout());
-        ApiClient api = KubeconfigGenerator.connectAsAdmin(cluster)) {
-      BackupContext context = BackupCommand.context(cluster, api, printer::step);
-      BackupSource backup = open(id, work, printer);
-      NamespaceContent content =
-          NamespaceContent.read(
-              backup.extract(Files.createDirectory(work.path().resolve("cluster"))), name);
-      if (claim != null) {
-        if (!(backup instanceof BackupSource.Whole whole)) {
-          throw new IOException(backup + " has no volumes: name the destination of full backups");
-        }
-        var request =
-            new ClaimRestorer.Request(
-                name, claim, Objects.requireNonNullElse(newName, claim), nodes);
-        String origin = new ClaimRestorer(context, whole, request).run(content).backup();
-        out().printf("PVC %s/%s is restored from backup %s.%n", name, request.target(), origin);
-        return 0;
-      }
-      var request =
-          new NamespaceRestorer.Request(
-              name, Objects.requireNonNullElse(newName, name), nodes, keptVolumes);
-      if (reportProblems(new NamespaceRestorer(context, backup, content, request).run())) {
-        throw new IOException(
-            "the rest is restored, and the pods of a missing volume wait for it: fix the causes,"
-                + " and run this again");
-      }
-      out().printf("Namespace %s is restored from backup %s.%n", request.target(), backup.id());
-    }
     return 0;
   }
 }

@@ -27,7 +27,7 @@ public final class ClaimRestorer {
   /**
    * What to restore, and where.
    *
-   * @param nodes as for a {@linkplain NamespaceRestorer.Request namespace}
+   * @param nodes as for a {@linkplain VolumeOptions namespace}
    */
   public record Request(
       String namespace, String source, String target, Map<String, String> nodes) {}

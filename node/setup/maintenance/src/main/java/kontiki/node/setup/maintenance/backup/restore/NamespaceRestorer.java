@@ -6,15 +6,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.maintenance.backup.BackupContext;
-import kontiki.node.setup.maintenance.backup.BackupPlan;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.HttpClusterApi;
-import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
-import kontiki.node.setup.maintenance.backup.NodeTask;
 import kontiki.node.setup.maintenance.backup.restore.StoredObjects.Stored;
 import kontiki.orchestrator.api.catalog.GroupVersion;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -32,14 +28,8 @@ public final class NamespaceRestorer {
   private static final Duration QUOTA_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration QUOTA_POLL = Duration.ofMillis(100);
 
-  /**
-   * What to restore, and where.
-   *
-   * @param nodes the new node for the volumes of each old one; the empty key stands for all
-   * @param usesKeptVolumes whether the data that nodes keep of deleted PVCs is preferred
-   */
-  public record Request(
-      String source, String target, Map<String, String> nodes, boolean usesKeptVolumes) {}
+  /** What to restore, and where. */
+  public record Request(String source, String target, VolumeOptions volumes) {}
 
   private final BackupContext context;
   private final ClusterApi api;
@@ -47,7 +37,6 @@ public final class NamespaceRestorer {
   private final NamespaceContent content;
   private final Request request;
   private final ObjectRewriter rewriter;
-  private final ClaimVolumes volumes;
   private final Map<String, String> newUids = new HashMap<>();
   private final List<String> failures = new ArrayList<>();
 
@@ -59,7 +48,6 @@ public final class NamespaceRestorer {
     this.content = content;
     this.request = request;
     this.rewriter = new ObjectRewriter(request.source(), request.target(), content.objects());
-    this.volumes = new ClaimVolumes(context);
   }
 
   /** Returns what is not restored, and why. Throws if it has changed nothing. */
@@ -67,12 +55,8 @@ public final class NamespaceRestorer {
     if (content.namespace().isEmpty()) {
       throw new IOException("backup " + backup.id() + " has no namespace " + request.source());
     }
-    for (String node : request.nodes().values()) {
-      var _ = volumes.requireNode(node);
-    }
-    KeptVolumes kept =
-        request.usesKeptVolumes() ? KeptVolumes.list(api, content.namespace()) : KeptVolumes.NONE;
-    RestoreOrder order = RestoreOrder.of(kept.withClaims(content.objects()));
+    NamespaceVolumes volumes = NamespaceVolumes.check(context, backup, content, request);
+    RestoreOrder order = RestoreOrder.of(volumes.objects());
     String namespaceUid = createNamespace();
     if (content.namespace().objectOrEmpty("metadata").has("deletionTimestamp")) {
       warn("the namespace was being deleted during the backup: an earlier one may have more");
@@ -80,8 +64,14 @@ public final class NamespaceRestorer {
     order.terminating().forEach(stored -> warn(stored + " was being deleted, and is left out"));
     boolean isSafe = true;
     for (Stored claim : order.claims()) {
-      isSafe &= restoreClaim(claim, ClaimVolumes.handle(namespaceUid + "/" + claim.name()), kept);
+      isSafe &=
+          volumes.restore(
+              claim,
+              rewriter.rewrite(claim),
+              namespaceUid,
+              pvc -> attempt(claim, () -> create(claim, pvc)));
     }
+    failures.addAll(volumes.failures());
     order.passive().forEach(this::restoreObject);
     for (Stored quota : order.quotas()) {
       isSafe &= attempt(quota, () -> createQuota(quota, order));
@@ -142,61 +132,6 @@ public final class NamespaceRestorer {
                   request.target(), found.isEmpty() ? "" : ", with a partial restore of " + found));
     }
     return created.stringOrEmpty("metadata", "uid");
-  }
-
-  /** Returns whether the PVC exists. Otherwise a StatefulSet would create an empty one. */
-  private boolean restoreClaim(Stored claim, String handle, KeptVolumes kept) {
-    JsonObject pvc = rewriter.rewrite(claim);
-    JsonObject original = content.pvOf(claim);
-    Optional<JsonObject> keptVolume = kept.find(claim.name());
-    Optional<VolumeCopy> copy = backup.copyOf(BackupPlan.handleOf(original));
-    boolean isOwnClass = !BackupPlan.handleOf(original).isEmpty();
-    if (keptVolume.isPresent() || copy.isPresent()) {
-      pvc.ensureObject("spec").put("volumeName", handle);
-      if (!attempt(claim, () -> create(claim, pvc))) {
-        return false;
-      }
-      attempt(
-          claim,
-          keptVolume.isPresent()
-              ? () -> takeKept(pvc, original, keptVolume.get())
-              : () -> restoreData(pvc, original, copy.orElseThrow()));
-      return true;
-    } else if (isOwnClass && !BackupPlan.hasData(original)) {
-      pvc.ensureObject("spec").remove("volumeName");
-    } else if (isOwnClass && backup instanceof BackupSource.Whole && !BackupPlan.isExcluded(pvc)) {
-      pvc.ensureObject("spec").put("volumeName", handle);
-      failures.add(claim + ": the backup has no copy of its data, so it stays Pending");
-    } else if (!original.isEmpty()) {
-      warn(
-          "the backup has no data for PVC %s. It stays Pending until PV %s is available; recreate it to start empty."
-              .formatted(claim.name(), original.stringOrEmpty("metadata", "name")));
-    }
-    return attempt(claim, () -> create(claim, pvc));
-  }
-
-  private void restoreData(JsonObject pvc, JsonObject original, VolumeCopy copy)
-      throws IOException {
-    // After an interruption, the PV keeps the node that it has.
-    JsonObject pv =
-        volumes.ensurePv(
-            pvc,
-            pvc.stringOrEmpty("spec", "volumeName"),
-            original,
-            ClaimVolumes.nodeFor(copy, request.nodes()));
-    var _ = volumes.fill(pv, (BackupSource.Whole) backup, copy, NodeTask.IfExists.KEEP);
-  }
-
-  private void takeKept(JsonObject pvc, JsonObject original, JsonObject kept) throws IOException {
-    String handle = pvc.stringOrEmpty("spec", "volumeName");
-    String node = kept.stringOrEmpty("node");
-    var _ = volumes.ensurePv(pvc, handle, original, node);
-    KeptVolumes.take(api, kept, handle);
-    context
-        .progress()
-        .accept(
-            "%s: took back %s, as it was deleted at %s"
-                .formatted(node, BackupPlan.key(pvc), kept.get("deleted")));
   }
 
   /** A quota refuses or ignores everything until its controller has counted the usage. */

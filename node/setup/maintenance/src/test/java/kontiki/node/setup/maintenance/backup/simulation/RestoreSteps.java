@@ -22,6 +22,7 @@ import kontiki.node.setup.maintenance.backup.restore.ClaimRestorer;
 import kontiki.node.setup.maintenance.backup.restore.NamespaceContent;
 import kontiki.node.setup.maintenance.backup.restore.NamespaceRestorer;
 import kontiki.node.setup.maintenance.backup.restore.StoredObjects.Stored;
+import kontiki.node.setup.maintenance.backup.restore.VolumeOptions;
 import kontiki.orchestrator.api.tree.JsonObject;
 
 /** The restores of a history, with the checks of their promises. */
@@ -129,7 +130,7 @@ record RestoreSteps(
     NamespaceContent content = content(backup, source);
     SortedMap<String, JsonObject> before = cluster.api.snapshot();
     cluster.startedEmpty.clear();
-    var request = new NamespaceRestorer.Request(source, "copy", Map.of(), false);
+    var request = new NamespaceRestorer.Request(source, "copy", VolumeOptions.DEFAULT);
     CommandRuns.Outcome outcome =
         runToTheEnd(
             80,
