@@ -4,7 +4,7 @@ start_cluster() {
   check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --members 3 --gateway --data-dir "$data"
   check 'every node is ready' within 30 "$kubectl" wait --for=condition=Ready node/kn1 node/kn2
 }
-stop_cluster() { check 'kontiki down' "$kontiki" down --grace-period 0 --data-dir "$data"; }
+stop_cluster() { check 'kontiki down' "$kontiki" down --yes --grace-period 0 --data-dir "$data"; }
 
 part_kubectl() {
   local one

@@ -13,8 +13,8 @@ part_multicluster_services() {
   check 'the cluster.local name stays in east' reaches_own_server kontiki-east
   check 'west deletes the export' in_context kontiki-west delete serviceexport web
   check 'the name no longer resolves' within 60 fails 'bad address' request_imported_service
-  check 'down of west' laptop_kontiki down --name west --grace-period 0
-  check 'down of east' laptop_kontiki down --name east --grace-period 0
+  check 'down of west' laptop_kontiki down --yes --name west --grace-period 0
+  check 'down of east' laptop_kontiki down --yes --name east --grace-period 0
   stop_machines
 }
 

@@ -61,10 +61,10 @@ named_cluster_commands() {
     laptop_kontiki kv --data-dir /var/lib/kontiki-clusters/east get --prefix --keys-only ''
   check 'backup create --name' laptop_kontiki backup create --name east --passphrase-file /var/lib/passphrase /var/lib/east.backup
   check 'status with an unknown name' fails 'no cluster named west' laptop_kontiki status --name west
-  check 'down with an unknown name does nothing' says 'nothing to do' laptop_kontiki down --name west
-  check 'down with an empty name is rejected' fails 'lowercase letters' laptop_kontiki down --name ''
+  check 'down with an unknown name does nothing' says 'nothing to do' laptop_kontiki down --yes --name west
+  check 'down with an empty name is rejected' fails 'lowercase letters' laptop_kontiki down --yes --name ''
   check "down rejects another cluster's directory" fails 'belongs to the default cluster' \
-    laptop_kontiki down --name west --data-dir /var/lib/kontiki
+    laptop_kontiki down --yes --name west --data-dir /var/lib/kontiki
 }
 
 named_cluster_views() {
@@ -107,15 +107,15 @@ named_cluster_teardown() {
   cluster_instances kontiki-east --name east >"$work/instances"
   check 'down of the default cluster' laptop_kontiki down --keep-data --grace-period 0
   check 'east is untouched' cluster_is_untouched kontiki-east --name east
-  check "down deletes the default cluster's data" laptop_kontiki down
-  check 'another down only names east' says 'also on this host: east' laptop_kontiki down
+  check "down deletes the default cluster's data" laptop_kontiki down --yes
+  check 'another down only names east' says 'also on this host: east' laptop_kontiki down --yes
   check 'init is refused' fails 'cannot share its host' laptop_kontiki init --yes
   check 'east still serves' reaches_own_server kontiki-east
-  check 'down --name' laptop_kontiki down --name east --grace-period 0
+  check 'down --name' laptop_kontiki down --yes --name east --grace-period 0
   check 'a backup keeps its name' fails 'backup restore .* --name east' laptop_kontiki "${restore[@]}"
   check 'backup restore --name' laptop_kontiki "${restore[@]}" --name east
   check 'the restored pod serves' within 120 reaches_own_server kontiki-east
-  check 'down --data-dir' laptop_kontiki down --data-dir /var/lib/kontiki-clusters/east --grace-period 0
+  check 'down --data-dir' laptop_kontiki down --yes --data-dir /var/lib/kontiki-clusters/east --grace-period 0
   check 'every host setting is restored' within 10 host_restored
   check 'the kubeconfig is restored' cmp "$work/kubeconfig.before" "$work/laptop/home/.kube/config"
   check 'no files are left' on_laptop test ! -e /var/lib/kontiki-clusters -a ! -e /run/kontiki

@@ -87,7 +87,7 @@ wrong_certificates() {
 }
 another_cluster() {
   check 'a second cluster is rejected' fails_cleanly "the cluster on this host is in $data" "$kontiki" up --isolated --yes --data-dir "$work/other"
-  check 'down with another data directory leaves the cluster alone' fails_cleanly "the cluster on this host is in $data" "$kontiki" down --grace-period 0 --data-dir "$work/other"
+  check 'down with another data directory leaves the cluster alone' fails_cleanly "the cluster on this host is in $data" "$kontiki" down --yes --grace-period 0 --data-dir "$work/other"
   check 'a chaos run next to the cluster is rejected' fails_cleanly "the cluster on this host is in $data" \
     "$kontiki" chaos run --target cluster --dir "$work/refused"
   check 'a different member count is rejected' fails_cleanly 'has --members' "$kontiki" up --isolated --yes --members 1 --data-dir "$data"
@@ -107,7 +107,7 @@ separate_processes() { # one process per component: one is killed alone, and a r
     "$kontiki" down --keep-data --data-dir "$data" &&
     "$kontiki" up --isolated --yes --processes shared --data-dir "$data" &&
     within 60 says '^2$' starts_of_writer &&
-    says "^scheduler $(pid_of store-m1)\$" component_pids && "$kontiki" down --grace-period 0 --data-dir "$data"
+    says "^scheduler $(pid_of store-m1)\$" component_pids && "$kontiki" down --yes --grace-period 0 --data-dir "$data"
 }
 api_server_restarts_alone() { # the controllers and the scheduler keep running when the API server is killed
   controller_pids >"$work/pids" && survives apiserver && unchanged "$work/pids" controller_pids

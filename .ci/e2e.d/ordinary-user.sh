@@ -24,7 +24,7 @@ part_ordinary_user() {
   check 'two up --name commands at once both succeed' says 'waiting: another kontiki command' as_user \
     'sudo ./kontiki up --isolated --name east & sudo ./kontiki up --isolated --name west && wait $!'
   check 'down fails if it cannot stop the pods gracefully' fails 'could not be stopped gracefully' down_without_native_libraries
-  check 'the named clusters are deleted' as_user 'sudo ./kontiki down --name east && sudo ./kontiki down --name west'
+  check 'the named clusters are deleted' as_user 'sudo ./kontiki down --yes --name east && sudo ./kontiki down --yes --name west'
   check "the README's last command" says 'The cluster is removed' quick_start_as_user 2
   check 'the user can still build' says 'Built in' as_user .ci/build
   check 'the other cluster is still untouched' other_cluster_is_untouched

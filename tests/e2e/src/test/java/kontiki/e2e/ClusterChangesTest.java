@@ -104,7 +104,7 @@ class ClusterChangesTest {
     testbed.step("down removes a node whose removal was interrupted");
     up("--nodes 2").succeeds();
     interruptUp("certificates and kubeconfigs", "1");
-    host.kontiki("down --name east --grace-period 0").succeeds();
+    host.kontiki("down --yes --name east --grace-period 0").succeeds();
     cluster.assertClean(host);
   }
 

@@ -95,9 +95,11 @@ class ContainerClusterTest {
 
     testbed.step("down leaves nothing behind");
     guest.shell("kontiki down --container --dry-run").succeeds("Delete the volume kontiki");
-    guest.shell("kontiki down --container --grace-period 0").succeeds("The cluster is removed");
+    guest
+        .shell("kontiki down --yes --container --grace-period 0")
+        .succeeds("The cluster is removed");
     Poll.within(60, () -> assertThat(guest.shell(HOST_STATE).output()).isEqualTo(before));
-    guest.shell("kontiki down --container").succeeds("nothing to do");
+    guest.shell("kontiki down --yes --container").succeeds("nothing to do");
   }
 
   private void runByHand(String image) throws IOException {
@@ -140,7 +142,7 @@ class ContainerClusterTest {
     guest
         .shell("docker run --rm --privileged --network host " + image)
         .fails("remove --network host");
-    guest.shell("kontiki down --container").fails("did not create the container kontiki");
+    guest.shell("kontiki down --yes --container").fails("did not create the container kontiki");
     guest
         .shell(
             "docker kill kontiki other; docker rm -f kontiki other; docker volume rm own; docker"

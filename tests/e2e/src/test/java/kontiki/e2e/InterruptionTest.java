@@ -41,7 +41,7 @@ class InterruptionTest {
   private static final long SEED =
       Long.parseLong(System.getenv().getOrDefault("SEED", "" + new Random().nextInt(1 << 30)));
   private static final String TOKEN = "abcdef.0123456789abcdef";
-  private static final String DOWN = "down --grace-period 0";
+  private static final String DOWN = "down --yes --grace-period 0";
   private static final String RESET = "reset --yes";
   private static final String KUBECONFIG = " --kubeconfig " + Host.DATA_DIR + "/admin.kubeconfig";
 

@@ -68,8 +68,9 @@ class QuickStartTest {
     runInCheckout(LIMITED_POD).succeeds("^" + (64 << 20) + "$");
     assertThat(host.exists("/sys/fs/cgroup/kontiki")).isTrue();
 
-    testbed.step("the last command removes the cluster");
-    runInCheckout(blocks.getLast()).succeeds("The cluster is removed");
+    testbed.step("the last command asks, and then removes the cluster");
+    runInCheckout(blocks.getLast()).fails("the datastore, with all API objects +\\d");
+    runInCheckout(blocks.getLast().strip() + " --yes").succeeds("The cluster is removed");
     assertThat(host.exists("/sys/fs/cgroup/kontiki")).isFalse();
   }
 

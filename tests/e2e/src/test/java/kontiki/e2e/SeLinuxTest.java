@@ -103,7 +103,7 @@ class SeLinuxTest {
     shell("systemctl start kontiki").succeeds();
     shell("stat -c %C /srv/outside").succeeds(":var_t:");
     awaitRuns(2);
-    shell("kontiki down --grace-period 1").succeeds("The cluster is removed");
+    shell("kontiki down --yes --grace-period 1").succeeds("The cluster is removed");
   }
 
   private void preparePolicy() {

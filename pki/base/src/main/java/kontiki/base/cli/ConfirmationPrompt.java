@@ -1,5 +1,6 @@
 package kontiki.base.cli;
 
+import java.io.IOException;
 import kontiki.base.platform.Platform;
 import kontiki.base.platform.Terminal;
 
@@ -7,6 +8,13 @@ import kontiki.base.platform.Terminal;
 public final class ConfirmationPrompt {
 
   private ConfirmationPrompt() {}
+
+  /** Returns if the user gave {@code --yes} or agrees to continue, and otherwise throws. */
+  public static void require(boolean yes) throws IOException {
+    if (!yes && !confirm("Continue?")) {
+      throw new IOException("nothing was changed: confirm the prompt, or use --yes");
+    }
+  }
 
   /** Returns whether the user confirms; false if there is no terminal. */
   public static boolean confirm(String prompt) {

@@ -64,9 +64,7 @@ public record DataLoss(String cluster, List<Item> items, LastBackup lastBackup) 
     }
     describe(Instant.now()).forEach(err::println);
     err.flush();
-    if (!yes && !ConfirmationPrompt.confirm("Continue?")) {
-      throw new IOException("nothing was changed: confirm the prompt, or use --yes");
-    }
+    ConfirmationPrompt.require(yes);
   }
 
   /** Returns the lines that {@link #confirm} prints. The largest items come first. */

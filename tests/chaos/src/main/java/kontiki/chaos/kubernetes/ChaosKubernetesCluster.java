@@ -247,7 +247,7 @@ final class ChaosKubernetesCluster implements AutoCloseable {
       }
       saveLogs();
       try {
-        runKontiki("down", "--grace-period", "0");
+        runKontiki("down", "--yes", "--grace-period", "0");
       } finally {
         for (var disk : disks) {
           disk.closeIfMounted();

@@ -46,6 +46,9 @@ class DestructiveCommandsTest {
       down --name=                                     | a cluster name has
       down --name ~                                    | a cluster name has
       down --name a --name b                           | only once
+      down --name a                                    | This deletes data of the cluster a, in
+      down --name e --data-dir /var/lib/half           | confirm the prompt
+      reset --force --data-dir /var/lib/node           | confirm the prompt
       down a                                           | unexpected argument
       down --name missing                              | nothing to do
       down --data-dir=                                 | --data-dir is empty
@@ -188,11 +191,12 @@ class DestructiveCommandsTest {
           .contains("The cluster is stopped", "up --name b")
           .doesNotContain("removed");
       assertThat(files()).isEqualTo(expected);
-      assertThat(run("down --name b")).contains("The cluster is removed");
+      assertThat(run("down --name b --yes")).contains("The cluster is removed");
       expected.keySet().removeIf(file -> file.startsWith(LIB.resolve("kontiki-clusters/b")));
       assertThat(files()).isEqualTo(expected);
 
-      assertThat(run("down --name e --data-dir /var/lib/half")).contains("The cluster is removed");
+      assertThat(run("down --yes --name e --data-dir /var/lib/half"))
+          .contains("The cluster is removed");
       expected.keySet().removeIf(file -> file.startsWith(LIB.resolve("half")));
       assertThat(files()).isEqualTo(expected);
     }

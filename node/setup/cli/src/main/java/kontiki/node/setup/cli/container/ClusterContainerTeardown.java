@@ -5,6 +5,9 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.cli.DataLoss;
+import kontiki.base.cli.DataLoss.Item;
+import kontiki.base.cli.DataLoss.LastBackup;
 import kontiki.base.cli.Step;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.spec.UserKubeconfig;
@@ -44,6 +47,15 @@ public final class ClusterContainerTeardown {
                 () -> new UserKubeconfig(file).remove(cluster.context(), List.of()))
             .andThen(() -> command.out().println(result(cluster, keepData))));
     return steps;
+  }
+
+  /** Returns what the steps destroy unless they keep the data. */
+  public static DataLoss loss(ClusterContainer cluster) {
+    String volume = "the volume %s, with all API objects, keys, persistent volumes and images";
+    return new DataLoss(
+        "the cluster in the container %s of %s".formatted(cluster.name, cluster.program.name()),
+        cluster.hasVolume() ? List.of(new Item(volume.formatted(cluster.name))) : List.of(),
+        new LastBackup.Absent("unknown outside the container"));
   }
 
   private static void stopPods(ClusterContainer cluster, long gracePeriod, HostCommand command)

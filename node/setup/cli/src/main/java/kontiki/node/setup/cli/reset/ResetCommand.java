@@ -8,16 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import kontiki.base.cli.ConfirmationPrompt;
 import kontiki.base.cli.DryRunFlag;
 import kontiki.base.cli.Step;
+import kontiki.base.cli.YesFlag;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneRemover;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.bootstrap.teardown.ClusterFileRemover;
 import kontiki.node.setup.bootstrap.teardown.ClusterTeardown;
 import kontiki.node.setup.cli.HostCommand;
+import kontiki.node.setup.cli.HostDataLoss;
 import kontiki.node.setup.cli.migrate.StagingDirectory;
 import kontiki.node.setup.cli.options.DataDirFlag;
 import kontiki.node.setup.cli.phase.CommandPhase;
@@ -48,6 +49,7 @@ import picocli.CommandLine.Option;
     description = {
       "Undo 'init' or 'join' on this host: stop its pods and delete its cluster data. On the only",
       "control plane this deletes the whole cluster; one of several leaves etcd first.",
+      "It lists what would be lost, and asks first.",
       "Removes all processes, mounts, rules, interfaces and files, without a reboot. Requires root."
     },
     footer = {
@@ -64,12 +66,11 @@ public final class ResetCommand extends HostCommand {
 
   @Mixin private DataDirFlag dataDir = new DataDirFlag();
 
-  @Option(names = "--yes", description = "Do not ask for confirmation.")
-  private boolean yes;
+  @Mixin private YesFlag yes = new YesFlag();
 
   @Option(
       names = {"-f", "--force"},
-      description = "Do not ask for confirmation, and continue if this host cannot leave etcd.")
+      description = "Continue if this host cannot leave etcd. This does not imply --yes.")
   private boolean force;
 
   @Option(
@@ -109,6 +110,10 @@ public final class ResetCommand extends HostCommand {
       }
       Optional<Step> last = lastStep(directory, printer);
       if (last.isPresent() && lost == null && selected.contains(CommandPhase.CLEAN)) {
+        Optional<ClusterSpec> partlyDeleted = ClusterLocator.findPartlyDeleted(directory);
+        if (partlyDeleted.isPresent()) {
+          confirm(partlyDeleted.get(), selected);
+        }
         if (dryRun.runOrPrint(List.of(last.get()), out)) {
           out.println("This host is reset.");
         }
@@ -128,12 +133,7 @@ public final class ResetCommand extends HostCommand {
       if (lost != null) {
         return removeLostNode(cluster, lost, out);
       }
-      if (!yes
-          && !force
-          && !dryRun.isSet()
-          && !ConfirmationPrompt.confirm(confirmationPrompt(cluster, selected))) {
-        throw new IOException("nothing was changed: confirm the prompt, or use --yes");
-      }
+      confirm(cluster, selected);
       boolean staysMember =
           cluster.hasControlPlane()
               && !selected.contains(CommandPhase.LEAVE)
@@ -147,6 +147,22 @@ public final class ResetCommand extends HostCommand {
                 : "Pods and data are still here: " + cluster.teardownAdvice() + ".");
       }
       return 0;
+    }
+  }
+
+  private void confirm(ClusterSpec cluster, Set<CommandPhase> selected)
+      throws IOException, InterruptedException {
+    if (dryRun.isSet()) {
+      return;
+    }
+    if (selected.contains(CommandPhase.CLEAN)) {
+      if (cluster.hasControlPlane()) {
+        err().println("Unless another control plane node is left, this deletes the whole cluster.");
+      }
+      HostDataLoss.ofDataDirectory(cluster).confirm(yes.isSet(), err());
+    } else {
+      selected.forEach(phase -> err().println(phase.description()));
+      ConfirmationPrompt.require(yes.isSet());
     }
   }
 
@@ -276,24 +292,5 @@ public final class ResetCommand extends HostCommand {
             + " they are if you will restore a backup."
         : "This host has left the cluster. On a control plane, run 'kubectl delete node %s'."
             .formatted(cluster.network().node());
-  }
-
-  private static String confirmationPrompt(ClusterSpec cluster, Set<CommandPhase> selected)
-      throws IOException {
-    if (!selected.contains(CommandPhase.CLEAN)) {
-      return selected.stream().map(phase -> phase.description() + " ").collect(Collectors.joining())
-          + "Continue?";
-    }
-    if (cluster.hasControlPlane() && !new ControlPlaneRemover(cluster).hasOthers()) {
-      return "This stops the whole cluster and deletes all its data in %s. Continue?"
-          .formatted(cluster.dataDirectory());
-    }
-    return "This stops the pods of node %s and deletes their data in %s.%s Continue?"
-        .formatted(
-            cluster.network().node(),
-            cluster.dataDirectory(),
-            cluster.hasControlPlane()
-                ? " If no other control plane is left, it deletes the whole cluster."
-                : "");
   }
 }

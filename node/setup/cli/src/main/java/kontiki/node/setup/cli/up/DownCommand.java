@@ -10,11 +10,13 @@ import java.util.UUID;
 import kontiki.base.cli.DryRunFlag;
 import kontiki.base.cli.ErrorFormatter;
 import kontiki.base.cli.Step;
+import kontiki.base.cli.YesFlag;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.bootstrap.teardown.ClusterFileRemover;
 import kontiki.node.setup.bootstrap.teardown.ClusterTeardown;
 import kontiki.node.setup.cli.HostCommand;
+import kontiki.node.setup.cli.HostDataLoss;
 import kontiki.node.setup.cli.container.ClusterContainer;
 import kontiki.node.setup.cli.container.ClusterContainerTeardown;
 import kontiki.node.setup.cli.container.ContainerFlags;
@@ -40,15 +42,17 @@ import picocli.CommandLine.Option;
 @Command(
     name = "down",
     description = {
-      "Stop the cluster and delete all its data, including volumes. Pods get SIGTERM and their",
-      "grace period first. Also removes its network, mounts, cgroups and kubeconfig context.",
+      "Stop the cluster and delete all its data, including volumes. It lists what would be lost,",
+      "and asks first. Pods get SIGTERM and their grace period.",
+      "Also removes the cluster's network, mounts, cgroups and kubeconfig context.",
       "Also works on a partly created or crashed cluster. Requires root, or --container."
     },
     footer = {
       "",
       "Examples:",
       "  sudo " + ProgramName.IN_HELP + " down",
-      "  sudo " + ProgramName.IN_HELP + " down --dry-run     show what it would delete",
+      "  sudo " + ProgramName.IN_HELP + " down --yes         do not ask, as in a script",
+      "  sudo " + ProgramName.IN_HELP + " down --dry-run     show the steps, and run none",
       "  " + ProgramName.IN_HELP + " down --container        delete the one in Docker or Podman",
       "  sudo " + ProgramName.IN_HELP + " down --name east   delete only the cluster east",
       "  sudo "
@@ -74,6 +78,7 @@ public final class DownCommand extends HostCommand {
 
   @Mixin private ContainerFlags container = new ContainerFlags();
   @Mixin private DryRunFlag dryRun = new DryRunFlag();
+  @Mixin private YesFlag yes = new YesFlag();
 
   private boolean hasFailed;
 
@@ -84,8 +89,12 @@ public final class DownCommand extends HostCommand {
     }
     Optional<ClusterContainer> selected = container.select(dataDir.name());
     if (selected.isPresent()) {
-      dryRun.runOrPrint(
-          ClusterContainerTeardown.steps(selected.get(), keepData, gracePeriod, this), out());
+      List<Step> steps =
+          ClusterContainerTeardown.steps(selected.get(), keepData, gracePeriod, this);
+      if (deletesData()) {
+        ClusterContainerTeardown.loss(selected.get()).confirm(yes.isSet(), err());
+      }
+      dryRun.runOrPrint(steps, out());
       return 0;
     }
     Path directory = dataDir.possibleDirectory();
@@ -109,6 +118,7 @@ public final class DownCommand extends HostCommand {
                   cluster -> !dataDir.hasName() || cluster.slot().name().equals(dataDir.name()));
       Optional<ClusterSpec> existing = ClusterLocator.find(directory);
       if (partlyDeleted.isPresent()) {
+        confirm(partlyDeleted.get());
         Step last = new ClusterFileRemover(partlyDeleted.get(), printer::step).data();
         if (dryRun.runOrPrint(List.of(last), out())) {
           out().println("The cluster is removed.");
@@ -122,6 +132,19 @@ public final class DownCommand extends HostCommand {
       }
     }
     return 0;
+  }
+
+  private boolean deletesData() {
+    return !keepData && !dryRun.isSet();
+  }
+
+  private void confirm(ClusterSpec cluster) throws IOException, InterruptedException {
+    if (deletesData()) {
+      if (!yes.isSet()) {
+        err().println("To stop the cluster and keep its data, add --keep-data.");
+      }
+      HostDataLoss.ofDataDirectory(cluster).confirm(yes.isSet(), err());
+    }
   }
 
   /** systemd runs this command whenever the supervisor has stopped, also for a restart. */
@@ -145,6 +168,7 @@ public final class DownCommand extends HostCommand {
               + ProgramName.NAME
               + " reset' deletes its data, including volumes");
     }
+    confirm(cluster);
     ClusterSlot slot = cluster.slot();
     List<Step> steps = new ArrayList<>();
     if (!slot.isNamed()) {
