@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import kontiki.base.Release;
 import kontiki.node.setup.spec.ClusterSpec;
-import kontiki.node.setup.spec.Release;
 
 /**
  * Builds the command line and environment that run a component, through the launcher script or else

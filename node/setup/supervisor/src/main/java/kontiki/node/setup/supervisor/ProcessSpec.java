@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import kontiki.base.Release;
 import kontiki.node.setup.host.containerd.ContainerdSetup;
 import kontiki.node.setup.host.network.NodeBridgeNetwork;
 import kontiki.node.setup.host.processes.ProcessIdentity;
-import kontiki.node.setup.spec.Release;
 
 /**
  * A process that the supervisor keeps running.

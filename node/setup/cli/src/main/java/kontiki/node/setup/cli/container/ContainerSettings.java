@@ -3,7 +3,7 @@ package kontiki.node.setup.cli.container;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import kontiki.node.setup.spec.Release;
+import kontiki.base.Release;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -2,6 +2,7 @@ package kontiki.node.setup.cli.upgrade;
 
 import java.io.IOException;
 import java.util.List;
+import kontiki.base.Release;
 import kontiki.base.cli.DryRunFlag;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.HostCommand;
@@ -13,7 +14,6 @@ import kontiki.node.setup.maintenance.upgrade.UpgradeResponder;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.ProgramName;
-import kontiki.node.setup.spec.Release;
 import kontiki.orchestrator.client.ApiClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,4 +1,4 @@
-package kontiki.node.setup.spec;
+package kontiki.base;
 
 import java.io.IOException;
 import java.io.InputStream;
