@@ -176,7 +176,7 @@ pv_deletion_waits() {
   local volume
   volume=$("$kubectl" get pvc pictures -o 'jsonpath={.spec.volumeName}')
   "$kubectl" delete pv "$volume" --wait=false && within 10 says Terminating "$kubectl" get pv "$volume" &&
-    blog_shows 4 && says . ls -d "$data"/nodes/*/kubelet/disks/"$volume" && "$kubectl" delete deployment web &&
+    blog_shows 4 && says . ls -d "$data"/nodes/*/volumes/"$volume" && "$kubectl" delete deployment web &&
     within 30 pods_ready 0 app=web && "$kubectl" delete pvc pictures &&
-    within 30 fails 'not found' "$kubectl" get pv "$volume" && fails 'No such file' ls -d "$data"/nodes/*/kubelet/disks/"$volume"
+    within 30 fails 'not found' "$kubectl" get pv "$volume" && fails 'No such file' ls -d "$data"/nodes/*/volumes/"$volume"
 }

@@ -92,9 +92,9 @@ starts_of_writer() { "$kubectl" exec writer -- grep -c kept /data/file; }
 volume_is_provisioned() {
   writer && within 10 says '^1$' starts_of_writer &&
     says 'scratch +Bound +pvc-.* +standard' "$kubectl" get pvc &&
-    says . ls -d "$data"/nodes/*/kubelet/disks/pvc-* &&
+    says . ls -d "$data"/nodes/*/volumes/pvc-* &&
     "$kubectl" delete pod writer && "$kubectl" delete pvc scratch &&
-    within 30 fails 'No such file' ls -d "$data"/nodes/*/kubelet/disks/pvc-* && within 30 says 'No resources' "$kubectl" get pv
+    within 30 fails 'No such file' ls -d "$data"/nodes/*/volumes/pvc-* && within 30 says 'No resources' "$kubectl" get pv
 }
 
 kubectl_top() {

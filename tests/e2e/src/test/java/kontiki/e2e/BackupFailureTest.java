@@ -95,7 +95,7 @@ class BackupFailureTest {
 
     host.kubectl("-n keep get secret pass -o", "go-template={{.data.key | base64decode}}")
         .succeeds("^s3cret$");
-    assertThat(host.shell("cat " + Host.DATA_DIR + "/nodes/kn1/kubelet/disks/*/file").output())
+    assertThat(host.shell("cat " + Host.DATA_DIR + "/nodes/kn1/volumes/*/file").output())
         .isEqualTo("kept\nkept");
     cluster.down();
   }
@@ -253,7 +253,7 @@ class BackupFailureTest {
         120, () -> cluster.kubectl("-n copy exec hooked -- cat /data/dump").succeeds("^hooked$"));
     within(
         60, () -> cluster.kubectl("-n copy describe pod counter").succeeds("is missing on node"));
-    String disks = Host.DATA_DIR + "/nodes/kn1/kubelet/disks";
+    String disks = Host.DATA_DIR + "/nodes/kn1/volumes";
     assertThat(host.run("find", disks, "-name", "middle", "-o", "-name", ".restore").output())
         .as("only the original has the damaged file")
         .hasLineCount(1);

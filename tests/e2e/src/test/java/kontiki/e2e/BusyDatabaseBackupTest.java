@@ -48,7 +48,7 @@ class BusyDatabaseBackupTest {
 
   private void eachCopyIsConsistent(String fileSystem) throws IOException {
     host = testbed.addHost("alpha");
-    String disks = Host.DATA_DIR + "/nodes/kn1/kubelet/disks";
+    String disks = Host.DATA_DIR + "/nodes/kn1/volumes";
     host.shell(
             "mkdir -p %1$s; truncate -s %2$dM /var/lib/disk; mkfs.%3$s -q /var/lib/disk; mount /var/lib/disk %1$s"
                 .formatted(disks, 6000 + 60 * SCALE, fileSystem))

@@ -88,7 +88,9 @@ class UserNamespaceTest {
     cluster.kubectl("get pod first -o jsonpath={..user.linux.uid}").succeeds("^0$");
     String firstUser = user(first);
     assertThat(Long.parseLong(firstUser)).isGreaterThanOrEqualTo(65536);
-    host.shell("find %s -path '*/disks/*' -name runs -printf '%%U\\n'".formatted(Host.DATA_DIR))
+    host.shell(
+            "find %s -path '*/nodes/*/volumes/pvc-*' -not -path '*/pods/*' -name runs -printf '%%U\\n'"
+                .formatted(Host.DATA_DIR))
         .succeeds("^0$");
 
     testbed.step("the pod keeps its IDs when the kubelet and its sandbox are killed");

@@ -45,6 +45,7 @@ import kontiki.node.kubelet.pod.PullSecretCredentials;
 import kontiki.node.kubelet.runtime.CgroupDriverDetector;
 import kontiki.node.kubelet.runtime.CgroupManager;
 import kontiki.node.kubelet.runtime.PodPaths;
+import kontiki.node.kubelet.runtime.VolumeLocation;
 import kontiki.node.kubelet.server.ContainerLogsHandler;
 import kontiki.node.kubelet.server.DiagnosticsHandler;
 import kontiki.node.kubelet.server.DiskHandler;
@@ -65,6 +66,7 @@ import kontiki.node.kubelet.task.PeriodicTask;
 import kontiki.node.kubelet.volume.DeletedVolumeStore;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
 import kontiki.node.kubelet.volume.NodeVolumeRecycler;
+import kontiki.node.kubelet.volume.VolumeMigration;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ComponentMetrics;
 import kontiki.orchestrator.client.EventRecorder;
@@ -95,6 +97,7 @@ public final class Kubelet implements AutoCloseable {
   private final Informer<Service> serviceInformer;
   private final CsiManager drivers;
   private final DeletedVolumeStore deletedVolumes;
+  private final List<String> volumeProblems;
   private final ResourceManagers resources;
   private final ContainerLogManager logs;
   private final LogExporter logExporter;
@@ -157,6 +160,7 @@ public final class Kubelet implements AutoCloseable {
     cgroups = new NodeCgroupManager(config, deps.cgroups(), given.runtime());
     PodPaths paths = new PodPaths(config.rootDir(), config.logDir());
     Files.createDirectories(paths.pods());
+    volumeProblems = new VolumeMigration(new VolumeLocation(config.rootDir()), deps.mounts()).run();
     MachineInfo machineInfo = MachineInfo.read(config, version);
     cgroups.limitAllPods(machineInfo);
     tracer = new KubeletTracer(config.settings().tracing(), clock);
@@ -356,6 +360,7 @@ public final class Kubelet implements AutoCloseable {
         List.of(
             configProblems,
             () -> providerProblems,
+            () -> volumeProblems,
             () -> KubeletResolvConfReader.problems(config.settings().resolvConf()),
             () -> FileProblemReporter.reloadFailures(deps.identity(), deps.clientIdentity()),
             resources.allocators.topology()::problems,

@@ -76,7 +76,10 @@ public final class KubeletCommand implements Callable<Integer> {
       names = "--root-dir",
       defaultValue = "/var/lib/kubelet",
       paramLabel = "DIR",
-      description = "Directory for volumes and pod files (default: ${DEFAULT-VALUE}).")
+      description = {
+        "Directory for pod files (default: ${DEFAULT-VALUE}). The volumes of the default",
+        "StorageClass are beside it, in kontiki-NAME-volumes."
+      })
   private Path rootDir = Path.of("");
 
   @Option(

@@ -40,6 +40,7 @@ public enum SystemCall {
   SETXATTR(188, 5),
   MOUNT(165, 40),
   UMOUNT2(166, 39),
+  OPEN_TREE(428, 428),
   QUOTACTL_FD(443, 443);
 
   public static final int ENOENT = 2;

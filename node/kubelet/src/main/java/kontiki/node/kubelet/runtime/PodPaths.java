@@ -65,7 +65,7 @@ public record PodPaths(Path rootDir, Path logRoot) {
 
   /** Returns the parent directory of the volumes that are provisioned on the node's local disk. */
   public Path disks() {
-    return rootDir.resolve("disks");
+    return new VolumeLocation(rootDir).current();
   }
 
   public Path pod(String uid) {

@@ -3,6 +3,7 @@ package kontiki.node.setup.spec;
 import java.nio.file.Path;
 import java.util.List;
 import kontiki.base.files.DurableFiles;
+import kontiki.node.kubelet.runtime.VolumeLocation;
 
 /** The paths of a cluster's files within its data directory. */
 public record ClusterDataDirLayout(Path root) {
@@ -105,9 +106,12 @@ public record ClusterDataDirLayout(Path root) {
     return node(node).resolve("kubelet");
   }
 
-  /** Returns the directory in which a node's kubelet keeps local PVs. */
+  /**
+   * Returns the directory in which a node's kubelet keeps local PVs. That is {@code
+   * nodes/NODE/volumes}, unless the kubelet has not moved them there yet.
+   */
   public Path volumes(String node) {
-    return kubeletDirectory(node).resolve("disks");
+    return new VolumeLocation(kubeletDirectory(node)).current();
   }
 
   public Path runtimeDirectory(String node) {

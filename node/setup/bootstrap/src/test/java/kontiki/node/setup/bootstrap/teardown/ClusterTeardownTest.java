@@ -25,6 +25,7 @@ class ClusterTeardownTest {
     "nodes/kn1/containerd, false",
     "nodes/kn1/containerd/root, false",
     "nodes/kn1/kubelet/disks, false",
+    "nodes/kn1/volumes, false",
     "nodes/kn1/kubelet, true",
     "nodes/kn1/kubelet/pods/1/volumes/token, true",
     "nodes/kn1/containerd/state/io.containerd.runtime.v2.task/k8s.io/1/rootfs, true"
