@@ -53,6 +53,10 @@ named_cluster_commands() {
   check 'status --network --name' within 60 laptop_kontiki status --network --name east
   check 'doctor --name' laptop_kontiki doctor --name east
   check 'image ls --cluster' says 'east-kn1' laptop_kontiki image ls --cluster east
+  check 'kv --cluster-name' says "127.0.0.1:2579 is healthy" laptop_kontiki kv endpoint health --cluster-name east
+  check 'pki --cluster-name' says 'kontiki-clusters/east/pki: all' laptop_kontiki pki verify --cluster-name east
+  check 'ctl --cluster-name' says east-kn1 laptop_kontiki ctl get nodes --cluster-name east
+  check 'image load does not rename an image to a cluster' fails 'east is a cluster' laptop_kontiki image load --name east app.tar
   check 'registry set --name' laptop_kontiki registry set --name east --insecure-registry 10.200.2.1:5000
   check 'the default cluster lacks that setting' says 'No registry settings' laptop_kontiki registry
   check 'secrets rotate --name' laptop_kontiki secrets rotate --name east
@@ -112,7 +116,7 @@ named_cluster_teardown() {
   check 'init is refused' fails 'cannot share its host' laptop_kontiki init --yes
   check 'east still serves' reaches_own_server kontiki-east
   check 'down --name' laptop_kontiki down --yes --name east --grace-period 0
-  check 'a backup keeps its name' fails 'backup restore .* --name east' laptop_kontiki "${restore[@]}"
+  check 'a backup keeps its name' fails 'backup restore .* --cluster-name east' laptop_kontiki "${restore[@]}"
   check 'backup restore --name' laptop_kontiki "${restore[@]}" --name east
   check 'the restored pod serves' within 120 reaches_own_server kontiki-east
   check 'down --data-dir' laptop_kontiki down --yes --data-dir /var/lib/kontiki-clusters/east --grace-period 0

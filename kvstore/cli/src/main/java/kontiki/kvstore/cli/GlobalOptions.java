@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import kontiki.base.cli.ClusterNames;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -18,7 +19,8 @@ public final class GlobalOptions {
   private final Supplier<@Nullable Path> key;
   private final Supplier<Boolean> insecureTransport;
   private final Supplier<Boolean> skipTlsVerify;
-  private final Supplier<Path> dataDirectory;
+  private final Supplier<@Nullable Path> dataDirectory;
+  private final Supplier<@Nullable String> clusterName;
   private final Supplier<Duration> dialTimeout;
   private final Supplier<Duration> commandTimeout;
   private final Supplier<String> format;
@@ -29,6 +31,7 @@ public final class GlobalOptions {
   private final InputStream in;
   private @Nullable UserCredentials credentials;
   private boolean credentialsRead;
+  private ClusterNames.@Nullable Locator clusters;
 
   /** A missing password is read from {@code in} when there is no terminal. */
   GlobalOptions(CommandSpecBuilder builder, InputStream in) {
@@ -42,7 +45,7 @@ public final class GlobalOptions {
                 .paramLabel("HOST:PORT")
                 .defaultValue("${env:ETCDCTL_ENDPOINTS}"),
             "The members to connect to (ETCDCTL_ENDPOINTS; default: 127.0.0.1:2379, or the port of"
-                + " the named cluster in --data-dir).");
+                + " a named cluster).");
     cacert =
         builder.inheritedOption(
             fileOption("--cacert", "${env:ETCDCTL_CACERT}"),
@@ -66,9 +69,16 @@ public final class GlobalOptions {
                 + " (ETCDCTL_INSECURE_SKIP_TLS_VERIFY).");
     dataDirectory =
         builder.inheritedOption(
-            fileOption("--data-dir", "${env:KONTIKI_DATA_DIR:-/var/lib/kontiki}").paramLabel("DIR"),
+            fileOption("--data-dir", "${env:KONTIKI_DATA_DIR}").paramLabel("DIR"),
             "Data directory of the local cluster, whose certificates are used if none are given"
                 + " (default: /var/lib/kontiki).");
+    clusterName =
+        builder.inheritedOption(
+            OptionSpec.builder(ClusterNames.FLAG)
+                .type(String.class)
+                .paramLabel("NAME")
+                .converters(new ClusterNames.Converter()),
+            ClusterNames.HELP);
     dialTimeout =
         builder.inheritedOption(
             durationOption("--dial-timeout", "${env:ETCDCTL_DIAL_TIMEOUT:-2s}"),
@@ -142,15 +152,36 @@ public final class GlobalOptions {
   public List<String> endpoints() {
     List<String> given = endpoints.get();
     if (given != null) {
+      if (clusterName.get() != null) {
+        var _ = dataDirectory(); // rejects an unknown name
+      }
       return given;
     }
-    // Written by 'kontiki up --name'.
+    // Written by 'kontiki up --cluster-name'.
     Path file = dataDirectory().resolve("etcd-endpoint");
     try {
       return List.of(Files.exists(file) ? Files.readString(file).strip() : "127.0.0.1:2379");
     } catch (IOException e) {
       throw KvCommandException.badArguments(
           "cannot read " + file + ": try sudo, or pass --endpoints");
+    }
+  }
+
+  /**
+   * Endpoints may select members of a named cluster, as long as that cluster's CA verifies them.
+   */
+  private void checkEndpointsAreVerified() {
+    List<String> given = endpoints.get();
+    if (given != null
+        && (cacert() != null
+            || cert() != null
+            || skipsTlsVerify()
+            || given.stream().anyMatch(endpoint -> endpoint.strip().startsWith("http://")))) {
+      throw KvCommandException.badArguments(
+          "--cluster-name and the endpoints "
+              + String.join(",", given)
+              + " may be different clusters: omit --cluster-name, or omit --endpoints and unset"
+              + " ETCDCTL_ENDPOINTS");
     }
   }
 
@@ -188,8 +219,31 @@ public final class GlobalOptions {
     return key.get();
   }
 
+  void setClusters(ClusterNames.Locator locator) {
+    clusters = locator;
+  }
+
+  /** Returns the data directory that the flags select, or else the default cluster's. */
   public Path dataDirectory() {
-    return dataDirectory.get();
+    Path given = dataDirectory.get();
+    if (given != null && given.toString().isBlank()) {
+      throw KvCommandException.badArguments(
+          "--data-dir or KONTIKI_DATA_DIR is empty: name a directory, or omit it");
+    }
+    String name = clusterName.get();
+    if (name == null) {
+      return given == null ? Path.of("/var/lib/kontiki") : given;
+    }
+    checkEndpointsAreVerified();
+    if (clusters == null) {
+      throw KvCommandException.badArguments(
+          "this program cannot find the cluster " + name + ": use --data-dir");
+    }
+    try {
+      return clusters.dataDirectory(name, given);
+    } catch (IOException unknown) {
+      throw KvCommandException.badArguments(String.valueOf(unknown.getMessage()));
+    }
   }
 
   Duration dialTimeout() {

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
+import kontiki.base.cli.ClusterNames;
 import kontiki.base.cli.OptionalCommand;
 import kontiki.kvstore.cli.auth.AuthCommand;
 import kontiki.kvstore.cli.auth.RoleCommand;
@@ -224,6 +225,12 @@ public final class KvCommand implements Runnable {
   /** Enables offline access to data directories. Otherwise, commands need running members. */
   public KvCommand withOfflineStore(OfflineStore store) {
     offlineStore = store;
+    return this;
+  }
+
+  /** Enables {@code --cluster-name}. */
+  public KvCommand withClusters(ClusterNames.Locator locator) {
+    options.setClusters(locator);
     return this;
   }
 

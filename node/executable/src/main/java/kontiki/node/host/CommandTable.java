@@ -12,6 +12,7 @@ import kontiki.node.setup.cli.componentflags.KubernetesFlagPreprocessor;
 import kontiki.node.setup.maintenance.carotation.CaPropagationWaiter;
 import kontiki.node.setup.maintenance.carotation.LocalClusterAccess;
 import kontiki.node.setup.spec.ProgramName;
+import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.node.setup.supervisor.ComponentLauncher;
 import kontiki.orchestrator.cli.CtlCommand;
 import kontiki.pki.ca.PkiCommand;
@@ -69,6 +70,7 @@ public final class CommandTable {
       CommandSpec spec = kv.spec(arguments);
       if (CommandTable.class.getResource(RESTORE) != null) {
         kv.withOfflineStore(new OfflineStoreAdapter());
+        kv.withClusters(ClusterLocator::existingDirectory);
         CommandLine snapshot = spec.subcommands().get("snapshot");
         if (snapshot != null) {
           snapshot.addSubcommand(new RestoreCommand());

@@ -153,6 +153,7 @@ public final class Main implements Runnable, RootCommand {
     if (named.filter(entry -> entry.isLongRunning() || entry.name().equals("kv")).isEmpty()) {
       BooleanFlags.install(line);
     }
+    line.setExecutionStrategy(new ClusterSelectionCheck(line.getExecutionStrategy()));
     line.setOut(out);
     line.setErr(err);
     // The terminal writers would escape the help's color codes.

@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.base.cli.ClusterNames;
 import kontiki.base.cli.UsageErrorFormatter;
-import kontiki.node.setup.spec.HostClusters;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Adds to a usage error what the user probably meant. */
 final class UsageHints {
-  /** The options with which the various commands select a cluster. */
+  /** The options with which a user may try to select a cluster. */
   private static final Set<String> CLUSTER_OPTIONS =
-      Set.of("--name", "--cluster", "--context", "--data-dir", "--dir");
+      Set.of(ClusterNames.FLAG, "--name", "--cluster", "--context", "--data-dir", "--dir");
 
   /** The programs that users know, and the commands that replace them. */
   private static final Map<String, String> REPLACEMENTS =
@@ -36,19 +36,19 @@ final class UsageHints {
   }
 
   private static Optional<String> clusterOption(CommandSpec command) {
-    String directory = HostClusters.LOCAL.namedRoot() + "/NAME";
-    if (command.optionsMap().containsKey("--context")) {
-      return Optional.of("--context kontiki-NAME");
+    String hint = ClusterNames.FLAG + " NAME";
+    if (selectsCluster(command)) {
+      return Optional.of(hint);
     }
-    return Optional.ofNullable(
-        switch (command.qualifiedName().replaceFirst("^\\S+ (\\S+).*", "$1")) {
-          case "pki" -> command.findOption("--dir") == null ? null : "--dir " + directory + "/pki";
-          case "kv" -> "--data-dir " + directory;
-          case "image" -> "--cluster NAME";
-          case "up", "down", "status", "doctor", "backup", "upgrade", "secrets", "registry" ->
-              command.findOption("--name") == null ? null : "--name NAME";
-          default -> null;
-        });
+    return command.parent() != null
+            && command.subcommands().values().stream()
+                .anyMatch(subcommand -> selectsCluster(subcommand.getCommandSpec()))
+        ? Optional.of(hint + " after the subcommand")
+        : Optional.empty();
+  }
+
+  private static boolean selectsCluster(CommandSpec command) {
+    return command.optionsMap().containsKey(ClusterNames.FLAG);
   }
 
   /** Describes an unknown top-level command, which may be one of {@code ctl} or {@code kv}. */

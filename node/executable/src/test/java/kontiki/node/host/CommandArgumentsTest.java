@@ -143,7 +143,13 @@ class CommandArgumentsTest {
               .values()
               .contains("west");
         };
-    assertThat(List.of("up --name", "down --name", "registry set --name", "image ls --cluster"))
+    assertThat(
+            List.of(
+                "up --name",
+                "kv get --cluster-name",
+                "down --name",
+                "registry set --name",
+                "image ls --cluster"))
         .allMatch(offersWest);
     assertThat(List.of("image load --name", "ctl expose --name", "etcd --name"))
         .noneMatch(offersWest);

@@ -81,10 +81,11 @@ class MainTest {
           pki lst                 | unknown command 'lst'; did you mean 'list'?
           status now              | unexpected argument 'now'
           pki issue API_SERVER x  | invalid value for SET: 'API_SERVER' is not one of store-peer,
-          pki list --name docs    | select a cluster with --dir /var/lib/kontiki-clusters/NAME/pki
-          kv get a --name=docs    | select a cluster with --data-dir /var/lib/kontiki-clusters/NAME
-          ctl get pods --name a   | select a cluster with --context kontiki-NAME
-          status --cluster docs   | select a cluster with --name NAME
+          pki list --name docs    | select a cluster with --cluster-name NAME
+          kv get a --name=docs    | select a cluster with --cluster-name NAME
+          ctl get pods --name a   | select a cluster with --cluster-name NAME
+          status --cluster docs   | select a cluster with --cluster-name NAME
+          backup --cluster-name a ls | --cluster-name NAME after the subcommand
           completion @/dev/null   | '@/dev/null' is not one of bash, zsh, fish
           """)
   void usageErrorsSayWhatToDo(String line, String message) {

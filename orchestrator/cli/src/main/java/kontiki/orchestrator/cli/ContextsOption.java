@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.base.cli.ClusterNames;
 import kontiki.orchestrator.client.KubeConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,6 +35,7 @@ public class ContextsOption {
       return config.contexts();
     }
     reject("--context");
+    reject(ClusterNames.FLAG);
     Set<String> selected = new LinkedHashSet<>();
     for (String pattern : patterns.split(",", -1)) {
       String regex =

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
     description = "Work with the cluster's objects.",
     footer = {
       "",
-      "-n, --context and --kubeconfig may also come before the command.",
+      "-n, --cluster-name, --context and --kubeconfig may also come before the command.",
       "For other commands, such as edit, patch and cp, use kubectl.",
       "",
       "Examples:",

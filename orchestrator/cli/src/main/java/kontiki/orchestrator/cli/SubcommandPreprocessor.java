@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Stack;
+import kontiki.base.cli.ClusterNames;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,7 +16,8 @@ import picocli.CommandLine.ParameterException;
  */
 public final class SubcommandPreprocessor implements IParameterPreprocessor {
   private static final List<String> FLAGS_WITH_VALUE =
-      List.of("-n", "--namespace", "--context", "--kubeconfig", "-o", "--output");
+      List.of(
+          "-n", "--namespace", "--context", ClusterNames.FLAG, "--kubeconfig", "-o", "--output");
 
   /** The subcommands that only kubectl has, by parent command. */
   private static final Map<String, String> KUBECTL_ONLY =

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kontiki.base.cli.ClusterNames;
 import kontiki.orchestrator.compose.load.ComposeNode;
 import kontiki.orchestrator.compose.load.ComposeProject;
 import kontiki.orchestrator.compose.run.ImageBuilder;
@@ -72,9 +73,8 @@ final class BuilderOptions {
             List.of(System.getenv().getOrDefault("KONTIKI_LAUNCHER", "kontiki"), "image", "load"));
     if (dataDirectory != null) {
       load.add("--data-dir=" + dataDirectory);
-    } else {
-      client.localClusterName().ifPresent(name -> load.add("--cluster=" + name));
     }
+    client.localClusterName().ifPresent(name -> load.add(ClusterNames.FLAG + "=" + name));
     return new ImageBuilder(program, load, quiet);
   }
 }

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.base.cli.ClusterNames;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
 import kontiki.orchestrator.cli.ContextsOption;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
@@ -85,6 +86,7 @@ public final class DashboardCommand extends AbstractCtlCommand {
     }
     String current = config.currentContext();
     return spec.commandLine().getParseResult().hasMatchedOption("--context")
+            || spec.commandLine().getParseResult().hasMatchedOption(ClusterNames.FLAG)
             || !selected.contains(current)
         ? List.of(current)
         : Stream.concat(Stream.of(current), selected.stream()).distinct().toList();

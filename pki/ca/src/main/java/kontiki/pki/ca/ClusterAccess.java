@@ -1,6 +1,7 @@
 package kontiki.pki.ca;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import kontiki.base.Internal;
 
@@ -16,6 +17,15 @@ public interface ClusterAccess {
    * @param kind {@code Role} or {@code ClusterRole}
    */
   record Grant(String namespace, String kind, String role) {}
+
+  /**
+   * Returns the PKI directory of a named cluster.
+   *
+   * @throws IOException if this host has no cluster with the name
+   */
+  default Path pkiDirectory(String clusterName) throws IOException {
+    throw new IOException("this program cannot find the cluster " + clusterName + ": use --dir");
+  }
 
   /** Returns the URL at which users reach the API server; empty if there is no cluster. */
   default Optional<String> server(PkiDirectory directory) throws IOException {

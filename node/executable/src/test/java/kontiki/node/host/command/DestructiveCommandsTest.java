@@ -74,13 +74,13 @@ class DestructiveCommandsTest {
       reset --yes --data-dir /var/lib/half             | was interrupted:
       reset --data-dir /var/lib/node --dry-run         | Delete /var/lib/node, with all
       down --data-dir /var/lib/node                    | reset' deletes its data
-      up --name a --members 3                          | down --name a' deletes the cluster and all its data
-      up --data-dir /var/lib/custom --members 3        | down --name c --data-dir /var/lib/custom' deletes
+      up --name a --members 3                          | down --cluster-name a' deletes the cluster and all its data
+      up --data-dir /var/lib/custom --members 3        | down --cluster-name c --data-dir /var/lib/custom' deletes
       up --data-dir=                                   | --data-dir is empty
       reset --yes --data-dir=                          | --data-dir is empty
       reset --yes --data-dir /var/lib/other            | not a Kontiki data directory
       reset --yes --data-dir /var/lib/copy-of-b        | was created as
-      reset --yes --data-dir .                         | down --name a' deletes
+      reset --yes --data-dir .                         | down --cluster-name a' deletes
       reset --yes --data-dir . --data-dir ../b         | only once
       reset --data-dir /var/lib/node                   | confirm the prompt
       reset --yes= --data-dir /var/lib/node            | use true or false
@@ -88,7 +88,7 @@ class DestructiveCommandsTest {
       reset --yes --data-dir /var/lib/node phase ~     | unknown phase
       reset --yes --data-dir /var/lib/node --skip-phases= | --skip-phases
       backup restore /none --data-dir=                 | --data-dir is empty
-      backup restore /none --name a                    | down --name a' deletes
+      backup restore /none --name a                    | down --cluster-name a' deletes
       backup restore /none --name d --data-dir ../b    | belongs to the cluster b
       backup restore /none --data-dir /var/lib/other   | not a Kontiki data directory
       backup restore /none --data-dir /var/lib/imported --passphrase-file /var/lib/other/file | move it away
@@ -188,7 +188,7 @@ class DestructiveCommandsTest {
 
       Map<Path, String> expected = files();
       assertThat(run("down --name b --keep-data"))
-          .contains("The cluster is stopped", "up --name b")
+          .contains("The cluster is stopped", "up --cluster-name b")
           .doesNotContain("removed");
       assertThat(files()).isEqualTo(expected);
       assertThat(run("down --name b --yes")).contains("The cluster is removed");

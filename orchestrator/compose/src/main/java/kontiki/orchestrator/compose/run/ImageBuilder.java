@@ -55,7 +55,7 @@ public record ImageBuilder(String program, List<String> loadCommand, boolean qui
       run(
           build,
           new ProcessBuilder(
-              Stream.concat(loadCommand.stream(), Stream.of("--name=" + image, archive.toString()))
+              Stream.concat(loadCommand.stream(), Stream.of("--tag=" + image, archive.toString()))
                   .toList()),
           "loading an image needs root, and the cluster's --data-dir");
       return Files.readString(idFile).strip();

@@ -169,7 +169,10 @@ public record ProjectClient(CtlApiConnection connection, String project) impleme
         .map(event -> event.string("message", "").strip());
   }
 
-  /** Returns the name of a cluster started by {@code up --name}, whose first node is NAME-kn1. */
+  /**
+   * Returns the name of a cluster started by {@code up --cluster-name}, whose first node is
+   * NAME-kn1.
+   */
   public Optional<String> localClusterName() {
     return CtlFetchedObject.list(connection, ResourceDiscovery.NODES, "", null).stream()
         .map(CtlFetchedObject::name)

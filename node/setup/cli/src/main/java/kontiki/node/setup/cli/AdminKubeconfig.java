@@ -21,9 +21,17 @@ public final class AdminKubeconfig {
         named != null && !named.isEmpty()
             || command.commandLine().getParseResult().hasMatchedOption("--kubeconfig")
             || command.commandLine().getParseResult().hasMatchedOption("--context");
+    if (isExplicit) {
+      return options.load();
+    }
+    Optional<String> name = options.clusterName();
+    Optional<ClusterSpec> cluster =
+        name.isPresent()
+            ? ClusterLocator.find(ClusterLocator.dataDirectory(name.get(), null))
+            : controlPlane();
     Optional<Path> local =
-        controlPlane().map(cluster -> cluster.layout().adminKubeconfig()).filter(Files::isReadable);
-    return isExplicit || local.isEmpty() ? options.load() : KubeConfig.load(local.get());
+        cluster.map(one -> one.layout().adminKubeconfig()).filter(Files::isReadable);
+    return local.isEmpty() ? options.load() : KubeConfig.load(local.get());
   }
 
   /** Returns the running cluster, if this host is one of its control planes. */

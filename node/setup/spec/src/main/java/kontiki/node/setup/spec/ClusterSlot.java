@@ -3,6 +3,7 @@ package kontiki.node.setup.spec;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import kontiki.base.cli.ClusterNames;
 import kontiki.orchestrator.api.value.IpAddresses;
 import kontiki.orchestrator.api.value.IpFamily;
 
@@ -11,16 +12,14 @@ import kontiki.orchestrator.api.value.IpFamily;
  * and number share none of them. A cluster keeps its slot, because its certificates and objects
  * contain these addresses.
  *
- * @param name the value of {@code up --name}; empty for the default cluster and for a host node
+ * @param name the value of {@code up --cluster-name}; empty for the default cluster and for a host
+ *     node
  * @param number 0 without a name, otherwise from 1 to {@link #MAX_NUMBER}
  */
 public record ClusterSlot(String name, int number) {
   public static final ClusterSlot DEFAULT = new ClusterSlot("", 0);
   public static final int MAX_NUMBER = 9;
   public static final String HOST_LINK_PREFIX = "khost";
-
-  /** The name appears twice in the paths of Unix sockets, which are limited to 107 bytes. */
-  private static final int MAX_NAME_LENGTH = 15;
 
   private static final int PORT_STEP = 100;
 
@@ -29,21 +28,7 @@ public record ClusterSlot(String name, int number) {
       throw new IllegalArgumentException("the cluster '" + name + "' cannot have slot " + number);
     }
     if (number > 0) {
-      checkName(name);
-    }
-  }
-
-  /** Throws IllegalArgumentException unless the text can name a cluster. */
-  public static void checkName(String name) {
-    if (name.equals("default")) {
-      throw new IllegalArgumentException("the default cluster has no name: omit the flag");
-    }
-    if (name.length() > MAX_NAME_LENGTH || !name.matches("[a-z]([-a-z0-9]*[a-z0-9])?")) {
-      throw new IllegalArgumentException(
-          "a cluster name has 1 to "
-              + MAX_NAME_LENGTH
-              + " lowercase letters, digits or '-', starts with a letter and does not end with"
-              + " '-'");
+      ClusterNames.check(name);
     }
   }
 
@@ -58,7 +43,7 @@ public record ClusterSlot(String name, int number) {
 
   /** Returns a subcommand such as {@code down}, with the flag that selects this cluster. */
   public String subcommand(String words) {
-    return isNamed() ? words + " --name " + name : words;
+    return isNamed() ? words + " " + ClusterNames.FLAG + " " + name : words;
   }
 
   /** Like {@link #subcommand}, but starts with the program's name. */
@@ -68,7 +53,7 @@ public record ClusterSlot(String name, int number) {
 
   /** Returns the name of the context, cluster and user in the administrator's kubeconfig. */
   public String context() {
-    return isNamed() ? "kontiki-" + name : "kontiki";
+    return isNamed() ? ClusterNames.context(name) : "kontiki";
   }
 
   /** Returns the parent cgroup of all pods on all nodes. */

@@ -81,7 +81,7 @@ public record UserKubeconfig(Path file) {
     }
     if (isOtherCluster(load(file), context)) {
       throw new IOException(
-          "%s already uses the name %s for another cluster: set KUBECONFIG to another file, or use another --name; it was not changed"
+          "%s already uses the name %s for another cluster: set KUBECONFIG to another file, or use another --cluster-name; it was not changed"
               .formatted(file, context));
     }
   }

@@ -57,7 +57,6 @@ class ClusterSlotTest {
   @ValueSource(
       strings = {"", "default", "East", "../a", "a b", "a-", "1a", "a\n", "abcdefghijklmnop"})
   void rejectsInvalidNames(String name) {
-    assertThatThrownBy(() -> ClusterSlot.checkName(name))
-        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> new ClusterSlot(name, 1)).isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -48,6 +48,19 @@ public final class ClusterLocator {
     return name == null ? dataDirectory(given) : HostClusters.LOCAL.dataDirectory(name, given);
   }
 
+  /** Like {@link #dataDirectory(String, Path)}, but throws if no cluster has the name. */
+  public static Path existingDirectory(@Nullable String name, @Nullable Path given)
+      throws IOException {
+    Path directory = dataDirectory(name, given);
+    if (name != null && find(directory).isEmpty()) {
+      throw new IOException(
+          ("there is no cluster named %1$s: '%2$s status' lists the clusters, and '%2$s up"
+                  + " --cluster-name %1$s' starts one")
+              .formatted(name, ProgramName.NAME));
+    }
+    return directory;
+  }
+
   /** An unset variable must not select the working directory. */
   private static void checkNotEmpty(@Nullable Path given) throws IOException {
     if (given != null && given.toString().isBlank()) {

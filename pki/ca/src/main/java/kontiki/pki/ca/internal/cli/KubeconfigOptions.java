@@ -41,7 +41,11 @@ public final class KubeconfigOptions {
   private @Nullable String namespace;
 
   ClusterAccess cluster() {
-    CommandLine parent = spec.commandLine().getParent();
+    return cluster(spec);
+  }
+
+  static ClusterAccess cluster(CommandSpec subcommand) {
+    CommandLine parent = subcommand.commandLine().getParent();
     return parent != null && parent.getCommand() instanceof Parent pki
         ? pki.clusterAccess()
         : ClusterAccess.NONE;

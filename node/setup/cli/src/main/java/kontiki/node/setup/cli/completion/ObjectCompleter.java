@@ -13,6 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.base.cli.ClusterNames;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.KubeconfigOptions;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
@@ -173,7 +174,7 @@ record ObjectCompleter(PartialCommand command, Duration timeout) {
   private KubeconfigOptions kubeconfig() {
     return CommandLine.populateCommand(
         new KubeconfigOptions(),
-        Stream.of("--kubeconfig", "--context")
+        Stream.of("--kubeconfig", "--context", ClusterNames.FLAG)
             .flatMap(name -> command.option(name).map(value -> name + "=" + value).stream())
             .toArray(String[]::new));
   }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import kontiki.base.cli.ClusterNames;
 import kontiki.node.proxy.ProxyMode;
 import kontiki.node.proxy.network.PodNetworkMode;
 import kontiki.node.setup.cli.completion.Completion.Fallback;
-import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.spec.HostClusters;
 import kontiki.node.setup.spec.IpFamilyMode;
 import kontiki.pki.ca.CertificateSet;
@@ -75,7 +75,7 @@ record ValueCompleter(PartialCommand command, HostClusters clusters, ObjectCompl
       case "--namespace", "--namespaces" -> objects.names("namespaces");
       case "--node" -> command.isUnder("ctl") ? objects.names("nodes") : List.of();
       case "--container" -> objects.containers();
-      case "--name", "--cluster" -> selectsCluster(option) ? clusterNames() : List.of();
+      case ClusterNames.FLAG -> clusterNames();
       case "--dry-run" -> List.of("none", "client", "server");
       case "--proxy-mode" -> Stream.of(ProxyMode.values()).map(ProxyMode::flagValue).toList();
       case "--pod-network" ->
@@ -154,11 +154,6 @@ record ValueCompleter(PartialCommand command, HostClusters clusters, ObjectCompl
     return file ? Fallback.FILES : Fallback.NONE;
   }
 
-  /** Other commands use {@code --name} for an object, a member or an image. */
-  private static boolean selectsCluster(OptionSpec option) {
-    return Stream.of(option.converters()).anyMatch(ClusterFlags.NameConverter.class::isInstance);
-  }
-
   private List<String> clusterNames() {
     try {
       return Stream.concat(clusters.active().stream(), clusters.stopped().stream())
@@ -172,7 +167,11 @@ record ValueCompleter(PartialCommand command, HostClusters clusters, ObjectCompl
 
   private List<String> certificates(CertificateSet set) {
     String root =
-        command.option("--dir").orElse(command.findOption("--dir").orElseThrow().defaultValue());
+        command
+            .option(ClusterNames.FLAG)
+            .map(name -> clusters.namedRoot() + "/" + name + "/pki")
+            .or(() -> command.option("--dir"))
+            .orElse(command.findOption("--dir").orElseThrow().defaultValue());
     try (Stream<Path> files = Files.list(Path.of(root, set.directory()))) {
       return files
           .map(file -> file.getFileName().toString())

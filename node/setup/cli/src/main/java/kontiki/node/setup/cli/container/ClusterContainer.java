@@ -6,6 +6,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.cli.ClusterNames;
 import kontiki.base.cli.Step;
 import kontiki.node.setup.host.images.ImageArchiveOpener;
 import kontiki.node.setup.spec.ProgramName;
@@ -59,7 +60,7 @@ public final class ClusterContainer {
     return usable.getFirst();
   }
 
-  boolean exists() {
+  public boolean exists() {
     return container.isPresent();
   }
 
@@ -82,9 +83,11 @@ public final class ClusterContainer {
 
   /** Returns a command line for this cluster, for messages. */
   String command(String subcommand) {
-    String flag = subcommand.startsWith("image") ? " --cluster " : " --name ";
     return "%s %s --container%s"
-        .formatted(ProgramName.NAME, subcommand, cluster == null ? "" : flag + cluster);
+        .formatted(
+            ProgramName.NAME,
+            subcommand,
+            cluster == null ? "" : " " + ClusterNames.FLAG + " " + cluster);
   }
 
   /** Throws unless 'up --container' has created the container and the volume, if they exist. */
@@ -92,7 +95,7 @@ public final class ClusterContainer {
     boolean isOtherContainer = exists() && label(LABEL).isEmpty();
     if (isOtherContainer || volume.filter(one -> one.at("Labels", LABEL) == null).isPresent()) {
       throw new IOException(
-          "'up --container' did not create the %s %s: manage it with %s, or use another --name; nothing was changed"
+          "'up --container' did not create the %s %s: manage it with %s, or use another --cluster-name; nothing was changed"
               .formatted(isOtherContainer ? "container" : "volume", name, program.name()));
     }
   }

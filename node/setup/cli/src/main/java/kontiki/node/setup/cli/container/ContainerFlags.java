@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.base.cli.ClusterNames;
 import kontiki.base.platform.Platform;
 import kontiki.node.setup.cli.options.RegistryFlags;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +21,7 @@ import picocli.CommandLine.Spec;
 public final class ContainerFlags {
   /** The flags that only the command outside of the container reads. */
   private static final Set<String> OUTER =
-      Set.of(
-          "--container", "--runtime", "--name", "--cluster", "--image", "--publish", "--dry-run");
+      Set.of("--container", "--runtime", ClusterNames.FLAG, "--image", "--publish", "--dry-run");
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec = CommandSpec.create();

@@ -9,6 +9,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import kontiki.base.cli.ClusterNames;
 import kontiki.base.cli.GroupCommand;
 import kontiki.base.platform.Platform;
 import kontiki.base.platform.Terminal;
@@ -16,7 +18,6 @@ import kontiki.base.text.Units;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.container.ClusterContainer;
 import kontiki.node.setup.cli.container.ContainerFlags;
-import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.host.images.HostImageStore;
 import kontiki.node.setup.host.images.TaggedImageName;
 import kontiki.node.setup.host.system.ProgressBar;
@@ -54,11 +55,11 @@ public final class ImageCommand extends GroupCommand {
   private @Nullable Path dataDirectory;
 
   @Option(
-      names = "--cluster",
+      names = {ClusterNames.FLAG, "--cluster"},
       scope = ScopeType.INHERIT,
       paramLabel = "NAME",
-      converter = ClusterFlags.NameConverter.class,
-      description = ClusterFlags.NAME_HELP)
+      converter = ClusterNames.Converter.class,
+      description = ClusterNames.HELP)
   private @Nullable String clusterName;
 
   private static @Nullable String clusterName(CommandSpec subcommand) {
@@ -67,7 +68,7 @@ public final class ImageCommand extends GroupCommand {
 
   private static HostImageStore open(CommandSpec subcommand) throws IOException {
     ImageCommand parent = (ImageCommand) subcommand.parent().userObject();
-    Path directory = ClusterFlags.existingDirectory(parent.clusterName, parent.dataDirectory);
+    Path directory = ClusterLocator.existingDirectory(parent.clusterName, parent.dataDirectory);
     ClusterSpec cluster =
         ClusterLocator.find(directory)
             .orElseThrow(() ->
@@ -88,7 +89,7 @@ public final class ImageCommand extends GroupCommand {
         "Examples:",
         "  sudo " + ProgramName.IN_HELP + " image load app.tar db.tar.gz",
         "  sudo " + ProgramName.IN_HELP + " image load app:1              from Docker or Podman",
-        "  sudo " + ProgramName.IN_HELP + " image load oci.tar --name app:1",
+        "  sudo " + ProgramName.IN_HELP + " image load oci.tar --tag app:1",
         "  " + ProgramName.IN_HELP + " image load --container app:1",
         "  podman save app:1 | sudo " + ProgramName.IN_HELP + " image load -"
       })
@@ -102,23 +103,52 @@ public final class ImageCommand extends GroupCommand {
     private List<String> sources = List.of();
 
     @Option(
-        names = {"--name", "--tag", "-t"},
+        names = {"--tag", "-t"},
         paramLabel = "NAME[:TAG]",
         description = "Use this name instead of the one in the archive. Repeatable.")
-    private List<String> names = List.of();
+    private List<String> tags = List.of();
+
+    @Option(
+        names = "--name",
+        paramLabel = "NAME[:TAG]",
+        description = "The same as --tag, but refuses the name of a cluster.")
+    private List<String> tagsOrClusters = List.of();
 
     @Mixin private ContainerFlags container = new ContainerFlags();
 
+    /** In 'up' and other commands, --name selects a cluster, and the user may expect that here. */
+    private void rejectClusterNames() throws IOException {
+      for (String name : tagsOrClusters) {
+        if (ClusterNames.isValid(name) && isCluster(name)) {
+          throw usageError(
+              ("%1$s is a cluster, but --name renames the image: load into that cluster with"
+                      + " --cluster-name %1$s, or rename the image with --tag %1$s")
+                  .formatted(name));
+        }
+      }
+    }
+
+    private boolean isCluster(String name) throws IOException {
+      Optional<ClusterContainer> selected = container.select(name);
+      return selected.isPresent()
+          ? selected.get().exists()
+          : ClusterLocator.find(ClusterLocator.dataDirectory(name, null)).isPresent();
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+      List<String> names = Stream.concat(tags.stream(), tagsOrClusters.stream()).toList();
       if (!names.isEmpty() && sources.size() > 1) {
-        throw usageError("--name works with one archive only");
+        throw usageError("--tag works with one archive only");
       }
       if (sources.stream().anyMatch(String::isBlank)) {
         throw usageError("ARCHIVE must not be empty");
       }
       if (sources.contains("-") && Platform.terminal().isAttached(Terminal.STDIN)) {
         throw usageError("pipe an archive into 'image load -'");
+      }
+      if (clusterName(spec) == null) {
+        rejectClusterNames();
       }
       List<String> full = names.stream().map(TaggedImageName::normalize).toList();
       Optional<ClusterContainer> selected = container.select(clusterName(spec));

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import kontiki.base.Release;
+import kontiki.base.cli.ClusterNames;
 import kontiki.base.time.Poller;
 import kontiki.node.setup.cli.HostCommand;
-import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.cli.options.RegistryFlags;
 import kontiki.node.setup.host.containerd.ContainerdSetup;
 import kontiki.node.setup.host.containerd.RuntimeRestartWaiter;
@@ -30,7 +30,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 
 /** {@code kontiki registry}: shows and changes how nodes reach image registries. */
@@ -72,11 +71,11 @@ public final class RegistryCommand extends HostCommand {
   private @Nullable Path dataDirectory;
 
   @Option(
-      names = "--name",
+      names = {ClusterNames.FLAG, "--name"},
       scope = ScopeType.INHERIT,
       paramLabel = "NAME",
-      converter = ClusterFlags.NameConverter.class,
-      description = ClusterFlags.NAME_HELP)
+      converter = ClusterNames.Converter.class,
+      description = ClusterNames.HELP)
   private @Nullable String clusterName;
 
   @Override
@@ -102,15 +101,7 @@ public final class RegistryCommand extends HostCommand {
   }
 
   private ClusterSpec cluster() throws IOException {
-    ParseResult parsed = spec.commandLine().getParseResult();
-    for (String flag : List.of("--name", "--data-dir")) {
-      if (parsed.hasSubcommand()
-          && parsed.hasMatchedOption(flag)
-          && parsed.subcommand().hasMatchedOption(flag)) {
-        throw usageError("option '" + flag + "' should be specified only once");
-      }
-    }
-    Path directory = ClusterFlags.existingDirectory(clusterName, dataDirectory);
+    Path directory = ClusterLocator.existingDirectory(clusterName, dataDirectory);
     return ClusterLocator.find(directory)
         .orElseThrow(() ->
             new IOException(

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import kontiki.base.cli.ClusterNames;
 import kontiki.base.cli.DryRunFlag;
 import kontiki.base.cli.Step;
 import kontiki.base.tls.RsaKeys;
@@ -21,7 +22,6 @@ import kontiki.node.setup.cli.container.ClusterContainer;
 import kontiki.node.setup.cli.container.ClusterContainerStarter;
 import kontiki.node.setup.cli.container.ContainerFlags;
 import kontiki.node.setup.cli.container.ContainerSettings;
-import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.cli.options.ComponentFlags;
 import kontiki.node.setup.cli.options.ExtraSansFlag;
 import kontiki.node.setup.cli.options.IpFamilyFlag;
@@ -65,7 +65,7 @@ import picocli.CommandLine.Option;
       "  sudo " + ProgramName.IN_HELP + " up --processes separate   one process per component",
       "  sudo " + ProgramName.IN_HELP + " up --gateway              serve Ingresses at 10.200.0.11",
       "  sudo " + ProgramName.IN_HELP + " up --isolated             no outbound network access",
-      "  sudo " + ProgramName.IN_HELP + " up --name east            another cluster on this host",
+      "  sudo " + ProgramName.IN_HELP + " up --cluster-name east    another cluster on this host",
       "  sudo " + ProgramName.IN_HELP + " up --kubelet-arg system-reserved=memory=1Gi",
       "  sudo "
           + ProgramName.IN_HELP
@@ -101,9 +101,9 @@ public final class UpCommand extends HostCommand {
   private @Nullable Path dataDirectory;
 
   @Option(
-      names = "--name",
+      names = {ClusterNames.FLAG, "--name"},
       paramLabel = "NAME",
-      converter = ClusterFlags.NameConverter.class,
+      converter = ClusterNames.Converter.class,
       description =
           "Run a separate cluster next to the default one, with its own CIDRs and ports, the"
               + " context kontiki-NAME, and its data in /var/lib/kontiki-clusters/NAME.")
@@ -360,7 +360,7 @@ public final class UpCommand extends HostCommand {
     if (members != null && members != existing.members()) {
       throw new IOException(
           ("the cluster in %s has --members %s, which cannot be changed: omit the flag, or"
-                  + " start another cluster with --name. To start over, %s")
+                  + " start another cluster with --cluster-name. To start over, %s")
               .formatted(existing.dataDirectory(), existing.members(), existing.teardownAdvice()));
     }
     ProcessMode current =

@@ -119,7 +119,7 @@ public final class HostImageStore implements AutoCloseable {
     if (images.size() > 1) {
       if (!names.isEmpty() || images.stream().anyMatch(image -> image.names().isEmpty())) {
         throw new IOException(
-            "it has %d images, so each needs its name in the archive and --name cannot be used:"
+            "it has %d images, so each needs its name in the archive and --tag cannot be used:"
                     .formatted(images.size())
                 + " tag them before saving, or save each one separately");
       }
@@ -135,7 +135,7 @@ public final class HostImageStore implements AutoCloseable {
           Stream.concat(chosen.stream(), Stream.of(TaggedImageName.normalize(source))).toList();
     }
     if (chosen.isEmpty()) {
-      throw new IOException("the image has no name: give it one with --name, such as --name app:1");
+      throw new IOException("the image has no name: give it one with --tag, such as --tag app:1");
     }
     return checkNames(List.of(image.withNames(chosen.stream().distinct().toList())));
   }
@@ -150,7 +150,7 @@ public final class HostImageStore implements AutoCloseable {
                   .formatted(
                       name,
                       images.size() == 1
-                          ? "choose another one with --name"
+                          ? "choose another one with --tag"
                           : "save the other images without it"));
         }
         if (!ids.computeIfAbsent(name, _ -> image.id()).equals(image.id())) {

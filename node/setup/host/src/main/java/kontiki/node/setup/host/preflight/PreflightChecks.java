@@ -377,7 +377,7 @@ public final class PreflightChecks {
     int limit = PATH_LIMIT - spec.slot().name().length() - 1;
     if (spec.slot().isNamed() && spec.dataDirectory().toString().length() > limit) {
       problems.add(
-          "--data-dir %s is too long for unix sockets with this --name: use at most %d characters"
+          "--data-dir %s is too long for unix sockets with this --cluster-name: use at most %d characters"
               .formatted(spec.dataDirectory(), limit));
     }
   }

@@ -125,7 +125,7 @@ class ImageArchiveReaderTest {
     List<ArchivedImage> images = read(pack("pax"));
     assertThat(images.getFirst().id()).isEqualTo("sha256:" + Sha256.hex(config("amd64", 1)));
     assertThatThrownBy(() -> HostImageStore.assignNames(images, "-", List.of()))
-        .hasMessageContaining("no name: give it one with --name");
+        .hasMessageContaining("no name: give it one with --tag");
     assertThat(HostImageStore.assignNames(images, "app", List.of()).getFirst().names())
         .containsExactly("docker.io/library/app:latest");
   }
@@ -142,7 +142,7 @@ class ImageArchiveReaderTest {
             "kontiki.invalid/loading:1")) {
       ArchivedImage named = pause.withNames(List.of(name));
       assertThatThrownBy(() -> HostImageStore.assignNames(List.of(named), "-", List.of()))
-          .hasMessageContainingAll(name + " is reserved", "--name");
+          .hasMessageContainingAll(name + " is reserved", "--tag");
       assertThatThrownBy(() -> HostImageStore.assignNames(List.of(app), "-", List.of(name)))
           .hasMessageContaining(name + " is reserved");
       assertThatThrownBy(() -> HostImageStore.assignNames(List.of(app, named), "-", List.of()))

@@ -6,9 +6,12 @@ import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
+import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
+import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Resource;
@@ -18,6 +21,11 @@ import kontiki.pki.ca.PkiDirectory;
 /** Gives users access to the cluster whose data directory has the PKI directory. Stateless. */
 public final class LocalClusterAccess implements ClusterAccess {
   private static final String RBAC = "rbac.authorization.k8s.io";
+
+  @Override
+  public Path pkiDirectory(String clusterName) throws IOException {
+    return new ClusterDataDirLayout(ClusterLocator.existingDirectory(clusterName, null)).pki();
+  }
 
   @Override
   public Optional<String> server(PkiDirectory directory) throws IOException {
