@@ -116,7 +116,7 @@ class BusyDatabaseBackupTest {
     assertThat(inDatabase("copy", "psql -Atc", WholeBackupTest.BALANCES_AGREE)).isEqualTo("1");
     cluster.kubectl("-n copy delete statefulset,pvc --all").succeeds();
     for (String claim : List.of("data-db-0", "data-lmdb-0")) {
-      within(120, () -> host.kontiki("ctl claims -n copy --purge " + claim).succeeds());
+      within(120, () -> host.kontiki("ctl claims -n copy --yes --purge " + claim).succeeds());
     }
     cluster.kubectl("delete namespace copy").succeeds();
   }

@@ -87,7 +87,7 @@ class VolumeUndoTest {
     revision = kubectl("get pvc data -o jsonpath={.metadata.resourceVersion}").output();
     delete("data", second);
     ctl("undo pvc/data").fails("choose one with --volume");
-    ctl("claims --purge " + second).succeeds("purged");
+    ctl("claims --yes --purge " + second).succeeds("purged");
     Poll.within(30, () -> assertThat(filesOnDisk()).isEqualTo("invoices"));
     ctl("undo pvc/data --to=" + revision).fails("no data is kept");
     ctl("undo pvc/data --volume=" + first).succeeds();
@@ -139,7 +139,7 @@ class VolumeUndoTest {
 
     testbed.step("an administrator purges the other");
     String volume = ctl("claims --deleted").output().lines().toList().getLast().split(" +")[1];
-    host.kontiki("ctl claims -A --purge " + volume, ADMIN).succeeds("purged");
+    host.kontiki("ctl claims -A --yes --purge " + volume, ADMIN).succeeds("purged");
     Poll.within(
         30, () -> host.shell("find " + KUBELET + "/disks -name file | wc -l").succeeds("^1$"));
     cluster.reset(host);

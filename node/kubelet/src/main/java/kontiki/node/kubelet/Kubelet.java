@@ -66,6 +66,7 @@ import kontiki.node.kubelet.task.PeriodicTask;
 import kontiki.node.kubelet.volume.DeletedVolumeStore;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
 import kontiki.node.kubelet.volume.NodeVolumeRecycler;
+import kontiki.node.kubelet.volume.VolumeDiskReporter;
 import kontiki.node.kubelet.volume.VolumeMigration;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ComponentMetrics;
@@ -301,7 +302,15 @@ public final class Kubelet implements AutoCloseable {
                 tracer,
                 new DiagnosticsHandler(config, pods, deps.runtime(), command, clock),
                 new DiskHandler(
-                    disks, deletedVolumes, new NodeVolumeRecycler(config.rootDir(), deps.mounts())),
+                    disks,
+                    deletedVolumes,
+                    new NodeVolumeRecycler(config.rootDir(), deps.mounts()),
+                    new VolumeDiskReporter(
+                        paths.disks(),
+                        config.rootDir(),
+                        images::filesystems,
+                        config.settings().pressure().thresholds(),
+                        config.settings().deletedVolumeMaxAge())),
                 new PodFactsReader(deps.runtime(), objects, paths, stats)));
   }
 
@@ -353,7 +362,7 @@ public final class Kubelet implements AutoCloseable {
     repeat("log-export-secret", logExporter::watchSecret);
     repeat("log-export", logExporter::sync);
     repeat("image-collection", images::sync);
-    repeat("deleted-volumes", deletedVolumes::sync);
+    repeat("deleted-volumes", () -> deletedVolumes.sync(config.rootDir()));
     repeat("usage-history", stats::sampleUsage);
     repeat("certificates", certificates::check);
     List<Supplier<List<String>>> problems =

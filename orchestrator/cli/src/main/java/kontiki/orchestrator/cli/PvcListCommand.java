@@ -3,7 +3,10 @@ package kontiki.orchestrator.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.cli.DataLoss;
+import kontiki.base.cli.DataLoss.LastBackup;
 import kontiki.base.cli.TextColumns;
+import kontiki.base.cli.YesFlag;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.PagedList;
@@ -14,6 +17,7 @@ import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code kontiki ctl claims}: lists PVCs with their pods, nodes and free space. */
@@ -21,7 +25,8 @@ import picocli.CommandLine.Option;
     name = "claims",
     description = {
       "List PVCs with their pods, nodes and free space.",
-      "Also lists and purges the data that nodes keep for deleted PVCs."
+      "Also lists and purges the data that nodes keep of deleted PVCs and of volumes that a restore"
+          + " has replaced."
     },
     footer = {
       "",
@@ -32,6 +37,8 @@ import picocli.CommandLine.Option;
       "  kontiki ctl claims --purge data"
     })
 final class PvcListCommand extends AbstractCtlCommand {
+  private static final String UNKNOWN = "<unknown>";
+
   @Option(
       names = {"-A", "--all-namespaces"},
       description = "List PVCs in all namespaces.")
@@ -39,21 +46,28 @@ final class PvcListCommand extends AbstractCtlCommand {
 
   @Option(
       names = "--deleted",
-      description = "List the deleted PVCs whose data is still kept, and until when.")
+      description = "List the deleted and replaced data that is still kept, and until when.")
   private boolean deleted;
 
   @Option(
       names = "--purge",
       paramLabel = "NAME",
       description =
-          "Permanently delete the kept data of the deleted PVCs with this name, or of this volume."
+          "Permanently delete the kept data of the PVCs with this name, or of this volume."
               + " With -A, NAME must be a volume.")
   private @Nullable String purge;
+
+  @Mixin private YesFlag yes = new YesFlag();
 
   @Override
   public Integer call() throws IOException {
     if (purge != null) {
       rejectAmbiguousFlags();
+      if (purge.isBlank()) {
+        throw usageError("--purge needs the name of a PVC or a volume");
+      }
+    } else if (yes.isSet()) {
+      throw usageError("--yes needs --purge");
     }
     try (CtlApiConnection session = cluster.open()) {
       if (deleted || purge != null) {
@@ -95,17 +109,21 @@ final class PvcListCommand extends AbstractCtlCommand {
   private int listDeleted(DeletedVolumeClient client) {
     DeletedVolumeClient.Listing listing = client.list();
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("NAMESPACE", "NAME", "VOLUME", "CAPACITY", "NODE", "DELETED", "KEPT UNTIL"));
+    rows.add(
+        List.of(
+            "NAMESPACE", "NAME", "VOLUME", "CAPACITY", "NODE", "DELETED", "KEPT UNTIL", "REASON"));
     for (DeletedVolume each : listing.volumes()) {
+      boolean isKnown = !each.pvcName().isEmpty();
       rows.add(
           List.of(
-              each.namespace() + (each.isRestorable() ? "" : " (deleted)"),
-              each.pvcName(),
+              isKnown ? each.namespace() + (each.isRestorable() ? "" : " (deleted)") : UNKNOWN,
+              isKnown ? each.pvcName() : UNKNOWN,
               each.volume(),
-              each.size(),
+              isKnown ? each.size() : UNKNOWN,
               each.node(),
               each.deleted(),
-              each.expires()));
+              each.expires().isEmpty() ? "purged" : each.expires(),
+              each.isReplaced() ? "replaced" : "deleted"));
     }
     if (listing.volumes().isEmpty()) {
       err()
@@ -123,7 +141,7 @@ final class PvcListCommand extends AbstractCtlCommand {
     return 0;
   }
 
-  private int purge(DeletedVolumeClient client, String name) {
+  private int purge(DeletedVolumeClient client, String name) throws IOException {
     DeletedVolumeClient.Listing listing = client.list();
     List<DeletedVolume> selected =
         listing.volumes().stream()
@@ -135,9 +153,16 @@ final class PvcListCommand extends AbstractCtlCommand {
           ? usageError("with -A, --purge needs a volume from 'kontiki ctl claims --deleted -A'")
           : listing.notKept(name);
     }
+    new DataLoss(
+            "the cluster of the context " + cluster.load().currentContext(),
+            selected.stream().map(PvcListCommand::lossOf).toList(),
+            new LastBackup.Absent(
+                "unknown here; 'backup ls' on a control plane node lists the copies of each PVC"))
+        .confirm(yes.isSet(), err());
     for (DeletedVolume each : selected) {
       client.purge(each);
-      out().println("volume " + each.volume() + " of the PVC " + each.pvcName() + " purged");
+      String owner = each.pvcName().isEmpty() ? "" : " of the PVC " + each.pvcName();
+      out().println("volume " + each.volume() + owner + " purged");
       out().flush();
     }
     if (!listing.warning().isEmpty() && !selected.getFirst().volume().equals(name)) {
@@ -145,6 +170,19 @@ final class PvcListCommand extends AbstractCtlCommand {
           "other PVCs of this name may still have data, because " + listing.warning());
     }
     return 0;
+  }
+
+  /** Nodes do not measure kept data, so the capacity is all that is known of its size. */
+  private static DataLoss.Item lossOf(DeletedVolume data) {
+    String owner =
+        data.pvcName().isEmpty()
+            ? "an unknown PVC"
+            : "the PVC %s/%s (capacity %s)"
+                .formatted(data.namespace(), data.pvcName(), data.size());
+    return new DataLoss.Item(
+        "%s of %s, %s at %s"
+            .formatted(
+                data.volume(), owner, data.isReplaced() ? "replaced" : "deleted", data.deleted()));
   }
 
   private static List<JsonObject> list(CtlApiConnection session, String path) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import kontiki.node.kubelet.volume.DeletedVolumeStore;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
 import kontiki.node.kubelet.volume.NodeVolumeRecycler;
+import kontiki.node.kubelet.volume.VolumeDiskReporter;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -15,7 +16,10 @@ import kontiki.pki.transport.HttpExchange;
 
 /** Serves the requests for the volumes on this node's disk. Thread-safe. */
 public record DiskHandler(
-    NodeDiskDriver disks, DeletedVolumeStore deleted, NodeVolumeRecycler recycler) {
+    NodeDiskDriver disks,
+    DeletedVolumeStore deleted,
+    NodeVolumeRecycler recycler,
+    VolumeDiskReporter reporter) {
   private static final int MAX_BODY_BYTES = 1 << 20;
 
   private interface Step {
@@ -60,8 +64,9 @@ public record DiskHandler(
   }
 
   /**
-   * Handles the API server's {@code GET /deletedvolumes} and {@code POST
-   * /deletedvolumes/HANDLE/purge}. The parameter {@code namespaceUid} limits both to a namespace.
+   * Handles the API server's {@code GET /deletedvolumes}, {@code POST /deletedvolumes/HANDLE/purge}
+   * and {@code POST /deletedvolumes/HANDLE/undo}. The parameter {@code namespaceUid} limits the
+   * first two to a namespace.
    */
   void deletedVolumes(HttpExchange exchange, String[] path) throws IOException {
     String namespaceUid = exchange.query("namespaceUid").orElse("");
@@ -72,10 +77,20 @@ public record DiskHandler(
       response = JsonObject.of("items", items);
     } else if (exchange.method().equals("POST") && path.length == 3 && path[2].equals("purge")) {
       response = JsonObject.of("purged", deleted.purge(path[1], namespaceUid));
+    } else if (exchange.method().equals("POST") && path.length == 3 && path[2].equals("undo")) {
+      response = JsonObject.of("undone", deleted.undo(path[1]));
     } else {
       throw KubeletServer.notFound(exchange);
     }
     KubeletServer.respondJson(exchange, Json.write(response));
+  }
+
+  /** Handles {@code GET /volumedisk}, which a restore requests before it changes anything. */
+  void volumeDisk(HttpExchange exchange) throws IOException {
+    if (!exchange.method().equals("GET") || !exchange.path().equals("/volumedisk")) {
+      throw KubeletServer.notFound(exchange);
+    }
+    KubeletServer.respondJson(exchange, Json.write(reporter.report().toJson()));
   }
 
   private static JsonObject parse(byte[] body) {

@@ -122,6 +122,7 @@ public final class KubeletServer implements AutoCloseable {
         case "metrics" -> metrics(exchange);
         case "stats" -> stats(exchange);
         case "disks" -> routes.disks().disk(exchange, path);
+        case "volumedisk" -> routes.disks().volumeDisk(exchange);
         case "deletedvolumes" -> routes.disks().deletedVolumes(exchange, path);
         case "containerLogs", "podfacts", "exec", "attach", "portForward" -> stream(exchange, path);
         case "statusz", "flagz" -> routes.diagnostics().page(exchange);

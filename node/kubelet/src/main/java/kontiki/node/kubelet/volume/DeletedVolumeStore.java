@@ -1,7 +1,6 @@
 package kontiki.node.kubelet.volume;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -19,7 +19,7 @@ import kontiki.base.limits.FairShare;
 import kontiki.node.kubelet.files.DirectoryListing;
 import kontiki.node.kubelet.files.FilesystemSpace;
 import kontiki.node.kubelet.files.TreeDeleter;
-import kontiki.orchestrator.api.tree.Json;
+import kontiki.node.kubelet.volume.KeptVolume.Deleted;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.client.Timestamps;
@@ -28,11 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the directories of deleted PVCs for a time, so that their namespaces can restore them.
+ * Keeps the directories of deleted PVCs, and the {@linkplain ReplacedVolume data that restores have
+ * replaced}, for a time, so that their namespaces can get them back.
  *
- * <p>Each entry is a directory with a record and the data. It is valid only while it has both, so
- * one rename or unlink adds, restores or discards it, and a crash leaves nothing to repair. {@link
- * #sync} deletes the files of all other entries.
+ * <p>The entry of a deleted PVC is a directory with a record and the data. It is valid only while
+ * it has both, so one rename or unlink adds, restores or discards it, and a crash leaves nothing to
+ * repair. {@link #sync} deletes the files of all other entries.
  *
  * <p>Thread-safe. The monitor orders those renames and unlinks. It is never held while a tree is
  * deleted, and is never taken while {@code deletionLock} is held.
@@ -47,54 +48,22 @@ public final class DeletedVolumeStore {
   static final int MAX_PER_NODE = 512;
 
   /** The default of the eviction threshold {@code nodefs.available}. */
-  private static final int MIN_FREE_PERCENT = 10;
+  static final int MIN_FREE_PERCENT = 10;
 
-  private static final String RECORD = "record.json";
-  private static final String DATA = "data";
+  private static final String DISCARDED_PREFIX = ".gone-replaced-";
   private static final Duration PERIOD = Duration.ofSeconds(10);
-  private static final Duration IDLE_PERIOD = Duration.ofHours(1);
+
+  /** A restore adds replaced data without notifying the kubelet. */
+  private static final Duration IDLE_PERIOD = Duration.ofMinutes(1);
+
   private static final Logger LOG = LoggerFactory.getLogger(DeletedVolumeStore.class);
 
   private final Path disks;
   private final Duration maxAge;
   private final InstantSource clock;
-  private final List<Entry> oldestFirst = new ArrayList<>();
+  private final List<Deleted> oldestFirst = new ArrayList<>();
   private final Semaphore changes = new Semaphore(0);
   private final Object deletionLock = new Object();
-
-  /**
-   * @param projectHandle the handle from which the ID of the data's quota project was derived
-   */
-  private record Entry(
-      Path directory, String handle, String projectHandle, VolumeOwner owner, Instant deleted) {
-    static Entry read(Path directory) throws IOException {
-      JsonObject json = Json.parseObject(Files.readAllBytes(directory.resolve(RECORD)));
-      return new Entry(
-          directory,
-          json.stringOrEmpty("volume"),
-          json.stringOrEmpty("projectHandle"),
-          VolumeOwner.of(json),
-          Instant.ofEpochMilli(json.integer("deletedMillis", 0)));
-    }
-
-    void write() throws IOException {
-      JsonObject json =
-          owner
-              .toJson()
-              .put("volume", handle)
-              .put("projectHandle", projectHandle)
-              .put("deletedMillis", deleted.toEpochMilli());
-      DurableFiles.write(directory.resolve(RECORD), Json.write(json));
-    }
-
-    Path data() {
-      return directory.resolve(DATA);
-    }
-
-    boolean belongsTo(String namespaceUid) {
-      return owner.namespaceUid().equals(namespaceUid);
-    }
-  }
 
   private DeletedVolumeStore(Path disks, Duration maxAge, InstantSource clock) {
     this.disks = disks;
@@ -111,15 +80,16 @@ public final class DeletedVolumeStore {
       throws IOException {
     DeletedVolumeStore store = new DeletedVolumeStore(disks, maxAge, clock);
     for (Path each : DirectoryListing.of(disks.resolve(DIRECTORY))) {
-      if (Files.exists(each.resolve(RECORD)) && Files.exists(each.resolve(DATA))) {
+      if (Files.exists(each.resolve(Deleted.RECORD)) && Files.exists(each.resolve(Deleted.DATA))) {
         try {
-          store.oldestFirst.add(Entry.read(each));
+          store.oldestFirst.add(Deleted.read(each));
         } catch (TreeSyntaxException damaged) {
           LOG.warn("path={} event=deleted-volume-damaged error={}", each, damaged.toString());
         }
       }
     }
-    store.oldestFirst.sort(Comparator.comparing(Entry::deleted));
+    store.oldestFirst.sort(Comparator.comparing(Deleted::time));
+    ReplacedVolume.recover(disks);
     return store;
   }
 
@@ -136,11 +106,11 @@ public final class DeletedVolumeStore {
       return;
     }
     changes.release();
-    Entry entry;
+    Deleted entry;
     try {
       Path parent = Files.createDirectories(disks.resolve(DIRECTORY));
       entry =
-          new Entry(
+          new Deleted(
               Files.createTempDirectory(parent, handle + "-"),
               handle,
               ProjectQuotas.projectHandle(volume, handle),
@@ -165,7 +135,7 @@ public final class DeletedVolumeStore {
   }
 
   private void enforceLimits(String namespaceUid, long quotaBytes) throws IOException {
-    List<Entry> newestFirst =
+    List<Deleted> newestFirst =
         oldestFirst.reversed().stream().filter(each -> each.belongsTo(namespaceUid)).toList();
     long bytesLeft = quotaBytes;
     for (int i = 0; i < newestFirst.size(); i++) {
@@ -174,11 +144,11 @@ public final class DeletedVolumeStore {
         discard(newestFirst.get(i), "namespace-limit");
       }
     }
-    List<FairShare.Item<Entry>> items =
+    List<FairShare.Item<Deleted>> items =
         oldestFirst.stream()
             .map(each -> new FairShare.Item<>(each, each.owner().namespaceUid(), 1))
             .toList();
-    for (Entry each : FairShare.overBudget(items, MAX_PER_NODE)) {
+    for (Deleted each : FairShare.overBudget(items, MAX_PER_NODE)) {
       discard(each, "node-limit");
     }
   }
@@ -194,13 +164,20 @@ public final class DeletedVolumeStore {
       throws IOException {
     Path volume = disks.resolve(NodeDiskDriver.requireValidHandle(handle));
     if (Files.notExists(volume)) {
-      Entry entry = find(source, owner);
-      if (isMounted(entry)) {
+      KeptVolume entry = find(source, owner);
+      // A force-deleted pod can outlive its PVC.
+      if (entry.isMounted()) {
         return false;
       }
       ProjectQuotas.recordProjectHandle(volume, entry.projectHandle());
       Files.move(entry.data(), volume, StandardCopyOption.ATOMIC_MOVE);
-      oldestFirst.remove(entry);
+      switch (entry) {
+        case Deleted deleted -> oldestFirst.remove(deleted);
+        case ReplacedVolume replaced -> {
+          DurableFiles.sync(disks);
+          Files.deleteIfExists(replaced.recordFile());
+        }
+      }
       changes.release();
       LOG.info("volume={} event=deleted-volume-restored as={}", source, handle);
     }
@@ -209,11 +186,10 @@ public final class DeletedVolumeStore {
   }
 
   /** The error does not reveal whether another namespace has the volume. */
-  private Entry find(String handle, VolumeOwner owner) throws IOException {
-    Entry entry =
-        oldestFirst.reversed().stream()
+  private KeptVolume find(String handle, VolumeOwner owner) throws IOException {
+    KeptVolume entry =
+        current().reversed().stream()
             .filter(each -> each.handle().equals(handle) && each.belongsTo(owner.namespaceUid()))
-            .filter(each -> !isExpired(each))
             .findFirst()
             .orElseThrow(() ->
                 new IOException(
@@ -226,30 +202,85 @@ public final class DeletedVolumeStore {
     return entry;
   }
 
-  /** A force-deleted pod can outlive its PVC. The source of its bind mount follows the rename. */
-  private static boolean isMounted(Entry entry) throws IOException {
-    return Files.readString(Path.of("/proc/self/mountinfo"), StandardCharsets.ISO_8859_1)
-        .contains("/" + entry.directory().getFileName() + "/" + DATA);
+  /**
+   * Gives replaced data back to its volume, and keeps the volume's current data in the same way.
+   * Pods that have the volume mounted go on with the data that they have.
+   *
+   * @return false if there is no such replaced data
+   */
+  public synchronized boolean undo(String handle) throws IOException {
+    List<KeptVolume> all = current();
+    for (KeptVolume each : all) {
+      if (each instanceof ReplacedVolume old && old.handle().equals(handle)) {
+        // The newest entry must be this one, even if the clock was set back.
+        Instant now = Collections.max(List.of(clock.instant(), all.getLast().time().plusMillis(1)));
+        var cause = new ReplacedVolume.Cause(true, maxAge.isPositive());
+        old.swapWith(new ReplacedVolume(old.volume(), now, old.owner(), cause));
+        changes.release();
+        LOG.info("volume={} event=replaced-volume-restored as={}", handle, old.replaces());
+        return true;
+      }
+    }
+    return false;
   }
 
-  /** Lists the volumes of a namespace, or of all if the UID is empty, oldest first. */
-  public synchronized List<JsonObject> list(String namespaceUid) {
-    return oldestFirst.stream()
-        .filter(
-            each -> (namespaceUid.isEmpty() || each.belongsTo(namespaceUid)) && !isExpired(each))
-        .map(each ->
-            each.owner()
-                .toJson()
-                .put("volume", each.handle())
-                .put("deleted", Timestamps.format(each.deleted()))
-                .put("expires", Timestamps.format(each.deleted().plus(maxAge))))
-        .toList();
+  /** Returns all entries, oldest first. */
+  private List<KeptVolume> all() throws IOException {
+    List<KeptVolume> all = new ArrayList<>(oldestFirst);
+    all.addAll(ReplacedVolume.list(disks));
+    all.sort(Comparator.comparing(KeptVolume::time));
+    return all;
+  }
+
+  /** Returns the entries that have not expired, oldest first. */
+  private List<KeptVolume> current() throws IOException {
+    List<KeptVolume> current = new ArrayList<>();
+    for (KeptVolume each : all()) {
+      if (!isExpired(each)) {
+        current.add(each);
+      }
+    }
+    return current;
+  }
+
+  /**
+   * Lists the volumes of a namespace, or of all if the UID is empty, oldest first. Replaced data
+   * without an owner is always included, because only the API server knows whose volume it was.
+   */
+  public synchronized List<JsonObject> list(String namespaceUid) throws IOException {
+    List<JsonObject> items = new ArrayList<>();
+    for (KeptVolume each : current()) {
+      boolean hasNoOwner = each instanceof ReplacedVolume && each.owner().namespaceUid().isEmpty();
+      if (namespaceUid.isEmpty() || each.belongsTo(namespaceUid) || hasNoOwner) {
+        items.add(describe(each));
+      }
+    }
+    return items;
+  }
+
+  private JsonObject describe(KeptVolume entry) throws IOException {
+    JsonObject item =
+        entry
+            .owner()
+            .toJson()
+            .put("volume", entry.handle())
+            .put("deleted", Timestamps.format(entry.time()))
+            .put("expires", Timestamps.format(entry.time().plus(maxAge)));
+    if (entry instanceof ReplacedVolume replaced) {
+      item.put("replaces", replaced.replaces())
+          .put("byUndo", replaced.cause().isUndo())
+          .put("inUse", replaced.isMounted());
+      if (!replaced.cause().expires()) {
+        item.put("expires", "");
+      }
+    }
+    return item;
   }
 
   /** Discards a volume of a namespace, or of any if the UID is empty. False if there is none. */
   public synchronized boolean purge(String handle, String namespaceUid) throws IOException {
     boolean found = false;
-    for (Entry each : List.copyOf(oldestFirst)) {
+    for (KeptVolume each : all()) {
       if (each.handle().equals(handle)
           && (namespaceUid.isEmpty() || each.belongsTo(namespaceUid))) {
         discard(each, "purge");
@@ -282,19 +313,25 @@ public final class DeletedVolumeStore {
     }
   }
 
-  /** Deletes expired and discarded volumes, then waits until there may be more. */
-  public Duration sync() throws InterruptedException {
+  /**
+   * Deletes expired and discarded volumes, then waits until there may be more.
+   *
+   * @param rootDir the kubelet's directory
+   */
+  public Duration sync(Path rootDir) throws InterruptedException {
+    boolean isIdle = false;
     try {
       deleteExpired();
+      isIdle = isEmpty();
       // No eviction signal covers a file system that has only the volumes.
-      boolean hasOwnFilesystem = !isEmpty() && !isOn(disks.resolveSibling(""));
+      boolean hasOwnFilesystem = !isIdle && !isOn(rootDir);
       if (hasOwnFilesystem && isNearlyFull() && freeOldest(disks)) {
         return Duration.ZERO;
       }
     } catch (IOException failure) {
       LOG.warn("event=deleted-volumes-not-expired error={}", failure.toString());
     }
-    if (changes.tryAcquire((isEmpty() ? IDLE_PERIOD : PERIOD).toSeconds(), TimeUnit.SECONDS)) {
+    if (changes.tryAcquire((isIdle ? IDLE_PERIOD : PERIOD).toSeconds(), TimeUnit.SECONDS)) {
       changes.drainPermits();
     }
     return Duration.ZERO;
@@ -302,40 +339,71 @@ public final class DeletedVolumeStore {
 
   void deleteExpired() throws IOException {
     synchronized (this) {
-      for (Entry each : oldestFirst.stream().filter(this::isExpired).toList()) {
-        discard(each, "age");
+      for (KeptVolume each : all()) {
+        if (isExpired(each)) {
+          discard(each, "age");
+        }
       }
     }
     deleteDiscarded();
   }
 
-  private synchronized boolean isEmpty() {
-    return oldestFirst.isEmpty();
+  /** Returns whether the node keeps no data. After an error it returns false, the safer result. */
+  public synchronized boolean isEmpty() {
+    try {
+      return all().isEmpty();
+    } catch (IOException failure) {
+      LOG.warn("event=deleted-volumes-not-listed error={}", failure.toString());
+      return false;
+    }
   }
 
-  private boolean isExpired(Entry entry) {
-    return !maxAge.isPositive() || !clock.instant().isBefore(entry.deleted().plus(maxAge));
+  private boolean isExpired(KeptVolume entry) throws IOException {
+    return (!maxAge.isPositive() || !clock.instant().isBefore(entry.time().plus(maxAge)))
+        && !needsPurge(entry);
+  }
+
+  /**
+   * Returns whether neither age nor disk pressure may delete an entry. After an interrupted
+   * restore, replaced data can be all that the volume has, or its pods can still write to it.
+   */
+  private static boolean needsPurge(KeptVolume entry) throws IOException {
+    return entry instanceof ReplacedVolume replaced
+        && (!replaced.cause().expires() || replaced.isVolumeMissing() || replaced.isMounted());
   }
 
   private synchronized boolean discardOldest() throws IOException {
-    if (oldestFirst.isEmpty()) {
-      return false;
+    for (KeptVolume each : all()) {
+      if (!needsPurge(each)) {
+        discard(each, "disk-pressure");
+        return true;
+      }
     }
-    discard(oldestFirst.getFirst(), "disk-pressure");
-    return true;
+    return false;
   }
 
-  private void discard(Entry entry, String reason) throws IOException {
+  private void discard(KeptVolume entry, String reason) throws IOException {
     // An administrator may have moved the data away.
     if (Files.exists(entry.data())) {
       ProjectQuotas.setLimit(entry.data(), entry.projectHandle(), 0);
     }
-    boolean existed = Files.deleteIfExists(entry.directory().resolve(RECORD));
-    oldestFirst.remove(entry);
-    changes.release();
-    if (existed) {
-      DurableFiles.sync(entry.directory());
+    switch (entry) {
+      case Deleted deleted -> {
+        boolean existed = Files.deleteIfExists(deleted.directory().resolve(Deleted.RECORD));
+        oldestFirst.remove(deleted);
+        if (existed) {
+          DurableFiles.sync(deleted.directory());
+        }
+      }
+      case ReplacedVolume replaced -> {
+        // A rename within the directory works on a full disk.
+        Path discarded = disks.resolve(DISCARDED_PREFIX + replaced.handle());
+        Files.move(replaced.data(), discarded, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.sync(disks);
+        Files.deleteIfExists(replaced.recordFile());
+      }
     }
+    changes.release();
     LOG.info("volume={} event=deleted-volume-discarded reason={}", entry.handle(), reason);
   }
 
@@ -344,7 +412,8 @@ public final class DeletedVolumeStore {
     List<Path> discarded;
     synchronized (this) {
       discarded = DirectoryListing.of(disks.resolve(DIRECTORY));
-      discarded.removeAll(oldestFirst.stream().map(Entry::directory).collect(Collectors.toSet()));
+      discarded.removeAll(oldestFirst.stream().map(Deleted::directory).collect(Collectors.toSet()));
+      discarded.addAll(DirectoryListing.of(disks, DISCARDED_PREFIX + "*"));
     }
     boolean deleted = false;
     for (Path each : discarded) {
@@ -361,8 +430,11 @@ public final class DeletedVolumeStore {
   }
 
   private boolean isOn(Path filesystem) throws IOException {
-    return Files.exists(disks)
-        && Files.getAttribute(disks, "unix:dev").equals(Files.getAttribute(filesystem, "unix:dev"));
+    return Files.exists(disks) && isOnSameFilesystem(disks, filesystem);
+  }
+
+  static boolean isOnSameFilesystem(Path one, Path other) throws IOException {
+    return Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
   }
 
   private boolean isNearlyFull() throws IOException {

@@ -61,7 +61,7 @@ class DeletedVolumeStoreTest {
     clock.advance(Duration.ofSeconds(1));
   }
 
-  private List<String> listed(String namespaceUid) {
+  private List<String> listed(String namespaceUid) throws IOException {
     return store.list(namespaceUid).stream().map(each -> each.stringOrEmpty("volume")).toList();
   }
 
@@ -230,7 +230,7 @@ class DeletedVolumeStoreTest {
       ShellRunner.run(disks, "cat /dev/zero >%s/full || true".formatted(handle(2)));
       store.keep(handle(2), owner("shop", "1Ki"), Long.MAX_VALUE);
       assertThat(disks.resolve(handle(2))).as("left for the driver to delete").exists();
-      store.sync();
+      store.sync(directory);
       assertThat(listed("")).isEmpty();
     } finally {
       new LinuxMounter().unmountBelow(disks);

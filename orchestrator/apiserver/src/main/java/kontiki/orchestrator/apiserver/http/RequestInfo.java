@@ -112,10 +112,13 @@ public record RequestInfo(
     return new RequestInfo(path, true, verb, "", "v1", namespace, "pods", "log", query.get("pod"));
   }
 
-  /** Deleted volumes are listed and purged with the rights to list and delete PVCs. */
+  /**
+   * Deleted volumes are listed with the right to list PVCs. A purge and an undo need the right to
+   * delete PVCs, because the data that an undo replaces expires.
+   */
   private static RequestInfo deletedVolumes(String method, String path) {
     Matcher parts = DELETED_VOLUMES.matcher(path);
-    if (!parts.matches() || !(method.equals("GET") || method.equals("DELETE"))) {
+    if (!parts.matches() || !List.of("GET", "DELETE", "POST").contains(method)) {
       return path(method, path);
     }
     String verb = method.equals("GET") ? "list" : "delete";

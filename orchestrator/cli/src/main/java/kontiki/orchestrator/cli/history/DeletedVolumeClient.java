@@ -12,8 +12,9 @@ import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeOwner;
 
 /**
- * Lists and purges the volumes that nodes keep for deleted PVCs, and builds the PVC that restores
- * one. The node, not this class, decides whether a PVC gets the data. Thread-safe.
+ * Lists and purges the volumes that nodes keep of deleted PVCs and of replaced volumes, and builds
+ * the PVC that restores one. The node, not this class, decides whether a PVC gets the data.
+ * Thread-safe.
  *
  * @param namespace empty for all namespaces
  */
@@ -46,8 +47,18 @@ public record DeletedVolumeClient(CtlApiConnection session, String namespace) {
       return json.stringOrEmpty("deleted");
     }
 
+    /** Returns an empty string if the data is kept until it is purged. */
     public String expires() {
       return json.stringOrEmpty("expires");
+    }
+
+    /** Returns whether a restore or an undo has replaced the data, and no PVC was deleted. */
+    public boolean isReplaced() {
+      return json.has("replaces");
+    }
+
+    String pvcUid() {
+      return VolumeOwner.of(json).pvcUid();
     }
 
     /** False if the volume's namespace has been deleted. */
@@ -126,18 +137,27 @@ public record DeletedVolumeClient(CtlApiConnection session, String namespace) {
   }
 
   public void purge(DeletedVolume volume) {
+    send("DELETE", volume);
+  }
+
+  /** Gives replaced data back to its PVC. The node keeps the PVC's current data in its place. */
+  void undo(DeletedVolume volume) {
+    send("POST", volume);
+  }
+
+  private void send(String method, DeletedVolume volume) {
     String query =
         "?node=%s&volume=%s"
             .formatted(
                 CtlApiConnection.urlEncode(volume.node()),
                 CtlApiConnection.urlEncode(volume.volume()));
-    session.send("DELETE", path() + query, CtlApiConnection.JSON, new JsonObject());
+    session.send(method, path() + query, CtlApiConnection.JSON, new JsonObject());
   }
 
   /**
    * Returns the deleted volume of the PVCs with a name.
    *
-   * @param volume selects one of several; may be empty
+   * @param volume selects one of several, or replaced data; may be empty
    * @throws IllegalArgumentException if there is none, or more than one
    */
   public DeletedVolume find(String pvcName, String volume) {
@@ -145,7 +165,7 @@ public record DeletedVolumeClient(CtlApiConnection session, String namespace) {
     List<DeletedVolume> found =
         listing.volumes().stream()
             .filter(each -> each.pvcName().equals(pvcName))
-            .filter(each -> volume.isEmpty() || each.volume().equals(volume))
+            .filter(each -> volume.isEmpty() ? !each.isReplaced() : each.volume().equals(volume))
             .toList();
     if (found.isEmpty()) {
       throw listing.notKept(volume.isEmpty() ? pvcName : volume);
@@ -172,7 +192,7 @@ public record DeletedVolumeClient(CtlApiConnection session, String namespace) {
     String uid = pvc.stringOrEmpty("metadata", "uid");
     Optional<DeletedVolume> found =
         listing.volumes().stream()
-            .filter(each -> VolumeOwner.of(each.json()).pvcUid().equals(uid))
+            .filter(each -> !each.isReplaced() && each.pvcUid().equals(uid))
             .findFirst();
     String volume = pvc.stringOrEmpty("spec", "volumeName");
     if (found.isEmpty()

@@ -21,7 +21,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Restore an object to an earlier revision, recreating it if it was deleted.",
       "The status is not restored. 'kontiki ctl history' lists the revisions.",
-      "A deleted PVC of the default StorageClass gets its data back, and needs no revision."
+      "A deleted PVC of the default StorageClass gets its data back, and needs no revision.",
+      "For an existing PVC, it brings back the data that 'backup restore' has replaced, and deletes"
+          + " the PVC's pods. The node keeps the current data in its place."
     },
     footer = {
       "",
@@ -41,16 +43,16 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
       names = "--to",
       paramLabel = "REVISION",
       description =
-          "The revision to restore, from 'kontiki ctl history'. Required, except for a deleted"
-              + " PVC.")
+          "The revision to restore, from 'kontiki ctl history'. Required, except for the data"
+              + " of a PVC.")
   private @Nullable Long revision;
 
   @Option(
       names = "--volume",
       paramLabel = "NAME",
       description =
-          "The deleted volume to restore, from 'kontiki ctl claims --deleted', if several PVCs had"
-              + " the name.")
+          "The data to restore, from 'kontiki ctl claims --deleted', if that lists the PVC more"
+              + " than once.")
   private @Nullable String volume;
 
   @Option(names = "--dry-run", description = "Only show what would change.")
@@ -75,9 +77,13 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
       ResourceArgument target = ResourceArgument.one(session.discovery(), arguments);
       PastObjectVersionReader versions = new PastObjectVersionReader(session, target);
       Optional<JsonObject> current = versions.current();
+      if (revision == null && versions.isPvc() && current.isPresent()) {
+        undoReplacement(session, versions.title(), current.get());
+        return 0;
+      }
       JsonObject desired;
       if (revision == null) {
-        desired = deletedPvc(session, versions, target.requireName(), current.isPresent());
+        desired = deletedPvc(session, versions, target.requireName());
       } else {
         desired =
             current.isPresent()
@@ -107,19 +113,39 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
   }
 
   private JsonObject deletedPvc(
-      CtlApiConnection session, PastObjectVersionReader versions, String name, boolean exists) {
+      CtlApiConnection session, PastObjectVersionReader versions, String name) {
     if (!versions.isPvc()) {
       throw usageError("Missing required option: '--to=REVISION'");
-    }
-    if (exists) {
-      throw new IllegalArgumentException(
-          versions.title()
-              + " exists: add --to to undo a change to it, or delete it first to restore an"
-              + " earlier PVC of this name");
     }
     return new DeletedVolumeClient(session, session.namespace())
         .find(name, Objects.requireNonNullElse(volume, ""))
         .pvcToCreate();
+  }
+
+  private void undoReplacement(CtlApiConnection session, String title, JsonObject pvc) {
+    String source =
+        new ReplacedDataUndo(session, pvc, (output == null ? out() : err())::println)
+            .run(Objects.requireNonNullElse(volume, ""), dryRun);
+    if (output == null) {
+      out()
+          .printf(
+              "%s has its earlier data again%s. 'kontiki ctl claims --deleted' lists the data that"
+                  + " this replaced.%n",
+              title, dryRun ? " (dry run)" : "");
+    } else {
+      out().println(Json.writeText(result(title, source, false, List.of())));
+    }
+    out().flush();
+  }
+
+  private JsonObject result(
+      String title, String source, boolean isRecreated, List<ObjectDiff.Change> changes) {
+    return JsonObject.of("object", title)
+        .putUnlessNull("revision", revision)
+        .putUnlessEmpty("volume", source)
+        .put("madeAgain", isRecreated)
+        .put("dryRun", dryRun)
+        .put("changes", ObjectDiff.toJson(changes));
   }
 
   private void report(PastObjectVersionReader versions, JsonObject before, JsonObject restored) {
@@ -136,14 +162,7 @@ public final class UndoObjectChangeCommand extends AbstractCtlCommand {
                   + (dryRun ? " (dry run)" : ""));
       changes.forEach(change -> out().println("  " + change));
     } else {
-      JsonObject result =
-          JsonObject.of("object", versions.title())
-              .putUnlessNull("revision", revision)
-              .putUnlessEmpty("volume", source)
-              .put("madeAgain", before.isEmpty())
-              .put("dryRun", dryRun)
-              .put("changes", ObjectDiff.toJson(changes));
-      out().println(Json.writeText(result));
+      out().println(Json.writeText(result(versions.title(), source, before.isEmpty(), changes)));
     }
     out().flush();
   }

@@ -25,7 +25,7 @@ public record DeletedVolumesRoute(ClusterAccess cluster) {
     var listing = new DeletedVolumeClient(cluster.api(), namespace).listIfAvailable();
     return new DeletedVolumes(
         listing.volumes().reversed().stream()
-            .filter(DeletedVolume::isRestorable)
+            .filter(volume -> volume.isRestorable() && !volume.isReplaced())
             .limit(MAX_SHOWN)
             .map(this::item)
             .toList(),
