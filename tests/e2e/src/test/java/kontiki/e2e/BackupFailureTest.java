@@ -139,7 +139,7 @@ class BackupFailureTest {
                   + " kill -9 $!",
               host.launcher(),
               state,
-              Host.DATA_DIR + "/backups/pending.json")
+              Host.DATA_DIR + "/backups/pending/kn1.json")
           .succeeds();
       assertPodsAreFree();
     }
@@ -152,7 +152,8 @@ class BackupFailureTest {
   }
 
   private void assertPodsAreFree() {
-    within(60, () -> assertThat(host.exists(Host.DATA_DIR + "/backups/pending.json")).isFalse());
+    within(
+        60, () -> assertThat(host.exists(Host.DATA_DIR + "/backups/pending/kn1.json")).isFalse());
     cluster.kubectl("exec counter -- true").succeeds();
     cluster.kubectl("exec hooked -- test ! -e /tmp/locked").succeeds();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -131,5 +132,21 @@ class BackupScheduleTest {
       BackupLease.acquire(api, "beta", warnings::add).close();
     }
     assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aLostLeaseIsNotTakenAgainWhenItIsFree(TestControlPlane cluster) throws Exception {
+    InstantSource anHourAgo = InstantSource.offset(InstantSource.system(), Duration.ofHours(-1));
+    try (ApiClient client = cluster.admin()) {
+      ClusterApi api = new HttpClusterApi(client);
+      try (var expired = BackupLease.acquireWithoutRenewals(api, "alpha", anHourAgo, _ -> {})) {
+        expired.confirm();
+        BackupLease.acquire(api, "beta", _ -> {}).close();
+
+        expired.renew();
+
+        assertThatThrownBy(expired::confirm).hasMessageContaining("was lost");
+      }
+    }
   }
 }

@@ -13,13 +13,13 @@ import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.BackupCreator;
-import kontiki.node.setup.maintenance.backup.BackupLease;
 import kontiki.node.setup.maintenance.backup.BackupRunningException;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.BackupStatus;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
 import kontiki.node.setup.maintenance.backup.Destination;
 import kontiki.node.setup.maintenance.backup.HttpClusterApi;
+import kontiki.node.setup.maintenance.backup.LastBackupFile;
 import kontiki.node.setup.maintenance.backup.LocalSnapshots;
 import kontiki.node.setup.maintenance.backup.Manifest;
 import kontiki.node.setup.spec.ClusterSpec;
@@ -122,7 +122,12 @@ final class BackupCreateCommand extends HostCommand {
           cluster, status -> recorder.record(status, Instant.now(), ErrorFormatter.text(failed)));
       throw failed;
     }
-    record(cluster, status -> recorder.record(status, Instant.now(), ""));
+    record(
+        cluster,
+        status -> {
+          recorder.record(status, Instant.now(), "");
+          new LastBackupFile(cluster.layout()).update(status.api());
+        });
   }
 
   private static BackupSettings settings(ClusterSpec cluster) throws IOException {
@@ -147,30 +152,18 @@ final class BackupCreateCommand extends HostCommand {
     record(cluster, status -> status.recordSnapshot(host, ""));
   }
 
-  private record LocalControlPlane(ClusterSpec cluster, BackupLease lease)
-      implements BackupCreator.ControlPlane {
-    @Override
-    public void export(Path directory) throws IOException, InterruptedException {
-      ClusterBackup.export(cluster, cluster.etcdEndpoints(), directory);
-    }
-
-    @Override
-    public void confirmExclusive() throws BackupRunningException {
-      lease.confirm();
-    }
-  }
-
   private void takeWholeBackup(ClusterSpec cluster, BackupContext context)
       throws IOException, InterruptedException {
     BackupSettings settings = BackupSettings.read(context.api());
     Destination destination = settings.requireDestination();
+    BackupCreator creator =
+        new BackupCreator(
+            context,
+            settings,
+            directory -> ClusterBackup.export(cluster, cluster.etcdEndpoints(), directory));
     BackupCreator.Outcome outcome =
         BackupCommand.runExclusively(
-            context,
-            cluster,
-            (lease, work) ->
-                new BackupCreator(context, settings, new LocalControlPlane(cluster, lease))
-                    .run(work, scheduled));
+            context, cluster, (lease, work) -> creator.run(lease, work, scheduled));
     Manifest manifest = outcome.manifest();
     manifest.volumes().stream()
         .filter(copy -> !copy.backup().equals(manifest.id()))

@@ -62,7 +62,9 @@ final class BackupRemoveCommand extends HostCommand {
       BackupSettings settings = BackupSettings.read(context.api());
       List<String> errors =
           BackupCommand.runExclusively(
-              context, cluster, (_, _) -> remove(context, context.open(settings)));
+              context,
+              cluster,
+              (lease, _) -> remove(context, context.openForWriting(settings, lease)));
       return reportProblems(errors) ? FAILED : 0;
     }
   }

@@ -31,12 +31,23 @@ public record BackupCatalog(
     SortedMap<String, List<Restic.Snapshot>> snapshots,
     List<String> errors) {
 
+  /** Returns the manifests that later backups may rely on, oldest first. */
+  List<Manifest> confirmed() {
+    return confirmedAmong(entries).toList();
+  }
+
+  private Stream<Manifest> confirmedAmong(List<Entry> backups) {
+    return backups.stream()
+        .filter(Entry::isConfirmed)
+        .flatMap(entry -> Stream.ofNullable(manifests.get(entry.id())));
+  }
+
   /** Leaves out the copies whose snapshots are known to be gone. */
   public CopyHistory history(Set<String> discarded) {
     Map<String, Predicate<String>> stored = new HashMap<>();
     snapshots.forEach((node, list) -> stored.put(node, isAmong(list)));
     return new CopyHistory(
-        manifests.values().stream()
+        confirmedAmong(entries)
             .flatMap(Manifest::allCopies)
             .filter(copy -> stored.getOrDefault(copy.node(), _ -> true).test(copy.snapshot())),
         discarded);
@@ -57,7 +68,8 @@ public record BackupCatalog(
    */
   public List<Entry> expired(int keep, Set<String> discarded) {
     Set<Entry> kept = new HashSet<>();
-    entries.reversed().stream().limit(keep).forEach(kept::add);
+    Set<String> ids = new HashSet<>();
+    entries.reversed().stream().filter(entry -> ids.add(entry.id())).limit(keep).forEach(kept::add);
     entries.reversed().stream().filter(Entry::isComplete).limit(keep).forEach(kept::add);
     entries.stream().filter(entry -> !manifests.containsKey(entry.id())).forEach(kept::add);
     List<Entry> expired = new ArrayList<>(entries);
@@ -84,8 +96,7 @@ public record BackupCatalog(
   }
 
   private Set<String> identities(List<Entry> backups) {
-    return backups.stream()
-        .flatMap(entry -> Stream.ofNullable(manifests.get(entry.id())))
+    return confirmedAmong(backups)
         .flatMap(Manifest::allCopies)
         .map(BackupCatalog::identity)
         .collect(Collectors.toSet());
@@ -150,7 +161,7 @@ public record BackupCatalog(
     snapshots.forEach((node, list) -> {
       Predicate<String> isStored = isAmong(list);
       List<String> ids =
-          manifests.values().stream()
+          confirmedAmong(entries)
               .filter(manifest ->
                   manifest.volumes().stream()
                       .anyMatch(

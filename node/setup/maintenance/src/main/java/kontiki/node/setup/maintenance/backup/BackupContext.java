@@ -26,6 +26,14 @@ public record BackupContext(
         false);
   }
 
+  /** Like {@link #open}, for a caller that stores or deletes backups. */
+  public BackupRepository openForWriting(BackupSettings settings, BackupLease lease)
+      throws IOException {
+    BackupRepository repository = open(settings);
+    repository.allowWrites(lease);
+    return repository;
+  }
+
   private Path cache() {
     return layout.backups().resolve("cache");
   }

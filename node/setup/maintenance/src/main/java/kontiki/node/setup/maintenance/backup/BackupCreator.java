@@ -19,17 +19,14 @@ import kontiki.orchestrator.client.ApiException;
 
 /**
  * Takes a full backup: a snapshot of the control plane first, then the nodes' data, and last the
- * manifest that makes it visible. Then it deletes what has expired, and records the result. The
- * caller keeps other backups from running. Used once, on a platform thread.
+ * manifest that makes it visible. Then it deletes what has expired, and records the result. Used
+ * once, on a platform thread.
  */
 public final class BackupCreator {
   /** The control plane's part of a backup. */
   public interface ControlPlane {
     /** Writes the datastore's snapshot, the CAs and the spec to a directory. */
     void export(Path directory) throws IOException, InterruptedException;
-
-    /** Throws if another backup has started, which may have deleted this one's data. */
-    void confirmExclusive() throws BackupRunningException;
   }
 
   /**
@@ -58,15 +55,17 @@ public final class BackupCreator {
   }
 
   /**
-   * Throws if no backup was stored. The caller then records the failure.
+   * Throws if no backup was stored and confirmed. The caller then records the failure.
    *
+   * @param lease keeps other backups from running; nothing is stored or deleted once it is lost
    * @param work an empty directory
    * @param isScheduled whether to check a share of the stored data too
    */
-  public Outcome run(Path work, boolean isScheduled) throws IOException, InterruptedException {
+  public Outcome run(BackupLease lease, Path work, boolean isScheduled)
+      throws IOException, InterruptedException {
     BackupSuspension.publish(context.host(), context.layout(), api);
     BackupStatus.State state = status.state();
-    BackupRepository repository = context.open(settings);
+    BackupRepository repository = context.openForWriting(settings, lease);
     repository.unlock();
     String cluster = SystemObjects.clusterUid(api);
     BackupCatalog catalog = repository.catalog(repository.listOwn(cluster), Set.of());
@@ -96,12 +95,9 @@ public final class BackupCreator {
     if (isScheduled || state.isDamaged()) {
       checkShare(repository, catalog, state.checkShare()).forEach(builder::addFailure);
     }
-    List<HostCopy> hosts =
-        catalog.manifests().isEmpty()
-            ? List.of()
-            : catalog.manifests().lastEntry().getValue().hosts();
+    List<Manifest> confirmed = catalog.confirmed();
+    List<HostCopy> hosts = confirmed.isEmpty() ? List.of() : confirmed.getLast().hosts();
     Manifest manifest = builder.build(history, hosts, repository::nodePassword);
-    controlPlane.confirmExclusive();
     Restic.Saved saved = repository.store(manifest, work, bytes, cluster);
     VolumeReport.annotate(context, pvcs, manifest);
     List<String> errors = new ArrayList<>(manifest.failures());
@@ -167,6 +163,10 @@ public final class BackupCreator {
         return List.of();
       }
       BackupCatalog catalog = repository.catalog(repository.list(), stored.repositories());
+      if (catalog.entries().stream()
+          .noneMatch(entry -> entry.id().equals(stored.id()) && entry.isConfirmed())) {
+        return List.of("another control plane has deleted backup " + stored.id() + " already");
+      }
       BackupCatalog remaining =
           new BackupCleaner(repository, context.progress())
               .expire(catalog, current.backups().keep(), state.discarded(), stored.id());

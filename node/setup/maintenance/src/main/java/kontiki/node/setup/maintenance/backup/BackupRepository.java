@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,6 +22,7 @@ import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.host.system.TimeRange;
 import kontiki.node.setup.maintenance.backup.Manifest.HostCopy;
 import kontiki.node.setup.spec.ProgramName;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -32,16 +34,26 @@ public final class BackupRepository {
   static final String BACKUP_TAG = "backup";
   private static final String CLUSTER_TAG = "cluster";
 
+  /** Marks a backup until its Lease is known to have lasted until after it was stored. */
+  private static final String UNCONFIRMED_TAG = "unconfirmed";
+
   /**
    * A stored backup.
    *
    * @param cluster the UID of the cluster's namespace kube-system
    * @param bytes its size before deduplication and compression
+   * @param isConfirmed false if its Lease may have been lost, and with it any of its data
    */
   public record Entry(
-      String id, String snapshot, String cluster, long volumes, long bytes, long failures) {
+      String id,
+      String snapshot,
+      String cluster,
+      long volumes,
+      long bytes,
+      long failures,
+      boolean isConfirmed) {
     public boolean isComplete() {
-      return failures == 0;
+      return failures == 0 && isConfirmed;
     }
   }
 
@@ -50,6 +62,7 @@ public final class BackupRepository {
   private final Restic restic;
   private final String key;
   private final Map<String, Manifest> manifests = new HashMap<>();
+  private @Nullable BackupLease lease;
 
   /**
    * Opens the repository.
@@ -78,7 +91,10 @@ public final class BackupRepository {
     return access.destination();
   }
 
-  /** Returns the backups, oldest first. */
+  /**
+   * Returns the backups, oldest first. An unconfirmed one can have the ID of another, as after an
+   * interrupted confirmation. The ID then means the last of them.
+   */
   public List<Entry> list() throws IOException {
     return restic.snapshots().stream()
         .filter(snapshot -> BackupIds.isValid(snapshot.tag(BACKUP_TAG)))
@@ -89,8 +105,9 @@ public final class BackupRepository {
                 snapshot.tag(CLUSTER_TAG),
                 snapshot.number("volumes"),
                 snapshot.number("bytes"),
-                snapshot.number("failures")))
-        .sorted(Comparator.comparing(Entry::id))
+                snapshot.number("failures"),
+                !snapshot.tags().contains(UNCONFIRMED_TAG)))
+        .sorted(Comparator.comparing(Entry::id).thenComparing(Entry::isConfirmed))
         .toList();
   }
 
@@ -265,13 +282,28 @@ public final class BackupRepository {
         key.getBytes(StandardCharsets.US_ASCII), "node " + node);
   }
 
+  /** Lets this object store and delete backups, for as long as the Lease is held. */
+  void allowWrites(BackupLease heldLease) {
+    lease = heldLease;
+  }
+
+  private void confirmLease() throws IOException {
+    try {
+      Objects.requireNonNull(lease, "the repository is not open for writing").confirm();
+    } catch (ApiException unreachable) {
+      throw new IOException(
+          "cannot renew the backup's Lease: " + ErrorText.of(unreachable), unreachable);
+    }
+  }
+
   void unlock() throws IOException {
     host.delete(Restic.temporaryFiles(access));
     restic.unlock();
   }
 
   /**
-   * Stores a backup.
+   * Stores a backup. The storage cannot refuse a host that loses the Lease during the upload, so
+   * the backup is incomplete until the Lease has been confirmed afterwards.
    *
    * @param directory the exported control plane
    * @param nodeBytes the size of what the nodes have saved
@@ -289,24 +321,40 @@ public final class BackupRepository {
             CLUSTER_TAG + "=" + cluster,
             "volumes=" + manifest.volumes().size(),
             "bytes=" + bytes,
-            "failures=" + manifest.failures().size());
+            "failures=" + manifest.failures().size(),
+            UNCONFIRMED_TAG);
+    confirmLease();
     Restic.Saved saved = restic.backupAll(directory, tags, "the control plane");
     if (!saved.readErrors().isEmpty()) {
+      confirmLease();
       restic.forget(List.of(saved.id()));
       throw new IOException(
           "cannot read the exported datastore: " + saved.readErrors().getFirst().text());
+    }
+    try {
+      confirmLease();
+      restic.removeTag(saved.id(), UNCONFIRMED_TAG);
+    } catch (IOException failed) {
+      throw new IOException(
+          "backup %s is stored, but counts as incomplete: %s"
+              .formatted(manifest.id(), ErrorText.of(failed)),
+          failed);
     }
     return saved;
   }
 
   void forget(List<Entry> entries) throws IOException {
-    restic.forget(entries.stream().map(Entry::snapshot).toList());
+    if (!entries.isEmpty()) {
+      confirmLease();
+      restic.forget(entries.stream().map(Entry::snapshot).toList());
+    }
   }
 
   void forget(String node, List<String> snapshots) throws IOException {
     if (!snapshots.isEmpty()) {
       Restic repository = ofNode(node);
       repository.unlock();
+      confirmLease();
       repository.forget(snapshots);
     }
   }

@@ -2,7 +2,7 @@ package kontiki.node.setup.maintenance.backup;
 
 import java.io.IOException;
 
-/** A backup did not start, or was given up, because another one is running. */
+/** A backup did not start, because another one is running. */
 public final class BackupRunningException extends IOException {
   private static final long serialVersionUID = 1;
 

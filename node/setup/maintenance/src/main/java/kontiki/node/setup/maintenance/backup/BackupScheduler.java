@@ -12,6 +12,7 @@ import java.time.InstantSource;
 import java.util.List;
 import kontiki.base.files.FileWatcher;
 import kontiki.base.files.LockFiles;
+import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.host.system.LocalHost;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
@@ -33,6 +34,7 @@ public final class BackupScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
   private static final Duration PERIOD = Duration.ofSeconds(30);
   private static final Duration RECOVERY_PERIOD = Duration.ofSeconds(1);
+  private static final Duration RETRY_PERIOD = Duration.ofSeconds(5);
 
   private final ClusterSpec spec;
   private final InstantSource clock;
@@ -87,6 +89,7 @@ public final class BackupScheduler {
       if (new BackupStatus(api).claimScheduledRun(settings, now)) {
         start("--scheduled");
       }
+      new LastBackupFile(spec.layout()).update(api);
       return "";
     } catch (IOException | ApiException | UncheckedIOException failed) {
       return String.valueOf(failed.getMessage());
@@ -118,28 +121,39 @@ public final class BackupScheduler {
   }
 
   private void recoverForever() {
-    Path pending = PodControl.file(spec.layout());
+    Path pending = PodControl.directory(spec.layout());
+    List<String> logged = List.of();
     try (FileWatcher watcher = new FileWatcher(List.of(pending))) {
       while (true) {
-        boolean isActive = Files.exists(pending) && recover();
-        watcher.await(isActive ? RECOVERY_PERIOD : FileWatcher.RESYNC_INTERVAL);
+        boolean isActive = false;
+        List<String> errors;
+        try {
+          isActive = !PodControl.files(host, spec.layout()).isEmpty();
+          errors = isActive ? recover() : List.of();
+        } catch (IOException | IllegalArgumentException failed) {
+          errors = List.of(ErrorText.of(failed));
+        }
+        if (!errors.equals(logged)) {
+          errors.forEach(error -> LOG.warn("cannot clean up after a backup: reason={}", error));
+        }
+        logged = errors;
+        if (errors.isEmpty()) {
+          watcher.await(isActive ? RECOVERY_PERIOD : FileWatcher.RESYNC_INTERVAL);
+        } else {
+          // An attempt writes the watched file, and holds the lock that a backup may wait for.
+          Thread.sleep(RETRY_PERIOD);
+        }
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Returns false after an error. */
-  private boolean recover() {
+  private List<String> recover() throws IOException {
     ClusterDataDirLayout layout = spec.layout();
     try (FileChannel lock = LockFiles.open(WorkDirectory.lockFile(layout, NodeTaskRunner.LOCK))) {
-      PodControl.recover(
-              host, layout, ContainerdRuntime.opener(host, layout), lock.tryLock() != null)
-          .forEach(error -> LOG.warn("after an interrupted backup, {}", error));
-      return true;
-    } catch (IOException | IllegalArgumentException failed) {
-      LOG.warn("cannot resume the pods of an interrupted backup: reason={}", failed.getMessage());
-      return false;
+      return PodControl.recover(
+          host, layout, ContainerdRuntime.opener(host, layout), lock.tryLock() != null);
     }
   }
 }

@@ -109,6 +109,10 @@ final class GroupCopier {
       }
       files = first.files();
     }
+    Optional<String> refusal = pods.refusal();
+    if (refusal.isPresent()) {
+      return fallBack(refusal.get());
+    }
     pods.begin();
     host.createDirectory(work);
     try {
@@ -128,14 +132,13 @@ final class GroupCopier {
     } finally {
       host.delete(work);
     }
-    return fallBack(limit);
+    return fallBack(
+        "no consistent copy within a pause of %d s: raise the pod's annotation backup.kontiki.io/max-pause, set it to 0s, or add a hook"
+            .formatted(limit.toSeconds()));
   }
 
   /** A copy that is not consistent is better than none, but worse than an older one. */
-  private Copy fallBack(Duration limit) throws IOException {
-    String error =
-        "no consistent copy within a pause of %d s: raise the pod's annotation backup.kontiki.io/max-pause, set it to 0s, or add a hook"
-            .formatted(limit.toSeconds());
+  private Copy fallBack(String error) throws IOException {
     if (job.group().volumes().stream().noneMatch(volume -> volume.parent().isEmpty())) {
       throw new IOException(error);
     }
@@ -209,7 +212,9 @@ final class GroupCopier {
     try {
       return copyMirror();
     } catch (IOException failed) {
-      if (failed instanceof TimedOutException || methods.contains(CopyRules.Method.DIRECT)) {
+      if (failed instanceof TimedOutException
+          || methods.contains(CopyRules.Method.DIRECT)
+          || pods.refusal().isPresent()) {
         throw failed;
       }
       context

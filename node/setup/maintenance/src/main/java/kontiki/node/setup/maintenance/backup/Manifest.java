@@ -74,7 +74,7 @@ public record Manifest(
     /** Release 1.0.0 wrote no details. */
     public VolumeCopy {
       Stream.of(handle, snapshot, consistency).forEach(Objects::requireNonNull);
-      details = Objects.requireNonNullElse(details, Details.ofSize(0));
+      details = Objects.requireNonNullElse(details, Details.ofSize(0, 0));
     }
 
     /** Returns whether it is consistent, or else all that its pods and the settings ask for. */
@@ -109,11 +109,17 @@ public record Manifest(
    * @param capacity the size of its PV, such as {@code 1Gi}
    * @param isAccepted whether it was saved without an error
    * @param isEphemeral whether its PVC belongs to a pod, and is meant to be deleted with it
+   * @param entries the number of its files and directories; 0 before release 2.0
    */
   public record Details(
-      long time, long bytes, String capacity, boolean isAccepted, boolean isEphemeral) {
-    static Details ofSize(long bytes) {
-      return new Details(0, bytes, "", false, false);
+      long time,
+      long bytes,
+      String capacity,
+      boolean isAccepted,
+      boolean isEphemeral,
+      long entries) {
+    static Details ofSize(long bytes, long entries) {
+      return new Details(0, bytes, "", false, false, entries);
     }
   }
 

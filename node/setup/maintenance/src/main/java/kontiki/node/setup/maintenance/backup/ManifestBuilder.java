@@ -99,7 +99,8 @@ final class ManifestBuilder {
                 Math.max(0, copy.details().bytes()),
                 volume.capacity(),
                 !errors.containsKey(volume.handle()),
-                volume.isEphemeral());
+                volume.isEphemeral(),
+                Math.max(0, copy.details().entries()));
         fresh.put(
             volume.handle(),
             new VolumeCopy(

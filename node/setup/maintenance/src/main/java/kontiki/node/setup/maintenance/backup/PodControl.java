@@ -4,13 +4,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import kontiki.node.kubelet.probe.ContainerPauses;
 import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.ErrorText;
@@ -26,13 +29,18 @@ import org.jspecify.annotations.Nullable;
  * Runs hooks in a node's pods, and pauses them. What has to be undone is first written to a file,
  * so that the supervisor can {@linkplain #recover undo it} if this process is killed. The caller
  * holds the lock of the host's backup task. Not thread-safe.
+ *
+ * <p>A container that cannot be resumed stays in that file, and delays only its own pod's post
+ * hook. Until it is resumed, no other container of its node is paused.
  */
 public final class PodControl {
   /** How long after its limit a pause may last before the supervisor has resumed the pods. */
   private static final Duration RECOVERY_TIME = Duration.ofSeconds(10);
 
+  private static final String SUFFIX = ".json";
+
   /**
-   * What is left to undo.
+   * What is left to undo on a node.
    *
    * @param paused the IDs of containers
    * @param resumeAt when they are resumed at the latest, in Unix milliseconds
@@ -46,6 +54,10 @@ public final class PodControl {
   private final String node;
   private final ContainerPauses pauses;
   private final List<PodHooks> begun = new ArrayList<>();
+
+  /** The pods whose post hooks cannot run, because a container of theirs is still paused. */
+  private final Set<PodHooks> waiting = new LinkedHashSet<>();
+
   private final List<String> paused = new ArrayList<>();
   private @Nullable Stopwatch frozen;
 
@@ -57,16 +69,28 @@ public final class PodControl {
     this.pauses = new ContainerPauses(layout.kubeletDirectory(node));
   }
 
-  static Path file(ClusterDataDirLayout layout) {
-    return layout.backups().resolve("pending.json");
+  /** Returns the directory that has a file for each node with something left to undo. */
+  static Path directory(ClusterDataDirLayout layout) {
+    return layout.backups().resolve("pending");
+  }
+
+  private Path file() {
+    return directory(layout).resolve(node + SUFFIX);
+  }
+
+  /** Returns the files in the {@link #directory}, without those of interrupted writes. */
+  static List<Path> files(Host host, ClusterDataDirLayout layout) throws IOException {
+    return host.list(directory(layout)).stream()
+        .filter(file -> file.toString().endsWith(SUFFIX))
+        .toList();
   }
 
   /**
-   * Undoes what another process has left.
+   * Undoes what other processes have left. What cannot be undone stays for the next call.
    *
    * @param runtimes opens the runtime of a node
-   * @param isGone whether it has exited; if not, only a pause that is past its limit is ended
-   * @return the errors of post hooks
+   * @param isGone whether they have exited; if not, only a pause that is past its limit is ended
+   * @return the errors
    */
   public static List<String> recover(
       Host host,
@@ -74,24 +98,55 @@ public final class PodControl {
       Function<String, ContainerRuntime> runtimes,
       boolean isGone)
       throws IOException {
-    Optional<byte[]> json = host.read(file(layout));
-    if (json.isEmpty()) {
-      return List.of();
-    }
-    Pending pending = Json.read(json.get(), Pending.class);
-    try (ContainerRuntime runtime = runtimes.apply(pending.node())) {
-      PodControl control = new PodControl(host, runtime, layout, pending.node());
-      if (isGone || host.now().toEpochMilli() > pending.resumeAt()) {
-        for (String id : pending.paused()) {
-          runtime.resume(id);
+    List<String> errors = new ArrayList<>();
+    for (Path file : files(host, layout)) {
+      try {
+        Optional<Pending> pending = read(host, file);
+        if (pending.isPresent()) {
+          String node = pending.get().node();
+          try (ContainerRuntime runtime = runtimes.apply(node)) {
+            new PodControl(host, runtime, layout, node).undo(pending.get(), isGone, errors);
+          }
         }
+      } catch (IOException failed) {
+        errors.add(ErrorText.of(failed));
       }
-      if (isGone) {
-        host.delete(GroupCopier.mirrorDirectory(layout, pending.node()));
-      }
-      control.begun.addAll(pending.pods());
-      return isGone ? control.runPostHooks() : List.of();
     }
+    return errors;
+  }
+
+  private static Optional<Pending> read(Host host, Path file) throws IOException {
+    return host.read(file).map(json -> Json.read(json, Pending.class));
+  }
+
+  private void undo(Pending pending, boolean isGone, List<String> errors) throws IOException {
+    paused.addAll(pending.paused());
+    if (isGone || host.now().toEpochMilli() > pending.resumeAt()) {
+      errors.addAll(resumeEach());
+    }
+    if (isGone) {
+      begun.addAll(pending.pods());
+      errors.addAll(runPostHooks());
+      host.delete(GroupCopier.mirrorDirectory(layout, node));
+    }
+  }
+
+  /** Takes over what {@link #recover} could not undo, so that it is not forgotten. */
+  void inherit() throws IOException {
+    read(host, file())
+        .ifPresent(pending -> {
+          paused.addAll(pending.paused());
+          waiting.addAll(pending.pods());
+        });
+  }
+
+  /** Returns why nothing may be paused now. Call it only outside a pause. */
+  Optional<String> refusal() {
+    return paused.stream()
+        .findFirst()
+        .map(id ->
+            "its pods were not paused, because container %s on node %s could not be resumed: delete that container's pod, or restart the node"
+                .formatted(id, node));
   }
 
   /** Makes the supervisor clean up if this process is killed. */
@@ -159,15 +214,28 @@ public final class PodControl {
     List<String> errors = new ArrayList<>();
     for (PodHooks pod : begun) {
       Hook hook = pod.post();
-      if (hook != null) {
+      if (hook != null && isStillPaused(pod)) {
+        waiting.add(pod);
+      } else if (hook != null) {
         run(pod, hook, "post").filter(_ -> hook.required()).ifPresent(errors::add);
       }
     }
     begun.clear();
-    if (paused.isEmpty()) {
-      host.delete(file(layout));
+    if (paused.isEmpty() && waiting.isEmpty()) {
+      host.delete(file());
+    } else {
+      save(0);
     }
     return errors;
+  }
+
+  private boolean isStillPaused(PodHooks pod) {
+    try {
+      return !paused.isEmpty() && !Collections.disjoint(paused, containers(List.of(pod)));
+    } catch (IOException unknown) {
+      // The hook would fail too, so it is tried again with the next attempt to resume.
+      return true;
+    }
   }
 
   /** The hook's output is not reported, because it may contain the tenant's secrets. */
@@ -190,10 +258,13 @@ public final class PodControl {
     return Optional.of("the %s hook of pod %s %s".formatted(phase, pod.name(), cause));
   }
 
-  /** Freezes containers, and notifies the kubelet. Call {@link #resume} even if this throws. */
+  /**
+   * Freezes containers, and notifies the kubelet. Call it only without a {@link #refusal}, and call
+   * {@link #resume} even if it throws.
+   */
   void pause(Set<String> containers, Duration limit) throws IOException {
     paused.addAll(containers);
-    notifyKubelet(host.nanoTime() + limit.plus(RECOVERY_TIME).toNanos());
+    notifyKubelet(paused, host.nanoTime() + limit.plus(RECOVERY_TIME).toNanos());
     save(host.now().plus(limit).toEpochMilli());
     frozen = Stopwatch.start(host);
     for (String id : containers) {
@@ -201,26 +272,49 @@ public final class PodControl {
     }
   }
 
-  /** Returns how long the containers were frozen, without the disk writes before and after. */
+  /**
+   * Returns how long the containers were frozen, without the disk writes before and after.
+   *
+   * @throws IOException if a container is still paused; all others have been resumed
+   */
   Duration resume() throws IOException {
-    for (String id : paused) {
-      runtime.resume(id);
-    }
+    List<String> resumed = new ArrayList<>(paused);
+    List<String> errors = resumeEach();
+    resumed.removeAll(paused);
     Duration pause = frozen == null ? Duration.ZERO : frozen.elapsed();
     frozen = null;
-    notifyKubelet(host.nanoTime());
-    paused.clear();
+    notifyKubelet(resumed, host.nanoTime());
     save(0);
+    if (!errors.isEmpty()) {
+      throw new IOException(errors.getFirst());
+    }
     return pause;
   }
 
-  private void notifyKubelet(long endNanos) throws IOException {
-    for (String id : paused) {
+  /** Tries every paused container, and returns an error for each that stays paused. */
+  private List<String> resumeEach() {
+    List<String> errors = new ArrayList<>();
+    for (String id : List.copyOf(paused)) {
+      try {
+        runtime.resume(id);
+        paused.remove(id);
+      } catch (IOException failed) {
+        errors.add(
+            "container %s on node %s may still be paused, and the supervisor keeps trying to resume it: %s"
+                .formatted(id, node, ErrorText.of(failed)));
+      }
+    }
+    return errors;
+  }
+
+  private void notifyKubelet(List<String> containers, long endNanos) throws IOException {
+    for (String id : containers) {
       host.write(pauses.file(id), ContainerPauses.content(endNanos));
     }
   }
 
   private void save(long resumeAt) throws IOException {
-    host.write(file(layout), Json.write(new Pending(node, paused, resumeAt, begun)));
+    List<PodHooks> pods = Stream.concat(waiting.stream(), begun.stream()).toList();
+    host.write(file(), Json.write(new Pending(node, paused, resumeAt, pods)));
   }
 }

@@ -273,6 +273,11 @@ public final class Restic {
     host.trees().sync(target, Deadline.none(host));
   }
 
+  /** Replaces a snapshot with one that lacks a tag, and has another ID. */
+  void removeTag(String snapshot, String tag) throws IOException {
+    var _ = run(Command.NO_TIMEOUT, "confirming the backup in", "tag", "--remove=" + tag, snapshot);
+  }
+
   /** Deletes snapshots, and the data that only they use. */
   void forget(List<String> snapshots) throws IOException {
     if (!snapshots.isEmpty()) {

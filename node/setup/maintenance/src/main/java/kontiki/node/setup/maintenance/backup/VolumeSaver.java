@@ -59,6 +59,7 @@ final class VolumeSaver {
    * @param hasParents false if the repository is new, and so lacks the volumes' earlier copies
    */
   NodeTask.Result save(boolean hasParents) throws IOException {
+    pods.inherit();
     pods.forgetPauses();
     Map<String, List<Volume>> byNamespace = new LinkedHashMap<>();
     for (VolumeGroup group : task.groups()) {
@@ -174,7 +175,7 @@ final class VolumeSaver {
             copy.saved().id(),
             task.backup(),
             consistency,
-            Manifest.Details.ofSize(files.bytes())));
+            Manifest.Details.ofSize(files.bytes(), files.entries())));
     String pause =
         consistency == Consistency.PAUSED ? " for " + PauseEvents.seconds(copy.pause()) : "";
     context

@@ -176,6 +176,17 @@ class BackupPlanTest {
     assertThat(Json.text(task)).contains("shop/a").hasSizeLessThan(1000);
   }
 
+  @Test
+  void theDetailsOfACopyFromRelease110AreRead() {
+    String details =
+        """
+        {"time":5,"bytes":7,"capacity":"1Gi","isAccepted":true,"isEphemeral":false}
+        """;
+
+    assertThat(Json.read(details.getBytes(StandardCharsets.UTF_8), Manifest.Details.class))
+        .isEqualTo(new Manifest.Details(5, 7, "1Gi", true, false, 0));
+  }
+
   /** A node of 1.0.0 names all volumes of a group in one failure, and sends no details. */
   @Test
   void aNodeIsTrustedOnlyAboutItsOwnVolumes() {

@@ -122,6 +122,7 @@ public final class FakeRestic implements MemoryHost.Program {
       case "dump" -> dump(call, repository);
       case "restore" -> restore(call, repository);
       case "forget" -> forget(call, repository);
+      case "tag" -> removeTag(call, repository);
       case "check" -> check(call, repository);
       default -> throw new AssertionError(verb);
     };
@@ -242,6 +243,21 @@ public final class FakeRestic implements MemoryHost.Program {
       }
     }
     return isDamaged ? failure("ciphertext verification failed") : success("");
+  }
+
+  private Command.Result removeTag(Call call, Repository repository) throws IOException {
+    Snapshot old = repository.find(call.operands().getFirst());
+    if (old != null) {
+      String shortId = Integer.toHexString(++lastId);
+      List<String> tags = new ArrayList<>(old.tags());
+      tags.removeAll(call.flags("remove"));
+      repository
+          .snapshots()
+          .put(shortId, new Snapshot(shortId + "00", tags, old.paths(), old.items()));
+      call.host().enter("restic forgets");
+      repository.snapshots().remove(old.id().substring(0, 8));
+    }
+    return success("");
   }
 
   private static Command.Result forget(Call call, Repository repository) throws IOException {

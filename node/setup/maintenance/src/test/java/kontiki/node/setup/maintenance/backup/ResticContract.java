@@ -87,6 +87,20 @@ abstract class ResticContract {
   }
 
   @Test
+  void removingATagReplacesTheSnapshot() throws IOException {
+    var source = new Restic.Source(volumes, List.of(HANDLE), "", "a volume");
+    String old = restic.backup(source, List.of("backup=7", "draft"), Deadline.none(host)).id();
+
+    restic.removeTag(old, "draft");
+
+    Restic.Snapshot replaced = restic.snapshots().getFirst();
+    assertThat(restic.snapshots()).hasSize(1);
+    assertThat(replaced.tags()).containsExactly("backup=7");
+    assertThat(replaced.id()).doesNotStartWith(old);
+    assertThat(restic.read(replaced.id(), HANDLE + "/file")).isEqualTo("saved");
+  }
+
+  @Test
   void aRestoreKeepsAnExistingVolumeOrMovesItAway() throws IOException {
     String snapshot = backup("", HANDLE).id();
     Path file = volumes.resolve(COPY + "/file");

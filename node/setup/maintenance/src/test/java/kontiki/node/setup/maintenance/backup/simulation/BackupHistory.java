@@ -3,20 +3,17 @@ package kontiki.node.setup.maintenance.backup.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import kontiki.node.setup.maintenance.backup.BackupCleaner;
 import kontiki.node.setup.maintenance.backup.BackupContext;
-import kontiki.node.setup.maintenance.backup.BackupCreator;
 import kontiki.node.setup.maintenance.backup.BackupPlan;
 import kontiki.node.setup.maintenance.backup.BackupRepository;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
@@ -29,12 +26,10 @@ import kontiki.node.setup.maintenance.backup.Restic;
 import kontiki.node.setup.maintenance.backup.VolumeReport;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
-import kontiki.orchestrator.client.ApiException;
 
 /** Plays some months of a cluster, and checks the promises of backups after each step. */
 final class BackupHistory {
   private static final int STEPS = 40;
-  private static final Path WORK = Path.of("/work");
   private static final Destination DESTINATION =
       new Destination(BackupModel.LOCATION, keys("admin"), "", keys(FakeRestic.WORKER_KEY));
 
@@ -45,8 +40,8 @@ final class BackupHistory {
   private final Tenants tenants;
   private final CommandRuns commands;
   private final RestoreSteps restores;
+  private final ControlPlanes controlPlanes;
   private BackupSettings settings;
-  private SortedMap<String, JsonObject> exported;
   private boolean isSuspended;
   private boolean isFailing;
 
@@ -56,14 +51,29 @@ final class BackupHistory {
     model = new BackupModel(cluster.restic);
     tenants = new Tenants(cluster, random);
     commands = new CommandRuns(cluster, random, log);
+    controlPlanes = new ControlPlanes(cluster, model, tenants);
     restores = new RestoreSteps(cluster, model, tenants, commands);
   }
 
   /** Returns the steps, or throws an error that has them. */
   static List<String> play(long seed) {
+    return play(seed, BackupHistory::takeRandomSteps);
+  }
+
+  /** Like {@link #play}, with a sequence of steps that is rare in random histories. */
+  static List<String> playReturnOfDiscardedVolumes(long seed) {
+    return play(seed, BackupHistory::discardVolumesAndBringThemBack);
+  }
+
+  private interface Steps {
+    void take(BackupHistory history) throws IOException;
+  }
+
+  private static List<String> play(long seed, Steps steps) {
     BackupHistory history = new BackupHistory(seed);
     try {
-      history.run();
+      history.createRepository();
+      steps.take(history);
       return history.log;
     } catch (AssertionError | IOException | RuntimeException violation) {
       throw new AssertionError(
@@ -75,11 +85,30 @@ final class BackupHistory {
     return Map.of("AWS_ACCESS_KEY_ID", id, "AWS_SECRET_ACCESS_KEY", "secret");
   }
 
-  private void run() throws IOException {
+  private void createRepository() throws IOException {
     var access =
         new Restic.Access(cluster.context().host(), DESTINATION, Path.of("/cache"), _ -> {});
     var _ = new BackupRepository(access, "a passphrase", true);
     configure();
+  }
+
+  private void discardVolumesAndBringThemBack() {
+    log.add(tenants.createApp());
+    cluster.reconcile();
+    backUp(false);
+    log.add(tenants.labelAllClaims(true));
+    backUp(false);
+    remove(tenants.pick(model.ids()), 0);
+    log.add(tenants.labelAllClaims(false));
+    backUp(false);
+    log.add(tenants.labelAllClaims(true));
+    for (int i = 0; i <= settings.backups().keep(); i++) {
+      backUp(false);
+      model.checkStorage();
+    }
+  }
+
+  private void takeRandomSteps() throws IOException {
     for (int step = 0; step < STEPS; step++) {
       List<String> before = model.ids();
       boolean mayDelete = step(step < 3 ? 0 : random.nextInt(100));
@@ -117,7 +146,7 @@ final class BackupHistory {
       log.add("take a backup file");
       cluster.context().status().recordFileResult(cluster.clock.now(), "");
     } else if (choice < 89) {
-      remove();
+      remove(tenants.pick(model.ids()), random.nextInt(3));
       return true;
     } else {
       restore();
@@ -127,9 +156,10 @@ final class BackupHistory {
 
   /** Something that can also happen during a backup. */
   private String event() {
-    return switch (random.nextInt(8)) {
+    return switch (random.nextInt(10)) {
       case 0, 1, 2, 3 -> tenants.replacePod();
       case 4, 5 -> tenants.deleteClaim();
+      case 6, 7 -> tenants.breakContainer();
       default -> {
         Duration step =
             Duration.ofSeconds(tenants.pick(List.of(-30, -3600, -400 * 86400, 3600, 400 * 86400)));
@@ -137,6 +167,10 @@ final class BackupHistory {
         yield "step the clock by " + step;
       }
     };
+  }
+
+  private String eventDuringBackup() {
+    return random.nextBoolean() ? event() : controlPlanes.takeOver(settings.maxPauseSeconds());
   }
 
   private String breakStorage() {
@@ -189,6 +223,11 @@ final class BackupHistory {
       isSuspended = false;
     }
     cluster.restic.setFull(false);
+    cluster
+        .nodes
+        .values()
+        .forEach(node -> node.containers.values().forEach(each -> each.stuck = null));
+    commands.supervise();
     log.add(
         "configure "
             + settings.backups()
@@ -216,15 +255,31 @@ final class BackupHistory {
     Map<String, BackupModel.VolumeState> before = tenants.volumes(settings.maxPauseSeconds());
     Set<String> troubled = tenants.troubledNamespaces();
     List<BackupModel.Stored> earlier = model.backups();
-    long start = cluster.clock.nanos();
+    int observed = model.observedCount();
+    long start = cluster.clock.nanos() - controlPlanes.timeCutOff.toNanos();
     int checks = cluster.restic.checks().size();
-    CommandRuns.Outcome outcome = commands.run(300, this::event, () -> create(isScheduled));
-    BackupModel.Stored stored = model.observe(before, exported, tenants.volumes(0).keySet());
-    assertThat(stored != null || !outcome.isSuccess()).as("a successful backup is stored").isTrue();
-    assertThat(Duration.ofNanos(cluster.clock.nanos() - start).toSeconds())
+    CommandRuns.Outcome outcome =
+        commands.run(
+            300,
+            this::eventDuringBackup,
+            () -> controlPlanes.backUp(isScheduled, settings.maxPauseSeconds()));
+    controlPlanes.finishSecond();
+    int observedMeanwhile = model.observedCount();
+    model.observe(tenants.volumes(0).keySet());
+    BackupModel.Stored stored =
+        model.observedSince(observedMeanwhile).stream().findFirst().orElse(null);
+    assertThat(
+            model.observedSince(observed).stream().anyMatch(BackupModel.Stored::isComplete)
+                || !outcome.isSuccess())
+        .as("a successful backup is stored")
+        .isTrue();
+    assertThat(
+            Duration.ofNanos(cluster.clock.nanos() - start)
+                .minus(controlPlanes.timeCutOff)
+                .toSeconds())
         .as("the backup's time")
         .isLessThan(60 + settings.namespaceLimits().seconds() * 3 * SimulatedCluster.NODES.size());
-    assertThat(model.backups()).containsAll(mustStay(earlier, stored));
+    assertThat(model.ids()).containsAll(mustStay(earlier, model.observedSince(observed)));
     if (outcome.errors() != null || outcome.isUndisturbed()) {
       isFailing = !outcome.isSuccess();
     } else {
@@ -250,14 +305,14 @@ final class BackupHistory {
   }
 
   /** The newest backups stay, and the newest complete ones. */
-  private List<BackupModel.Stored> mustStay(
-      List<BackupModel.Stored> earlier, BackupModel.Stored added) {
+  private List<String> mustStay(List<BackupModel.Stored> earlier, List<BackupModel.Stored> added) {
     List<BackupModel.Stored> all =
-        Stream.concat(earlier.stream(), Stream.ofNullable(added)).toList().reversed();
+        BackupModel.distinct(Stream.concat(earlier.stream(), added.stream())).reversed();
     int keep = settings.backups().keep();
     return Stream.concat(
             all.stream().limit(keep),
-            all.stream().filter(each -> each.manifest().failures().isEmpty()).limit(keep))
+            all.stream().filter(BackupModel.Stored::isComplete).limit(keep))
+        .map(backup -> backup.manifest().id())
         .toList();
   }
 
@@ -285,41 +340,12 @@ final class BackupHistory {
     }
   }
 
-  /** Does what {@code backup create} does. */
-  private List<String> create(boolean isScheduled) throws IOException, InterruptedException {
-    BackupContext context = cluster.context();
-    BackupCreator.ControlPlane controlPlane =
-        new BackupCreator.ControlPlane() {
-          @Override
-          public void export(Path directory) throws IOException {
-            context.host().delete(directory);
-            exported = cluster.api.snapshot();
-            context
-                .host()
-                .write(
-                    directory.resolve("store.db"),
-                    ("at " + cluster.clock.nanos()).getBytes(StandardCharsets.UTF_8));
-          }
-
-          @Override
-          public void confirmExclusive() {}
-        };
-    List<String> errors;
-    try {
-      errors =
-          new BackupCreator(context, BackupSettings.read(context.api()), controlPlane)
-              .run(WORK, isScheduled)
-              .errors();
-    } catch (IOException | ApiException failed) {
-      errors = List.of("no backup: " + failed.getMessage());
-    }
-    context.status().recordResult(cluster.clock.now(), errors.isEmpty() ? "" : errors.getFirst());
-    return errors;
-  }
-
-  private void remove() {
-    String id = tenants.pick(model.ids());
-    int kind = id == null ? -1 : random.nextInt(3);
+  /**
+   * @param id null if there is no backup
+   * @param flag 0 for {@code --deleted}, 1 for {@code --force}, and 2 for none
+   */
+  private void remove(String id, int flag) {
+    int kind = id == null ? -1 : flag;
     log.add("rm " + id + (kind == 0 ? " --deleted" : kind == 1 ? " --force" : ""));
     BackupContext context = cluster.context();
     List<String> others = model.ids().stream().filter(each -> !each.equals(id)).toList();
@@ -327,18 +353,20 @@ final class BackupHistory {
     commands.run(
         kind == 0 ? 0 : 30,
         tenants::replacePod,
-        () -> {
-          BackupCleaner cleaner = new BackupCleaner(context.open(settings), _ -> {});
-          if (kind > 0) {
-            return cleaner.remove(List.of(id), context.status().state().discarded(), kind == 1);
-          }
-          cleaner.discard("", context.status());
-          model.release(copy ->
-              newest.retained().stream().anyMatch(each -> each.handle().equals(copy.handle()))
-                  && newest.volumes().stream()
-                      .noneMatch(each -> each.handle().equals(copy.handle())));
-          return List.of();
-        });
+        () ->
+            controlPlanes.runExclusively(lease -> {
+              BackupCleaner cleaner =
+                  new BackupCleaner(context.openForWriting(settings, lease), _ -> {});
+              if (kind > 0) {
+                return cleaner.remove(List.of(id), context.status().state().discarded(), kind == 1);
+              }
+              cleaner.discard("", context.status());
+              model.release(copy ->
+                  newest.retained().stream().anyMatch(each -> each.handle().equals(copy.handle()))
+                      && newest.volumes().stream()
+                          .noneMatch(each -> each.handle().equals(copy.handle())));
+              return List.of();
+            }));
     assertThat(model.ids()).containsAll(others);
     if (kind == 1) {
       model.release(copy -> !model.isReferenced(copy));

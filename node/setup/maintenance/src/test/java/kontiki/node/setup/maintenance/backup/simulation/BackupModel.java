@@ -42,11 +42,23 @@ final class BackupModel {
    * A stored backup.
    *
    * @param files what each copy has, by handle and then by name
+   * @param isConfirmed if not, it is listed as incomplete, and nothing is promised about its data
    */
   record Stored(
       Manifest manifest,
       SortedMap<String, JsonObject> datastore,
-      Map<String, Map<String, String>> files) {}
+      Map<String, Map<String, String>> files,
+      boolean isConfirmed) {
+    boolean isComplete() {
+      return isConfirmed && manifest.failures().isEmpty();
+    }
+  }
+
+  /** The cluster when a backup began, with its volumes by handle. */
+  record Start(Map<String, VolumeState> volumes, SortedMap<String, JsonObject> datastore) {}
+
+  /** By the content of the backup's {@code store.db}. */
+  private final Map<String, Start> starts = new HashMap<>();
 
   /** By the ID of the snapshot in the cluster's repository. */
   private final Map<String, Stored> known = new LinkedHashMap<>();
@@ -72,10 +84,26 @@ final class BackupModel {
 
   /** Returns the backups that exist now, oldest first. */
   List<Stored> backups() {
-    return cluster().snapshots().keySet().stream()
-        .map(known::get)
-        .filter(Objects::nonNull)
-        .toList();
+    return distinct(
+        cluster().snapshots().keySet().stream().map(known::get).filter(Objects::nonNull));
+  }
+
+  /** Returns the backups that were observed after {@link #observedCount} had this value. */
+  List<Stored> observedSince(int index) {
+    return known.values().stream().skip(index).toList();
+  }
+
+  int observedCount() {
+    return known.size();
+  }
+
+  /** Sorts backups. Of two with one ID, the confirmed one counts. */
+  static List<Stored> distinct(Stream<Stored> backups) {
+    SortedMap<String, Stored> byId = new TreeMap<>();
+    backups.forEach(backup ->
+        byId.merge(
+            backup.manifest().id(), backup, (old, later) -> old.isConfirmed() ? old : later));
+    return List.copyOf(byId.values());
   }
 
   List<String> ids() {
@@ -92,28 +120,36 @@ final class BackupModel {
         && repositoryOf(copy.node()).isIntact(snapshotOf(copy), copy.handle());
   }
 
-  /** Checks a backup that has just been stored. Returns it, or null if there is none. */
-  Stored observe(
-      Map<String, VolumeState> before, SortedMap<String, JsonObject> datastore, Set<String> alive) {
+  /** Returns what a backup that begins now stores as its datastore. */
+  String begin(Start start) {
+    String content = "datastore " + starts.size();
+    starts.put(content, start);
+    return content;
+  }
+
+  /** Checks the backups that have been stored since the last call. */
+  void observe(Set<String> alive) {
     for (var entry : cluster().snapshots().entrySet()) {
       if (!known.containsKey(entry.getKey())) {
-        String json = entry.getValue().items().get("manifest.json").text();
-        Manifest manifest = Json.read(json.getBytes(StandardCharsets.UTF_8), Manifest.class);
-        Stored stored = new Stored(manifest, datastore, new HashMap<>());
-        manifest.allCopies().forEach(copy -> observe(stored, copy, before.get(copy.handle())));
-        if (manifest.failures().isEmpty()) {
-          Set<String> lacking = new TreeSet<>(before.keySet());
-          lacking.retainAll(alive);
-          freshCopies(manifest).forEach(copy -> lacking.remove(copy.handle()));
-          assertThat(lacking)
-              .as("volumes that the complete backup %s lacks", manifest.id())
-              .isEmpty();
-        }
-        known.put(entry.getKey(), stored);
-        return stored;
+        known.put(entry.getKey(), observe(entry.getValue(), alive));
       }
     }
-    return null;
+  }
+
+  private Stored observe(FakeRestic.Snapshot snapshot, Set<String> alive) {
+    Start start = starts.get(snapshot.items().get("store.db").text());
+    String json = snapshot.items().get("manifest.json").text();
+    Manifest manifest = Json.read(json.getBytes(StandardCharsets.UTF_8), Manifest.class);
+    boolean isConfirmed = !snapshot.tags().contains("unconfirmed");
+    Stored stored = new Stored(manifest, start.datastore(), new HashMap<>(), isConfirmed);
+    manifest.allCopies().forEach(copy -> observe(stored, copy, start.volumes().get(copy.handle())));
+    if (manifest.failures().isEmpty()) {
+      Set<String> lacking = new TreeSet<>(start.volumes().keySet());
+      lacking.retainAll(alive);
+      freshCopies(manifest).forEach(copy -> lacking.remove(copy.handle()));
+      assertThat(lacking).as("volumes that the complete backup %s lacks", manifest.id()).isEmpty();
+    }
+    return stored;
   }
 
   static Stream<VolumeCopy> freshCopies(Manifest manifest) {
@@ -125,7 +161,7 @@ final class BackupModel {
     Map<String, String> files =
         filesOfCopies.computeIfAbsent(copy.snapshot() + copy.handle(), _ -> new TreeMap<>());
     stored.files().putIfAbsent(copy.handle(), files);
-    if (!copy.backup().equals(stored.manifest().id()) || !files.isEmpty()) {
+    if (!copy.backup().equals(stored.manifest().id()) || snapshotOf(copy) == null) {
       return;
     }
     snapshotOf(copy)
@@ -141,7 +177,7 @@ final class BackupModel {
       assertThat(files.get("b"))
           .as("the second counter of %s", copy)
           .isEqualTo(isAsBefore ? "" + state.b() : files.get("a"));
-      newest.put(copy.handle() + " consistent", copy);
+      promise(stored, copy.handle() + " consistent", copy);
     }
     if (state != null) {
       assertThat(files.get("static")).isEqualTo(state.identity());
@@ -153,9 +189,16 @@ final class BackupModel {
           .isTrue();
     }
     if (copy.isGood()) {
-      newest.put(copy.handle() + " good", copy);
+      promise(stored, copy.handle() + " good", copy);
     } else {
       assertThat(stored.manifest().failures()).as("the failures with %s", copy).isNotEmpty();
+    }
+  }
+
+  private void promise(Stored stored, String key, VolumeCopy copy) {
+    if (stored.isConfirmed()) {
+      newest.merge(
+          key, copy, (old, added) -> old.backup().compareTo(added.backup()) > 0 ? old : added);
     }
   }
 
@@ -179,6 +222,7 @@ final class BackupModel {
 
   boolean isReferenced(VolumeCopy copy) {
     return backups().stream()
+        .filter(Stored::isConfirmed)
         .flatMap(backup -> backup.manifest().allCopies())
         .anyMatch(
             each -> each.handle().equals(copy.handle()) && each.snapshot().equals(copy.snapshot()));
@@ -187,7 +231,7 @@ final class BackupModel {
   /** Checks what must hold at all times. */
   void checkStorage() {
     Set<String> referenced = new HashSet<>();
-    for (Stored backup : backups()) {
+    for (Stored backup : backups().stream().filter(Stored::isConfirmed).toList()) {
       backup
           .manifest()
           .allCopies()

@@ -6,8 +6,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks the promises of backups in generated histories. {@code -Dseed=N} is the first seed, and
@@ -29,13 +27,14 @@ class BackupSimulationTest {
     assertThat(commands).as("the commands that succeeded").isGreaterThanOrEqualTo(HISTORIES - 1);
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {35654, 90329})
-  void aDiscardedVolumeThatReturnsIsProtectedAgain(long seed) {
-    assertThat(BackupHistory.play(seed))
-        .as("the steps that this seed stands for")
-        .anyMatch(step -> step.startsWith("restore cluster"))
-        .anyMatch(step -> step.endsWith("--deleted"));
+  @Test
+  void aDiscardedVolumeThatReturnsIsProtectedAgain() {
+    assertThat(
+            LongStream.range(0, 30)
+                .mapToObj(BackupHistory::playReturnOfDiscardedVolumes)
+                .filter(steps -> String.join("\n", steps).contains("--deleted\n  succeeded")))
+        .as("the histories in which volumes were discarded")
+        .isNotEmpty();
   }
 
   @Test

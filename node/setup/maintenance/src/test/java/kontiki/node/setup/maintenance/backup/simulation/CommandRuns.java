@@ -1,18 +1,19 @@
 package kontiki.node.setup.maintenance.backup.simulation;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import kontiki.node.setup.host.system.MemoryHost;
-import kontiki.node.setup.maintenance.backup.BackupPlan;
 import kontiki.node.setup.maintenance.backup.PodControl;
 import kontiki.orchestrator.client.ApiException;
 
-/**
- * Runs commands in a simulated cluster, some with an error, a kill or an event at a random call.
- */
+/** Runs commands in a simulated cluster, some with errors, a kill or events at random calls. */
 record CommandRuns(SimulatedCluster cluster, RandomGenerator random, List<String> log) {
+  private static final int MAX_FAULTS = 3;
+
   interface Action {
     /** Returns the errors that make the command exit with 1. */
     List<String> run() throws IOException, InterruptedException;
@@ -23,13 +24,9 @@ record CommandRuns(SimulatedCluster cluster, RandomGenerator random, List<String
    *
    * @param errors null if it has thrown, or was killed
    */
-  record Outcome(List<String> errors, Faults.Kind fault) {
+  record Outcome(List<String> errors, boolean isUndisturbed) {
     boolean isSuccess() {
       return errors != null && errors.isEmpty();
-    }
-
-    boolean isUndisturbed() {
-      return fault == Faults.Kind.NONE;
     }
   }
 
@@ -38,17 +35,19 @@ record CommandRuns(SimulatedCluster cluster, RandomGenerator random, List<String
    * @param event what may happen meanwhile; returns its description
    */
   Outcome run(int calls, Supplier<String> event, Action action) {
-    Faults.Kind kind =
-        calls == 0 || random.nextBoolean()
-            ? Faults.Kind.NONE
-            : Faults.Kind.values()[1 + random.nextInt(3)];
+    Map<Integer, Faults.Kind> plan = new HashMap<>();
+    int count = calls == 0 || random.nextBoolean() ? 0 : 1 + random.nextInt(MAX_FAULTS);
+    for (int i = 0; i < count; i++) {
+      Faults.Kind[] kinds = Faults.Kind.values();
+      plan.put(random.nextInt(calls + 1), kinds[random.nextInt(kinds.length)]);
+    }
     cluster.faults.arm(
-        kind,
-        random.nextInt(calls + 1),
+        plan,
         () -> {
           log.add("  meanwhile: " + event.get());
           cluster.reconcile();
-        });
+        },
+        fault -> log.add("  " + fault));
     List<String> errors = null;
     try {
       errors = action.run();
@@ -56,7 +55,7 @@ record CommandRuns(SimulatedCluster cluster, RandomGenerator random, List<String
     } catch (IOException | ApiException | MemoryHost.Killed | InterruptedException failed) {
       log.add("  " + failed);
     }
-    Outcome outcome = new Outcome(errors, cluster.faults.disarm());
+    Outcome outcome = new Outcome(errors, !cluster.faults.disarm());
     supervise();
     return outcome;
   }
@@ -65,19 +64,15 @@ record CommandRuns(SimulatedCluster cluster, RandomGenerator random, List<String
     return run(0, () -> "", action);
   }
 
-  /** Does what each host's supervisor does after a command, and checks that no pod is stuck. */
-  private void supervise() {
+  /** Does what each host's supervisor does after a command, and checks that it frees the pods. */
+  void supervise() {
     for (SimulatedNode node : cluster.nodes.values()) {
       try {
         PodControl.recover(node.host, SimulatedNode.LAYOUT, _ -> node, true);
       } catch (IOException impossible) {
         throw new AssertionError(impossible);
       }
-      for (SimulatedNode.Container container : node.containers.values()) {
-        if (container.isPaused || container.isLocked) {
-          throw new AssertionError(BackupPlan.key(container.pod) + " is still paused or locked");
-        }
-      }
+      node.checkThatPodsAreFree();
     }
     cluster.reconcile();
   }

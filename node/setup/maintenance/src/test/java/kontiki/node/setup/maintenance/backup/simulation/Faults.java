@@ -1,6 +1,12 @@
 package kontiki.node.setup.maintenance.backup.simulation;
 
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import kontiki.node.setup.host.system.MemoryHost;
 
 /** Decides what happens at each call of one command: nothing, an error, a kill, or an event. */
@@ -8,49 +14,79 @@ final class Faults {
   /** A call that can be killed, but does not fail. */
   static final String RELIABLE_CALL = "exec";
 
-  /** What happens once during a command. */
+  /** What can happen at a call. */
   enum Kind {
-    NONE,
     ERROR,
+    /** Calls of this kind fail on this host until the command has exited. */
+    LASTING_ERROR,
     KILL,
     EVENT
   }
 
-  private Kind kind = Kind.NONE;
+  private final SortedMap<Integer, Kind> planned = new TreeMap<>();
+  private final Set<String> broken = new HashSet<>();
   private Runnable event = () -> {};
-  private int countdown;
+  private Consumer<String> log = _ -> {};
+  private int calls;
   private boolean hasFired;
+  private boolean isKilled;
+  private boolean isInEvent;
 
-  void arm(Kind newKind, int calls, Runnable newEvent) {
-    kind = newKind;
-    countdown = calls;
+  /**
+   * @param plan what happens, by the number of the call
+   */
+  void arm(Map<Integer, Kind> plan, Runnable newEvent, Consumer<String> newLog) {
+    planned.putAll(plan);
     event = newEvent;
+    log = newLog;
+    calls = 0;
+  }
+
+  /** Returns whether anything has happened since {@link #arm}. */
+  boolean disarm() {
+    boolean wasDisturbed = hasFired;
+    planned.clear();
+    broken.clear();
     hasFired = false;
+    isKilled = false;
+    return wasDisturbed;
   }
 
-  /** Returns what has happened since {@link #arm}. */
-  Kind disarm() {
-    Kind happened = hasFired ? kind : Kind.NONE;
-    arm(Kind.NONE, 0, event);
-    return happened;
+  /** Returns whether the current call belongs to an event, and not to the disturbed command. */
+  boolean isInEvent() {
+    return isInEvent;
   }
 
-  void before(String call) throws IOException {
-    if (kind == Kind.KILL && (hasFired || --countdown <= 0)) {
-      hasFired = true;
-      throw new MemoryHost.Killed();
-    }
-    if (kind == Kind.NONE
-        || kind == Kind.KILL
-        || hasFired
-        || call.equals(RELIABLE_CALL)
-        || --countdown > 0) {
+  void before(String host, String call) throws IOException {
+    if (isInEvent) {
       return;
     }
-    hasFired = true;
-    if (kind == Kind.ERROR) {
-      throw new IOException("injected failure of " + call);
+    String subject = call + " on " + host;
+    if (!isKilled && !planned.isEmpty() && ++calls >= planned.firstKey()) {
+      if (planned.firstEntry().getValue() == Kind.KILL || !call.equals(RELIABLE_CALL)) {
+        fire(planned.pollFirstEntry().getValue(), subject);
+      }
     }
-    event.run();
+    if (isKilled) {
+      throw new MemoryHost.Killed();
+    }
+    if (broken.contains(subject)) {
+      throw new IOException("lasting failure of " + subject);
+    }
+  }
+
+  private void fire(Kind kind, String subject) throws IOException {
+    hasFired = true;
+    log.accept(kind + " at " + subject);
+    switch (kind) {
+      case ERROR -> throw new IOException("injected failure of " + subject);
+      case LASTING_ERROR -> broken.add(subject);
+      case KILL -> isKilled = true;
+      case EVENT -> {
+        isInEvent = true;
+        event.run();
+        isInEvent = false;
+      }
+    }
   }
 }

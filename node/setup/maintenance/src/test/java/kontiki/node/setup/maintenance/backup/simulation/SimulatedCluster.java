@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -24,6 +26,7 @@ import kontiki.node.setup.maintenance.backup.NodeChannel;
 import kontiki.node.setup.maintenance.backup.NodeContext;
 import kontiki.node.setup.maintenance.backup.NodeTask;
 import kontiki.node.setup.maintenance.backup.NodeTaskRunner;
+import kontiki.node.setup.maintenance.backup.PodControl;
 import kontiki.node.setup.maintenance.backup.PodGroups;
 import kontiki.node.setup.supervisor.HealthProbe.Outcome;
 import kontiki.orchestrator.api.tree.JsonArray;
@@ -48,13 +51,19 @@ final class SimulatedCluster implements NodeChannel {
   /** The PVCs on which a pod has started with an empty directory. */
   final List<String> startedEmpty = new ArrayList<>();
 
+  /** Runs before each call of a command, with the kind of the call. */
+  Consumer<String> observer = _ -> {};
+
+  /** The nodes that hold their lock for tasks. */
+  private final Set<String> locked = new HashSet<>();
+
   private final RandomGenerator random;
   private long counter = 1000;
   private long reconciled = -1;
 
   SimulatedCluster(RandomGenerator random) {
     this.random = random;
-    api = new MemoryApi(new MemoryHost(clock, this::beforeCall));
+    api = new MemoryApi(newHost("the API server"));
     api.add(ClusterApi.NAMESPACES, object("v1", "Namespace", "", "kube-system"));
     for (String node : NODES) {
       replaceHost(node);
@@ -76,9 +85,14 @@ final class SimulatedCluster implements NodeChannel {
     return ClusterApi.in(BackupPlan.namespaceOf(key), resource) + key.substring(key.indexOf('/'));
   }
 
-  void replaceHost(String node) {
-    MemoryHost host = new MemoryHost(clock, this::beforeCall);
+  MemoryHost newHost(String name) {
+    MemoryHost host = new MemoryHost(clock, call -> beforeCall(name, call));
     host.install("restic", restic);
+    return host;
+  }
+
+  void replaceHost(String node) {
+    MemoryHost host = newHost(node);
     long total = 1L << 40;
     host.trees()
         .setDisk(
@@ -91,8 +105,9 @@ final class SimulatedCluster implements NodeChannel {
     return new BackupContext(nodes.get("n1").host, api, this, SimulatedNode.LAYOUT, _ -> {});
   }
 
-  private void beforeCall(String call) throws IOException {
-    faults.before(call);
+  private void beforeCall(String host, String call) throws IOException {
+    faults.before(host, call);
+    observer.accept(call);
     if (call.equals("request") && random.nextInt(3) == 0) {
       reconcile();
     }
@@ -281,11 +296,19 @@ final class SimulatedCluster implements NodeChannel {
     if (!node.isUp) {
       throw new IOException("it is not running");
     }
-    var context = new NodeContext(node.host, api, node, SimulatedNode.LAYOUT, name, progress);
-    return new NodeTaskRunner(
-            context,
-            (directory, _) -> node.write(node.host.directory(directory), "cluster.json", name))
-        .run(task, Path.of("/task"));
+    if (!locked.add(name)) {
+      throw new IOException("another process holds the lock for tasks");
+    }
+    try {
+      PodControl.recover(node.host, SimulatedNode.LAYOUT, _ -> node, true).forEach(progress);
+      var context = new NodeContext(node.host, api, node, SimulatedNode.LAYOUT, name, progress);
+      return new NodeTaskRunner(
+              context,
+              (directory, _) -> node.write(node.host.directory(directory), "cluster.json", name))
+          .run(task, Path.of("/task"));
+    } finally {
+      locked.remove(name);
+    }
   }
 
   @Override

@@ -6,11 +6,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.MemoryFile;
 import kontiki.node.setup.host.system.MemoryHost;
+import kontiki.node.setup.host.system.TimedOutException;
+import kontiki.node.setup.maintenance.backup.BackupPlan;
 import kontiki.node.setup.maintenance.backup.ContainerRuntime;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -22,16 +26,28 @@ import kontiki.orchestrator.api.tree.JsonObject;
 final class SimulatedNode implements ContainerRuntime {
   static final ClusterDataDirLayout LAYOUT = new ClusterDataDirLayout(Path.of("/data"));
 
+  private static final String SIDECAR = "-sidecar";
+
   /** A running container. It keeps its directories even if they are renamed. */
   static final class Container {
     final JsonObject pod;
     final List<MemoryFile> volumes;
-    boolean isPaused;
+
+    /** The IDs of the pod's paused containers: this one, and its sidecar, which writes nothing. */
+    final Set<String> paused = new TreeSet<>();
+
+    /** The ID of one of those that can be paused but not resumed; null for none. */
+    String stuck;
+
     boolean isLocked;
 
     Container(JsonObject pod, List<MemoryFile> volumes) {
       this.pod = pod;
       this.volumes = volumes;
+    }
+
+    boolean isPaused() {
+      return paused.contains(pod.stringAt("metadata", "uid"));
     }
 
     boolean has(String trait) {
@@ -46,6 +62,9 @@ final class SimulatedNode implements ContainerRuntime {
   final SortedMap<String, Container> containers = new TreeMap<>();
 
   boolean isUp = true;
+
+  /** The IDs of the containers whose last resume has failed. */
+  private final Set<String> unresumed = new TreeSet<>();
 
   SimulatedNode(String name, MemoryHost host) {
     this.name = name;
@@ -72,7 +91,7 @@ final class SimulatedNode implements ContainerRuntime {
   }
 
   void transact(Container container, long counter) {
-    if (container.isPaused) {
+    if (container.isPaused()) {
       return;
     }
     String text = Long.toString(counter);
@@ -93,7 +112,22 @@ final class SimulatedNode implements ContainerRuntime {
 
   @Override
   public Map<String, String> containers(String podUid) {
-    return containers.containsKey(podUid) ? Map.of("main", podUid) : Map.of();
+    if (!containers.containsKey(podUid)) {
+      return Map.of();
+    }
+    return containers.get(podUid).has("sidecar")
+        ? Map.of("main", podUid, "sidecar", podUid + SIDECAR)
+        : Map.of("main", podUid);
+  }
+
+  /** Checks that only a stuck container is still paused, or has missed its post hook. */
+  void checkThatPodsAreFree() {
+    for (Container container : containers.values()) {
+      boolean isStuck = container.stuck != null && container.paused.contains(container.stuck);
+      if (container.paused.size() > (isStuck ? 1 : 0) || (container.isLocked && !isStuck)) {
+        throw new AssertionError(BackupPlan.key(container.pod) + " is still paused or locked");
+      }
+    }
   }
 
   @Override
@@ -102,6 +136,9 @@ final class SimulatedNode implements ContainerRuntime {
     Container container = containers.get(id);
     if (container == null) {
       return 137;
+    }
+    if (container.isPaused()) {
+      throw new IOException("cannot exec in a paused container");
     }
     container.isLocked = command.getFirst().equals("lock") && !container.has("failing");
     if (container.has("slow")) {
@@ -115,18 +152,31 @@ final class SimulatedNode implements ContainerRuntime {
 
   @Override
   public void pause(String id) throws IOException {
-    setPaused(id, true);
+    if (!unresumed.isEmpty()) {
+      throw new AssertionError(id + " is paused although " + unresumed + " could not be resumed");
+    }
+    host.enter("ctr");
+    Container container = containers.get(id.replace(SIDECAR, ""));
+    if (container != null) {
+      container.paused.add(id);
+    }
   }
 
   @Override
   public void resume(String id) throws IOException {
-    setPaused(id, false);
-  }
-
-  private void setPaused(String id, boolean isPaused) throws IOException {
-    host.enter("ctr");
-    if (containers.containsKey(id)) {
-      containers.get(id).isPaused = isPaused;
+    try {
+      host.enter("ctr");
+      Container container = containers.get(id.replace(SIDECAR, ""));
+      if (container != null && container.paused.contains(id)) {
+        if (id.equals(container.stuck)) {
+          throw new TimedOutException("ctr timed out");
+        }
+        container.paused.remove(id);
+      }
+      unresumed.remove(id);
+    } catch (IOException failed) {
+      unresumed.add(id);
+      throw failed;
     }
   }
 

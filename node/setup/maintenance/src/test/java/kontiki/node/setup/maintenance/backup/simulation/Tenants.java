@@ -63,7 +63,7 @@ record Tenants(SimulatedCluster cluster, RandomGenerator random) {
 
   private JsonObject traits() {
     JsonObject traits = JsonObject.of("running", "");
-    List.of("busy", "mapped", "noisy").stream()
+    List.of("busy", "mapped", "noisy", "sidecar").stream()
         .filter(_ -> oneIn(2))
         .forEach(trait -> traits.put(trait, ""));
     if (oneIn(3)) {
@@ -87,6 +87,19 @@ record Tenants(SimulatedCluster cluster, RandomGenerator random) {
     return "replace pod " + (pod == null ? "" : BackupPlan.key(pod));
   }
 
+  /** Until its pod is replaced, or the operator has repaired it, a container cannot be resumed. */
+  String breakContainer() {
+    SimulatedNode node = cluster.nodes.get(pick(SimulatedCluster.NODES));
+    String pod = pick(List.copyOf(node.containers.keySet()));
+    if (pod == null || node.containers.get(pod).stuck != null) {
+      return "break no container";
+    }
+    SimulatedNode.Container container = node.containers.get(pod);
+    container.stuck = pick(node.containers(pod).values().stream().sorted().toList());
+    return "container %s of %s gets stuck"
+        .formatted(container.stuck, BackupPlan.key(container.pod));
+  }
+
   /** It stays Terminating until its pod is replaced. */
   String deleteClaim() {
     return patchClaim("delete", JsonObject.of("deletionTimestamp", "now"));
@@ -95,6 +108,16 @@ record Tenants(SimulatedCluster cluster, RandomGenerator random) {
   String labelClaim() {
     return patchClaim(
         "label", JsonObject.of("labels", JsonObject.of(BackupPlan.EXCLUDE, "" + oneIn(2))));
+  }
+
+  String labelAllClaims(boolean isExcluded) {
+    JsonObject metadata =
+        JsonObject.of("labels", JsonObject.of(BackupPlan.EXCLUDE, "" + isExcluded));
+    for (JsonObject pvc : cluster.api.ofKind("PersistentVolumeClaim")) {
+      cluster.api.patch(
+          SimulatedCluster.path(SimulatedCluster.PVCS, pvc), JsonObject.of("metadata", metadata));
+    }
+    return "label all PVCs " + metadata;
   }
 
   private String patchClaim(String verb, JsonObject metadata) {
@@ -137,6 +160,14 @@ record Tenants(SimulatedCluster cluster, RandomGenerator random) {
     for (JsonObject pod : cluster.api.ofKind("Pod")) {
       if (BAD_TRAITS.stream().anyMatch(pod.objectOrEmpty("metadata", "annotations")::has)) {
         troubled.add(pod.stringAt("metadata", "namespace"));
+      }
+    }
+    for (SimulatedNode node : cluster.nodes.values()) {
+      // A stuck container keeps the other pods of its node from being paused.
+      if (node.containers.values().stream().anyMatch(container -> container.stuck != null)) {
+        node.containers.values().stream()
+            .filter(container -> container.has("busy") || container.stuck != null)
+            .forEach(container -> troubled.add(container.pod.stringAt("metadata", "namespace")));
       }
     }
     for (JsonObject pv : cluster.api.ofKind("PersistentVolume")) {
