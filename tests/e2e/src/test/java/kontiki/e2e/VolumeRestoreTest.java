@@ -113,7 +113,7 @@ class VolumeRestoreTest {
 
   private void deleteBackups(String monday) {
     testbed.step("the last copy of a deleted PVC outlasts its backups, until it is discarded");
-    host.kontiki("backup rm " + monday).succeeds("deleted backup " + monday);
+    host.kontiki("backup rm --yes " + monday).succeeds("deleted backup " + monday);
     host.kontiki("backup configure --keep 1").succeeds();
     backUp();
     cluster.kubectl("-n shop delete statefulset/new pvc/data-new-0").succeeds();
@@ -124,7 +124,7 @@ class VolumeRestoreTest {
     host.kontiki("backup restore -n shop --pvc data-new-0").succeeds();
     cluster.apply(APP.formatted("new"));
     assertHas("new-0", "not in any backup");
-    host.kontiki("backup rm --deleted shop").succeeds("will not have shop/data-new-0");
+    host.kontiki("backup rm --yes --deleted shop").succeeds("will not have shop/data-new-0");
     backUp();
     assertThat(host.kontiki("backup ls").output()).doesNotContain("this copy is kept");
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.util.List;
 import kontiki.kvstore.cli.output.EtcdctlOutputFormat;
 import kontiki.kvstore.cli.output.KvOutputWriter;
@@ -71,6 +72,10 @@ public abstract class AbstractKvCommand implements Runnable {
 
   public final KvOutputWriter out() {
     return kv().out();
+  }
+
+  public final PrintWriter err() {
+    return spec.commandLine().getErr();
   }
 
   public final OfflineStore offlineStore() {

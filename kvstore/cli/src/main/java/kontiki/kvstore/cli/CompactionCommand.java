@@ -1,5 +1,6 @@
 package kontiki.kvstore.cli;
 
+import java.io.IOException;
 import kontiki.kvstore.api.pb.CompactionRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
 import picocli.CommandLine.Command;
@@ -21,8 +22,14 @@ final class CompactionCommand extends AbstractKvCommand {
       description = "Wait until the old revisions are physically removed.")
   private boolean physical;
 
+  @Option(
+      names = "--yes",
+      description = "Do not ask before compacting the history of this host's cluster.")
+  private boolean yes;
+
   @Override
-  public void execute() {
+  public void execute() throws IOException {
+    new KeyLossGuard(this, yes).confirmCompaction(revision);
     var request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical);
     call(KVGrpc.getCompactMethod(), request.build());
     out().line("compacted revision " + revision);

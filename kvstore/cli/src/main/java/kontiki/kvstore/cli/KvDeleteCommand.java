@@ -1,7 +1,9 @@
 package kontiki.kvstore.cli;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
+import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
 
@@ -17,14 +19,37 @@ final class KvDeleteCommand extends AbstractKvCommand {
       builder.flag("--from-key", "Delete all keys >= KEY, in byte order.");
   private final Supplier<Boolean> prevKv =
       builder.flag("--prev-kv", "Print the deleted key-value pairs.");
+  private final Supplier<Boolean> all =
+      builder.flag("--all", "Instead of KEY: delete every key. It asks first.");
+  private final Supplier<Boolean> yes =
+      builder.flag(
+          "--yes", "Do not ask before deleting all keys, or objects of this host's cluster.");
 
   KvDeleteCommand() {
-    builder.examples("  kontiki kv del greeting", "  kontiki kv del --prefix /old/ --prev-kv");
+    builder.examples(
+        "  kontiki kv del greeting",
+        "  kontiki kv del --prefix /old/ --prev-kv",
+        "  kontiki kv del --all --yes");
   }
 
   @Override
-  public void execute() {
-    printer().delete(call(KVGrpc.getDeleteRangeMethod(), request()));
+  public void execute() throws IOException {
+    var printer = printer();
+    var guard = new KeyLossGuard(this, yes.get());
+    DeleteRangeRequest request = all.get() ? requestForAllKeys() : request();
+    if (all.get()) {
+      guard.confirmAllKeys();
+    } else {
+      guard.confirmWrites(List.of(new KeyRange(request.getKey(), request.getRangeEnd())));
+    }
+    printer.delete(call(KVGrpc.getDeleteRangeMethod(), request));
+  }
+
+  private DeleteRangeRequest requestForAllKeys() {
+    if (!arguments.get().isEmpty() || prefix.get() || fromKey.get()) {
+      throw KvCommandException.badArguments("--all takes no KEY, --prefix or --from-key");
+    }
+    return request(KeyRange.all());
   }
 
   DeleteRangeRequest request() {
@@ -32,8 +57,19 @@ final class KvDeleteCommand extends AbstractKvCommand {
       throw KvCommandException.badArguments(
           "del command needs one argument as key and an optional argument as range_end");
     }
+    if (all.get()) {
+      throw KvCommandException.badArguments("a transaction cannot use --all");
+    }
     rejectMalformedFlags();
     var range = KvGetCommand.parseRange("del", arguments.get(), prefix.get(), fromKey.get());
+    if (arguments.get().getFirst().isEmpty() && (prefix.get() || fromKey.get())) {
+      throw KvCommandException.badArguments(
+          "KEY is empty, so nothing was deleted: to delete every key, use 'del --all'");
+    }
+    return request(range);
+  }
+
+  private DeleteRangeRequest request(KeyRange range) {
     return DeleteRangeRequest.newBuilder()
         .setKey(range.key())
         .setRangeEnd(range.end())

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
+import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.PutRequest;
 
@@ -21,6 +22,7 @@ final class PutCommand extends AbstractKvCommand {
       builder.flag("--ignore-value", "Keep the key's current value.");
   private final Supplier<Boolean> ignoreLease =
       builder.flag("--ignore-lease", "Keep the key's current lease.");
+  private final Supplier<Boolean> yes = builder.flag("--yes", KeyLossGuard.YES_HELP);
 
   PutCommand() {
     builder.examples(
@@ -36,6 +38,7 @@ final class PutCommand extends AbstractKvCommand {
     // Read the password first, because it may precede the value on standard input.
     var _ = options().credentials();
     var request = request(true);
+    new KeyLossGuard(this, yes.get()).confirmWrites(List.of(KeyRange.single(request.getKey())));
     printer.put(call(KVGrpc.getPutMethod(), request));
   }
 

@@ -4,7 +4,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.KVGrpc;
+import kontiki.kvstore.api.pb.TxnRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,6 +35,9 @@ final class TxnCommand extends AbstractKvCommand {
       description = "Prompt for each section.")
   private boolean interactive;
 
+  @Option(names = "--yes", description = KeyLossGuard.YES_HELP)
+  private boolean yes;
+
   @Override
   public void execute() throws IOException {
     var printer = printer();
@@ -39,6 +46,19 @@ final class TxnCommand extends AbstractKvCommand {
     var input = new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8));
     var request =
         new TxnReader(input, interactive ? prompt -> print(prompt + "\n") : _ -> {}).read();
+    new KeyLossGuard(this, yes).confirmWrites(writtenRanges(request));
     printer.txn(call(KVGrpc.getTxnMethod(), request));
+  }
+
+  private static List<KeyRange> writtenRanges(TxnRequest request) {
+    return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+        .filter(op -> op.hasRequestPut() || op.hasRequestDeleteRange())
+        .map(op ->
+            op.hasRequestPut()
+                ? KeyRange.single(op.getRequestPut().getKey())
+                : new KeyRange(
+                    op.getRequestDeleteRange().getKey(), op.getRequestDeleteRange().getRangeEnd()))
+        .distinct()
+        .toList();
   }
 }

@@ -208,7 +208,7 @@ class KvDeletionComparisonTest {
     compare(
         table.replace("FILE", words.toString()),
         client -> {
-          var _ = client.run("del||--prefix");
+          var _ = client.run("del|--all|--yes");
           var _ = client.run("txn<;put a 1;put ab 2;put b 3;put \" \" 4;put 0 5;;;");
         },
         client -> client.run("get||--prefix"));
@@ -219,6 +219,25 @@ class KvDeletionComparisonTest {
     var _ = ours.run("put|--|-1|");
     assertThat(ours.run("get|--|-1")).isEqualTo("-1\n\n");
     assertThat(ours.run("del|--|-1")).isEqualTo("1\n");
+  }
+
+  @Test
+  void onlyAllWithYesDeletesEveryKey() {
+    var _ = ours.run("put|kept|1");
+    for (String line :
+        List.of(
+            "del||--prefix|--yes",
+            "del||--from-key|--yes",
+            "del|--all",
+            "del|--all|--yes|k",
+            "del|--all|--yes|--prefix",
+            "txn|--yes<;del \"\" --prefix;;;",
+            "txn|--yes<;del k --all;;;")) {
+      assertThat(ours.run(line)).as(line).isEmpty();
+      assertThat(ours.run("get|kept")).as(line).isEqualTo("kept\n1\n");
+    }
+    assertThat(ours.run("del|--all|--yes")).matches("[1-9]\\d*\n");
+    assertThat(ours.run("get||--prefix")).isEmpty();
   }
 
   @Test

@@ -39,6 +39,7 @@ public record DataLoss(String cluster, List<Item> items, LastBackup lastBackup) 
   /** The newest backup from which the user could get the data back. */
   public sealed interface LastBackup {
     LastBackup NONE = new Absent("none");
+    LastBackup UNKNOWN = new Absent("unknown");
 
     /** A backup was taken at this time. */
     record Taken(Instant time) implements LastBackup {}

@@ -2,6 +2,7 @@ package kontiki.bench.kv;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,7 +57,7 @@ abstract class AbstractBenchCommand extends AbstractKvCommand {
   }
 
   @Override
-  public final void execute() throws InterruptedException {
+  public final void execute() throws IOException, InterruptedException {
     if (!List.of("simple", "json").contains(options().format())) {
       throw KvCommandException.unsupported(
           "unsupported output format '%s': benchmarks support simple and json"
@@ -75,7 +76,7 @@ abstract class AbstractBenchCommand extends AbstractKvCommand {
     }
   }
 
-  private KvBenchReport runBenchmark(ProgressReporter progress) throws InterruptedException {
+  private KvBenchReport runBenchmark(ProgressReporter progress) throws IOException, InterruptedException {
     KvBenchWorkload workload = workload();
     var targets = targets();
     int endpoints =
@@ -103,7 +104,7 @@ abstract class AbstractBenchCommand extends AbstractKvCommand {
             connections,
             keepsKeys(),
             overwritesKeys());
-    return new KvBenchmarkRunner(workload, plan, settings, progress).run(targets);
+    return new KvBenchmarkRunner(workload, plan, settings, progress).run(targets, err());
   }
 
   /** Returns the duration of a round. With only {@code --total}, it is just an upper bound. */

@@ -1,5 +1,11 @@
 package kontiki.bench.kv;
 
+import com.google.protobuf.ByteString;
+import java.io.PrintWriter;
+import java.io.IOException;
+import kontiki.base.cli.DataLoss.LastBackup;
+import kontiki.base.cli.DataLoss.Item;
+import kontiki.base.cli.DataLoss;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,15 +63,17 @@ final class KvBenchmarkRunner {
    * @throws StatusRuntimeException if a target is unreachable or rejects a request
    * @throws KvCommandException if the benchmark cannot be run
    */
-  KvBenchReport run(List<TargetSpec> specs) throws InterruptedException {
+  KvBenchReport run(List<TargetSpec> specs, PrintWriter err) throws IOException, InterruptedException {
     try {
       for (var spec : specs) {
         progress.begin("connecting to " + spec.name());
         int connections = plan.connections() + workload.extraConnections();
         targets.add(KvBenchTarget.open(spec.name(), spec.connection(), connections));
       }
-      if (!plan.overwrite()) {
-        targets.forEach(this::checkPrefix);
+      if (workload.keys().isPresent()) {
+        for (var target : targets) {
+          confirmPrefix(target, workload.keys().get().prefix(), err);
+        }
       }
       return report(measureAndCleanUp());
     } finally {
@@ -97,18 +105,14 @@ final class KvBenchmarkRunner {
     }
   }
 
-  private void checkPrefix(KvBenchTarget target) {
-    workload
-        .keys()
-        .ifPresent(keys -> {
-          long found = target.count(keys.prefix());
-          if (found > 0) {
-            throw KvCommandException.failed(
-                "%s: %d keys already have the prefix '%s', and the benchmark would overwrite and"
-                        .formatted(target.name(), found, keys.prefix().toStringUtf8())
-                    + " delete them: use another --prefix, or --yes");
-          }
-        });
+  private void confirmPrefix(KvBenchTarget target, ByteString prefix, PrintWriter err) throws IOException {
+    long found = target.count(prefix);
+    if (found > 0) {
+      progress.clear();
+      var lost = new Item("%d keys with the prefix '%s'; another --prefix keeps them".formatted(found, prefix.toStringUtf8()));
+      new DataLoss("the datastore " + target.name(), List.of(lost), LastBackup.UNKNOWN)
+          .confirm(plan.overwrite(), err);
+    }
   }
 
   private List<List<RoundResult>> measure() throws InterruptedException {

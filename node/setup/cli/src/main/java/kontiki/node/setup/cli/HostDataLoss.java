@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import kontiki.base.cli.BackupRecord;
 import kontiki.base.cli.DataLoss;
 import kontiki.base.cli.DataLoss.Item;
 import kontiki.base.cli.DataLoss.LastBackup;
@@ -84,17 +85,21 @@ public final class HostDataLoss {
     return loss.result();
   }
 
+  /** Returns how a {@link DataLoss} names a cluster. */
+  public static String nameOf(ClusterSpec cluster) {
+    return cluster.network().isHostNode()
+        ? "the cluster at " + cluster.network().server()
+        : cluster.slot().description();
+  }
+
   private DataLoss result() throws IOException {
-    String name =
-        cluster.network().isHostNode()
-            ? "the node %s of the cluster at %s"
-                .formatted(cluster.network().node(), cluster.network().server())
-            : cluster.slot().description();
+    String node = cluster.network().isHostNode() ? " on the node " + cluster.network().node() : "";
     LastBackup lastBackup =
         cluster.hasControlPlane()
-            ? new LastBackupFile(cluster.layout()).read(host.now())
+            ? BackupRecord.lastBackup(cluster.dataDirectory())
             : new LastBackup.Absent("unknown on a worker; run 'backup ls' on a control plane node");
-    return new DataLoss(name + ", in " + cluster.dataDirectory(), items, lastBackup);
+    return new DataLoss(
+        nameOf(cluster) + node + ", in " + cluster.dataDirectory(), items, lastBackup);
   }
 
   private void addVolumes(String node) throws IOException {

@@ -358,9 +358,9 @@ final class BackupHistory {
               BackupCleaner cleaner =
                   new BackupCleaner(context.openForWriting(settings, lease), _ -> {});
               if (kind > 0) {
-                return cleaner.remove(List.of(id), context.status().state().discarded(), kind == 1);
+                return cleaner.remove(List.of(id), context.status().state().discarded(), kind == 1, (_, _) -> {});
               }
-              cleaner.discard("", context.status());
+              cleaner.discard(_ -> true, context.status(), (_, _) -> {});
               model.release(copy ->
                   newest.retained().stream().anyMatch(each -> each.handle().equals(copy.handle()))
                       && newest.volumes().stream()

@@ -1,0 +1,66 @@
+package kontiki.base.cli;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import kontiki.base.cli.DataLoss.LastBackup;
+import kontiki.base.files.DurableFiles;
+import kontiki.base.text.Units;
+
+/**
+ * A control plane's record of the last successful backup. It is a file in the data directory,
+ * because a {@link DataLoss} must show it also while the cluster is stopped or broken.
+ *
+ * @param epochSecond zero if the cluster has never had a backup
+ * @param isFull false for a backup file, which has no volumes
+ */
+public record BackupRecord(long epochSecond, boolean isFull) {
+  private static final Pattern FORMAT = Pattern.compile("(\\d{1,12}) (full|file)\n");
+
+  /** Returns empty if the file is missing or damaged. */
+  public static Optional<BackupRecord> read(Path dataDirectory) throws IOException {
+    Path file = file(dataDirectory);
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    Matcher match = FORMAT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+    return match.matches()
+        ? Optional.of(
+            new BackupRecord(Long.parseLong(match.group(1)), match.group(2).equals("full")))
+        : Optional.empty();
+  }
+
+  /** Returns what the record in a data directory tells the user. */
+  public static LastBackup lastBackup(Path dataDirectory) throws IOException {
+    return read(dataDirectory)
+        .map(BackupRecord::toLastBackup)
+        .orElse(new LastBackup.Absent("none that this host knows of"));
+  }
+
+  /** Replaces the record. The caller keeps other processes from doing so at the same time. */
+  public void write(Path dataDirectory) throws IOException {
+    String line = epochSecond + (isFull ? " full\n" : " file\n");
+    DurableFiles.write(file(dataDirectory), line.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private LastBackup toLastBackup() {
+    Instant time = Instant.ofEpochSecond(epochSecond);
+    if (epochSecond == 0) {
+      return LastBackup.NONE;
+    } else if (isFull) {
+      return new LastBackup.Taken(time);
+    }
+    String age = Units.formatAge(Duration.between(time, Instant.now()));
+    return new LastBackup.Absent(age + " ago, to a backup file, which has no volumes");
+  }
+
+  private static Path file(Path dataDirectory) {
+    return dataDirectory.resolve("backups").resolve("last-success");
+  }
+}
