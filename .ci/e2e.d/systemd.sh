@@ -36,7 +36,7 @@ part_systemd() {
   boot plane 10.201.0.1
   check 'its pod then runs again, and the restart count continues' within 180 says '^3 true$' \
     kube get pod on-worker -o 'jsonpath={.status.containerStatuses[0].restartCount} {.status.containerStatuses[0].ready}'
-  check 'apt purge leaves nothing' purged
+  check 'apt purge stops the cluster, and keeps its data' purged
   check 'up on a worker succeeds with a warning while no API server responds' says 'warning: no API server has responded' \
     in_machine worker sh -c 'kontiki down --keep-data && kontiki up'
   check 'reset stops and disables the unit' was_reset
@@ -199,6 +199,6 @@ was_reset() {
 }
 purged() {
   in_machine plane dpkg --purge kontiki && says 'term end $' recorded_on plane &&
-    fails '^0$' in_machine plane pgrep -c -x java && [ ! -e "$work/plane/var/lib/kontiki" ] &&
+    fails '^0$' in_machine plane pgrep -c -x java && [ -s "$work/plane/var/lib/kontiki/cluster.json" ] &&
     lacks KONTIKI in_machine plane iptables -S
 }

@@ -11,7 +11,18 @@ import org.junit.jupiter.api.Test;
 
 class KeyLossGuardTest {
   private static final List<ByteString> KEYS =
-      Stream.of("\0", "/", "/reg", "/registry", "/registry/", "/registry/a", "/registry/a/b", "/registry/z", "/registry0", "/s", "a")
+      Stream.of(
+              "\0",
+              "/",
+              "/reg",
+              "/registry",
+              "/registry/",
+              "/registry/a",
+              "/registry/a/b",
+              "/registry/z",
+              "/registry0",
+              "/s",
+              "a")
           .map(ByteString::copyFromUtf8)
           .toList();
 

@@ -1,8 +1,8 @@
 package kontiki.bench.kv;
 
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -76,7 +76,8 @@ abstract class AbstractBenchCommand extends AbstractKvCommand {
     }
   }
 
-  private KvBenchReport runBenchmark(ProgressReporter progress) throws IOException, InterruptedException {
+  private KvBenchReport runBenchmark(ProgressReporter progress)
+      throws IOException, InterruptedException {
     KvBenchWorkload workload = workload();
     var targets = targets();
     int endpoints =

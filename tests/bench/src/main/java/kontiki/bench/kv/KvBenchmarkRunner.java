@@ -1,16 +1,16 @@
 package kontiki.bench.kv;
 
 import com.google.protobuf.ByteString;
-import java.io.PrintWriter;
-import java.io.IOException;
-import kontiki.base.cli.DataLoss.LastBackup;
-import kontiki.base.cli.DataLoss.Item;
-import kontiki.base.cli.DataLoss;
 import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SequencedMap;
+import kontiki.base.cli.DataLoss;
+import kontiki.base.cli.DataLoss.Item;
+import kontiki.base.cli.DataLoss.LastBackup;
 import kontiki.bench.ProgressReporter;
 import kontiki.bench.RoundOrder;
 import kontiki.kvstore.cli.KvCommandException;
@@ -63,7 +63,8 @@ final class KvBenchmarkRunner {
    * @throws StatusRuntimeException if a target is unreachable or rejects a request
    * @throws KvCommandException if the benchmark cannot be run
    */
-  KvBenchReport run(List<TargetSpec> specs, PrintWriter err) throws IOException, InterruptedException {
+  KvBenchReport run(List<TargetSpec> specs, PrintWriter err)
+      throws IOException, InterruptedException {
     try {
       for (var spec : specs) {
         progress.begin("connecting to " + spec.name());
@@ -105,11 +106,15 @@ final class KvBenchmarkRunner {
     }
   }
 
-  private void confirmPrefix(KvBenchTarget target, ByteString prefix, PrintWriter err) throws IOException {
+  private void confirmPrefix(KvBenchTarget target, ByteString prefix, PrintWriter err)
+      throws IOException {
     long found = target.count(prefix);
     if (found > 0) {
       progress.clear();
-      var lost = new Item("%d keys with the prefix '%s'; another --prefix keeps them".formatted(found, prefix.toStringUtf8()));
+      var lost =
+          new Item(
+              "%d keys with the prefix '%s'; another --prefix keeps them"
+                  .formatted(found, prefix.toStringUtf8()));
       new DataLoss("the datastore " + target.name(), List.of(lost), LastBackup.UNKNOWN)
           .confirm(plan.overwrite(), err);
     }

@@ -171,6 +171,8 @@ class CtlLogsTest {
     assertThat(logs("--grep a"))
         .isEqualTo(
             new Result(3, "", "Warning: node kn1: the kubelet does not support log search\n"));
+    assertThat(logs("--purge").err()).contains("the retained logs of all pods", "use --yes");
+    assertThat(kubelet.requests).isEmpty();
     assertThat(logs("--purge --yes").code()).isEqualTo(3);
   }
 
@@ -199,7 +201,7 @@ class CtlLogsTest {
         "--grep x -p",
         "-i",
         "-o yaml",
-        "--purge",
+        "--search --yes",
         "--purge --yes --grep x",
         "--purge --yes --since 1h",
         "--until 5m -f",

@@ -123,18 +123,19 @@ class DestructiveCommandsTest {
   }
 
   @Test
-  void purgeLeavesMountedVolumesAlone() throws Exception {
+  void purgingThePackageKeepsAllData() throws Exception {
     String script =
         """
         cd /var/lib
-        mkdir -p kontiki/volume kontiki-clusters/a kontiki-etcd share
-        touch kontiki-clusters/a/file share/file
-        mount --bind share kontiki/volume
-        sh "$1" remove && test -e kontiki-clusters/a/file
-        sh "$1" purge && ls share/file && ls -d kontiki*
+        mkdir -p kontiki kontiki-clusters/a private/kontiki-etcd
+        touch kontiki/file kontiki-clusters/a/file private/kontiki-etcd/file
+        sh "$1" remove
+        sh "$1" purge
+        find . -name file | wc -l
         """;
     assertThat(isolated(script, ROOT + "/node/packaging/debian/postrm"))
-        .endsWith("mounted in it\nshare/file\nkontiki\nexit 0");
+        .contains("/var/lib/kontiki is kept", "/var/lib/kontiki-clusters/a is kept")
+        .endsWith("\n3\nexit 0");
   }
 
   @Test

@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import kontiki.base.cli.YesFlag;
 import kontiki.orchestrator.api.value.GoDuration;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code kontiki ctl logs} that only a search has. Each of them starts one. */
@@ -65,11 +67,10 @@ final class LogSearchOptions {
 
   @Option(
       names = "--purge",
-      description = "Delete the retained logs of the selected pods. Needs --yes.")
+      description = "Delete the retained logs of the selected pods. It asks first.")
   boolean purge;
 
-  @Option(names = "--yes", description = "Confirm --purge.")
-  boolean confirmed;
+  @Mixin YesFlag yes = new YesFlag();
 
   boolean isAnyGiven() {
     return search
@@ -92,9 +93,8 @@ final class LogSearchOptions {
     if ((fixed && grep == null) || (ignoreCase && grep == null && fields.isEmpty())) {
       throw new IllegalArgumentException("-F needs --grep, and -i needs --grep or --field");
     }
-    if (purge != confirmed) {
-      throw new IllegalArgumentException(
-          purge ? "--purge deletes logs permanently; add --yes to confirm" : "--yes needs --purge");
+    if (yes.isSet() && !purge) {
+      throw new IllegalArgumentException("--yes needs --purge");
     }
     if (purge && output != null) {
       throw new IllegalArgumentException("--purge has no output formats");

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import kontiki.base.cli.DataLoss;
+import kontiki.base.cli.DataLoss.LastBackup;
 import kontiki.base.platform.Platform;
 import kontiki.base.platform.Terminal;
 import kontiki.orchestrator.cli.AbstractCtlCommand;
@@ -225,6 +227,16 @@ public final class LogsCommand extends AbstractCtlCommand {
         : query;
   }
 
+  private DataLoss purgeLoss(String namespace) throws IOException {
+    String pods =
+        target != null ? target : selector != null ? "the pods with " + selector : "all pods";
+    String where = namespace.isEmpty() ? "all namespaces" : "the namespace " + namespace;
+    return new DataLoss(
+        "the cluster of the context " + cluster.load().currentContext(),
+        List.of(new DataLoss.Item("the retained logs of %s in %s".formatted(pods, where))),
+        new LastBackup.Absent("none, because backups have no logs"));
+  }
+
   private int search(CtlApiConnection session, @Nullable LogTarget named)
       throws IOException, InterruptedException {
     LogQuery query = named == null ? query() : named.restrict(session, query());
@@ -232,6 +244,7 @@ public final class LogsCommand extends AbstractCtlCommand {
     LogSearchClient client = new LogSearchClient(session, namespace, search.nodes, since);
     LogPrinter printer = printer(named);
     if (search.purge) {
+      purgeLoss(namespace).confirm(search.yes.isSet(), spec.commandLine().getErr());
       out().println(client.purge(query, printer));
       return printer.exitCode();
     }
