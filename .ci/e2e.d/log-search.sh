@@ -34,7 +34,7 @@ log_isolation() {
     log_reader -A --prefix=false | diff - <(log_lines later) &&
     fails 'not found' log_reader -n logs-a earlier &&
     fails 'forbidden' log_reader -n logs-b --search &&
-    fails 'forbidden' log_reader -n logs-a --purge --yes
+    fails 'forbidden' log_reader -n logs-a --purge --all --yes
 }
 log_purge() {
   says '^\[logs-a/pod/earlier/earlier\] earlier line 2000$' "$kontiki" ctl logs -A earlier &&

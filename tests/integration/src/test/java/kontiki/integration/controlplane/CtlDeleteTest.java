@@ -137,7 +137,7 @@ class CtlDeleteTest {
         "undo configmap _ --to=1",
         "tree configmap _",
         "exec _ -- ls",
-        "logs --purge --yes -n _",
+        "logs --purge --all --yes -n _",
         "logs --purge --yes -l _"
       })
   void otherCommandsRejectEmptyNames(String line) {

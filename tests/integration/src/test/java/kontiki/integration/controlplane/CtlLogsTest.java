@@ -171,9 +171,9 @@ class CtlLogsTest {
     assertThat(logs("--grep a"))
         .isEqualTo(
             new Result(3, "", "Warning: node kn1: the kubelet does not support log search\n"));
-    assertThat(logs("--purge").err()).contains("the retained logs of all pods", "use --yes");
+    assertThat(logs("--purge --all").err()).contains("the retained logs of all pods", "use --yes");
     assertThat(kubelet.requests).isEmpty();
-    assertThat(logs("--purge --yes").code()).isEqualTo(3);
+    assertThat(logs("--purge --all --yes").code()).isEqualTo(3);
   }
 
   @Test
@@ -202,8 +202,10 @@ class CtlLogsTest {
         "-i",
         "-o yaml",
         "--search --yes",
-        "--purge --yes --grep x",
-        "--purge --yes --since 1h",
+        "--purge --yes",
+        "web-1 --purge --all --yes",
+        "--purge --all --yes --grep x",
+        "--purge --all --yes --since 1h",
         "--until 5m -f",
         "--field level",
         "web-1 -l a=b"
@@ -237,7 +239,7 @@ class CtlLogsTest {
       assertThat(logs("-A --until 2026-01-01T00:00:03Z --tail 1").out())
           .startsWith("[default/pod/web-2/");
       assertThat(logs("deploy/web -f").out().lines()).hasSize(4);
-      assertThat(logs("--purge --yes").err()).contains("cannot purge");
+      assertThat(logs("--purge --all --yes").err()).contains("cannot purge");
     } finally {
       kubeconfig = direct;
     }

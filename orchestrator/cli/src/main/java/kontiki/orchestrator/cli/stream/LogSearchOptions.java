@@ -70,6 +70,9 @@ final class LogSearchOptions {
       description = "Delete the retained logs of the selected pods. It asks first.")
   boolean purge;
 
+  @Option(names = "--all", description = "With --purge: instead of a pod or -l, select all pods.")
+  boolean all;
+
   @Mixin YesFlag yes = new YesFlag();
 
   boolean isAnyGiven() {
@@ -92,9 +95,6 @@ final class LogSearchOptions {
     }
     if ((fixed && grep == null) || (ignoreCase && grep == null && fields.isEmpty())) {
       throw new IllegalArgumentException("-F needs --grep, and -i needs --grep or --field");
-    }
-    if (yes.isSet() && !purge) {
-      throw new IllegalArgumentException("--yes needs --purge");
     }
     if (purge && output != null) {
       throw new IllegalArgumentException("--purge has no output formats");

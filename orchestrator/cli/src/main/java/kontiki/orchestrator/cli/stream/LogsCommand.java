@@ -179,6 +179,12 @@ public final class LogsCommand extends AbstractCtlCommand {
     if ((target == null) == (selector == null) && (target != null || !searches)) {
       throw usageError("specify either a pod or -l LABELS, or search with --grep or -A");
     }
+    if ((search.yes.isSet() || search.all) && !search.purge) {
+      throw usageError("--yes and --all need --purge");
+    }
+    if (search.purge && search.all == (target != null || selector != null)) {
+      throw usageError("--purge needs either a pod, -l LABELS or --all");
+    }
     if (allContainers && container != null) {
       throw usageError("specify either --all-containers or --container");
     }
