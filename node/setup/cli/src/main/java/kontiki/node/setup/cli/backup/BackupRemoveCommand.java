@@ -73,7 +73,9 @@ final class BackupRemoveCommand extends HostCommand {
       BackupSettings settings = BackupSettings.read(context.api());
       List<String> errors =
           BackupCommand.runExclusively(
-              context, cluster, (lease, _) -> remove(cluster, context, context.openForWriting(settings, lease)));
+              context,
+              cluster,
+              (lease, _) -> remove(cluster, context, context.openForWriting(settings, lease)));
       return reportProblems(errors) ? FAILED : 0;
     }
   }

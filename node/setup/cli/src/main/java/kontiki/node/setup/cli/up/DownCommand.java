@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
       "  sudo " + ProgramName.IN_HELP + " down --yes         do not ask, as in a script",
       "  sudo " + ProgramName.IN_HELP + " down --dry-run     show the steps, and run none",
       "  " + ProgramName.IN_HELP + " down --container        delete the one in Docker or Podman",
-      "  sudo " + ProgramName.IN_HELP + " down --name east   delete only the cluster east",
+      "  sudo " + ProgramName.IN_HELP + " down --cluster-name east   delete only the cluster east",
       "  sudo "
           + ProgramName.IN_HELP
           + " down --keep-data   keep objects, volumes and images for the next 'up'"

@@ -358,7 +358,8 @@ final class BackupHistory {
               BackupCleaner cleaner =
                   new BackupCleaner(context.openForWriting(settings, lease), _ -> {});
               if (kind > 0) {
-                return cleaner.remove(List.of(id), context.status().state().discarded(), kind == 1, (_, _) -> {});
+                return cleaner.remove(
+                    List.of(id), context.status().state().discarded(), kind == 1, (_, _) -> {});
               }
               cleaner.discard(_ -> true, context.status(), (_, _) -> {});
               model.release(copy ->
