@@ -180,6 +180,25 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.7.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Kontiki needs Maven 3.10 or later. .ci/installing/maven downloads it, and prints the directory to add to PATH.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Finds a JDK 25 on the machine even where Maven runs on an older one. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

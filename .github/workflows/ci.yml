@@ -24,6 +24,7 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
+      - run: .ci/installing/maven >>"$GITHUB_PATH"
       - run: mvn --batch-mode verify
 
   plan:
@@ -57,7 +58,7 @@ jobs:
       volumes: [/tmp]
     steps:
       - name: Install basic tools
-        run: apt-get update && apt-get install -y --no-remove --no-install-recommends bzip2 ca-certificates curl git procps python3
+        run: apt-get update && apt-get install -y --no-remove --no-install-recommends bzip2 ca-certificates curl git maven procps python3
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           fetch-depth: 0 # The API check and the upgrade test build earlier releases.
@@ -68,7 +69,7 @@ jobs:
           java-version: '25'
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
-          node-version: '22'
+          node-version: '26'
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -84,6 +85,7 @@ jobs:
             ~/.cache/kontiki
             ~/.m2/repository
           key: ${{ hashFiles('pom.xml', '.ci/releasing/api', '.ci/guests/guest*') }}
+      - run: .ci/installing/maven >>"$GITHUB_PATH"
       - run: .ci/${{ matrix.command }}
         env:
           BASE: ${{ github.event_name == 'push' && github.event.before || '' }}
