@@ -235,13 +235,7 @@ public final class Kubelet implements AutoCloseable {
             serviceInformer,
             new ApiPodSource(pods, mirrors, checkpoints, events));
     images =
-        new ImageGarbageCollector(
-            deps.runtime(),
-            config.pauseImage(),
-            limits,
-            pods::pods,
-            deletedVolumes::freeOldest,
-            clock);
+        new ImageGarbageCollector(deps.runtime(), config.pauseImage(), limits, pods::pods, clock);
     evictor =
         new EvictionManager(
             config.settings().pressure(),

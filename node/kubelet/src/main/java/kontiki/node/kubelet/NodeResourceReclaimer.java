@@ -39,7 +39,12 @@ record NodeResourceReclaimer(
 
   @Override
   public void removeUnusedImages() {
-    images.removeUnused();
+    // Deleted volumes would go next, and a download is cheaper than their loss.
+    if (deletedVolumes.isEmpty()) {
+      images.removeUnused();
+    } else {
+      images.removeUnusedOfAnyAge();
+    }
   }
 
   @Override

@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks for node pressure every {@link #PERIOD}, on one virtual thread. Under pressure it first
- * removes deleted volumes, unused containers and images if that can help, then evicts pods one at a
- * time. Pods that exceed their ephemeral storage limits are evicted regardless of pressure. Any
- * thread may read the node conditions.
+ * frees disk space if that can help, then evicts pods one at a time. Pods that exceed their
+ * ephemeral storage limits are evicted regardless of pressure. Any thread may read the node
+ * conditions.
  */
 public final class EvictionManager implements PodAdmitHandler {
   static final Duration PERIOD = Duration.ofSeconds(10);
@@ -209,22 +209,10 @@ public final class EvictionManager implements PodAdmitHandler {
     if (!evicted.isEmpty() && clock.instant().isBefore(lastEvictionAt.plus(POD_CLEANUP_TIMEOUT))) {
       return true;
     }
-    if (isDisk) {
-      if (freeDeletedVolumes(breach) || reclaimer.freeFinishedPods()) {
-        return true;
-      }
-      while (content.contains(DiskContent.LOGS_AND_VOLUMES) && reclaimer.shrinkLogArchive()) {
-        if (breach.isResolved(stats.observations())) {
-          return true;
-        }
-      }
-      if (content.contains(DiskContent.IMAGES)) {
-        reclaimer.removeUnusedImages();
-      }
-      if (breach.isResolved(stats.observations())
-          || shouldWaitForVolumeCounts(wasCounting || stats.isCounting())) {
-        return true;
-      }
+    if (isDisk
+        && (freeDiskSpace(breach, content)
+            || shouldWaitForVolumeCounts(wasCounting || stats.isCounting()))) {
+      return true;
     }
     Optional<PodUsage> victim =
         EvictionRanking.rank(breach.signal(), pods).stream()
@@ -243,6 +231,27 @@ public final class EvictionManager implements PodAdmitHandler {
         grace);
     evicted.add(uid(victim.get()));
     lastEvictionAt = clock.instant();
+    return true;
+  }
+
+  /**
+   * Frees what can be fetched again before what cannot, and the data of deleted PVCs last.
+   *
+   * @return whether that was enough, or there is more to free in the next check
+   */
+  private boolean freeDiskSpace(ThresholdBreach breach, Set<DiskContent> content) {
+    // Their containers keep their images in use.
+    if (reclaimer.freeFinishedPods()) {
+      return true;
+    }
+    if (content.contains(DiskContent.IMAGES)) {
+      reclaimer.removeUnusedImages();
+    }
+    while (!breach.isResolved(stats.observations())) {
+      if (!content.contains(DiskContent.LOGS_AND_VOLUMES) || !reclaimer.shrinkLogArchive()) {
+        return freeDeletedVolumes(breach);
+      }
+    }
     return true;
   }
 

@@ -2,6 +2,7 @@ package kontiki.node.kubelet.pod;
 
 import io.fabric8.kubernetes.api.model.ImageVolumeSource;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -19,8 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import kontiki.base.time.MonotonicClock;
 import kontiki.node.cri.CriException;
 import kontiki.node.cri.CriRuntime;
@@ -37,9 +39,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Garbage collects images (docs: "Container image lifecycle"). When disk usage exceeds the
  * threshold in {@link PidLogImageLimits}, images that no container or volume uses are removed,
- * least recently used first, unless freeing deleted volumes is enough. So are those beyond the
- * maximum age. Imported images are kept, because they cannot be pulled again. Runs every {@link
- * #PERIOD} on one virtual thread.
+ * least recently used first. So are those beyond the maximum age. Imported images are kept, because
+ * they cannot be pulled again. Runs every {@link #PERIOD} on one virtual thread.
  */
 public final class ImageGarbageCollector {
 
@@ -51,7 +52,6 @@ public final class ImageGarbageCollector {
   private final String pauseImage;
   private final PidLogImageLimits limits;
   private final Supplier<List<Pod>> pods;
-  private final Predicate<Path> freeDeletedVolume;
   private final InstantSource clock;
 
   /** When each image was last used, or else first seen, by image ID. */
@@ -62,17 +62,13 @@ public final class ImageGarbageCollector {
    *
    * @param pods supplies the node's pods; the runtime does not know which images are used as
    *     volumes
-   * @param freeDeletedVolume frees the oldest deleted volume on the file system of a path, and
-   *     returns false if there is none
    */
   public ImageGarbageCollector(
       CriRuntime runtime,
       String pauseImage,
       PidLogImageLimits limits,
       Supplier<List<Pod>> pods,
-      Predicate<Path> freeDeletedVolume,
       InstantSource clock) {
-    this.freeDeletedVolume = freeDeletedVolume;
     this.limits = limits;
     this.pods = pods;
     this.runtime = runtime;
@@ -98,6 +94,19 @@ public final class ImageGarbageCollector {
     remove(selectForRemoval(images, Long.MAX_VALUE, now.minus(limits.imageMinimumGcAge())));
   }
 
+  /**
+   * Like {@link #removeUnused}, but without the minimum age, which every image is below for a while
+   * after the kubelet has started. An image that a pod is about to use stays.
+   */
+  public synchronized void removeUnusedOfAnyAge() {
+    List<Image> images = new ArrayList<>(runtime.listImages());
+    Set<String> needed = idsInUse();
+    needed.addAll(imageIds(ImageGarbageCollector::containerImages));
+    lastUsed = lastUseTimes(images, clock.instant());
+    images.removeIf(image -> needed.contains(image.getId()));
+    remove(selectForRemoval(images, Long.MAX_VALUE, Instant.MAX));
+  }
+
   private synchronized void collect() throws IOException {
     List<Image> images = new ArrayList<>(runtime.listImages());
     Instant now = clock.instant();
@@ -114,17 +123,11 @@ public final class ImageGarbageCollector {
     }
   }
 
-  /** Frees deleted volumes only if an image would otherwise be removed. */
-  synchronized void freeSpace(Path mountPoint, List<Image> images, Instant unusedSince)
+  private void freeSpace(Path mountPoint, List<Image> images, Instant unusedSince)
       throws IOException {
     FileStore store = Files.getFileStore(mountPoint);
-    long usable = store.getUsableSpace();
-    long wanted = usable + bytesToFree(limits, store.getTotalSpace(), usable);
-    List<Image> selected = selectForRemoval(images, wanted - usable, unusedSince);
-    while (!selected.isEmpty() && freeDeletedVolume.test(mountPoint)) {
-      selected = selectForRemoval(images, wanted - store.getUsableSpace(), unusedSince);
-    }
-    remove(selected);
+    long bytes = bytesToFree(limits, store.getTotalSpace(), store.getUsableSpace());
+    remove(selectForRemoval(images, bytes, unusedSince));
   }
 
   /** Returns a path on each file system that has images. */
@@ -142,14 +145,24 @@ public final class ImageGarbageCollector {
     }
   }
 
-  /** Returns the IDs of the images that pods use as volumes. */
-  private List<String> volumeImageIds() {
-    return pods.get().stream()
-        .filter(pod -> !Pods.isFinished(pod))
-        .flatMap(pod -> pod.getSpec().getVolumes().stream())
+  private static Stream<String> volumeImages(PodSpec pod) {
+    return pod.getVolumes().stream()
         .map(Volume::getImage)
         .filter(Objects::nonNull)
-        .map(ImageVolumeSource::getReference)
+        .map(ImageVolumeSource::getReference);
+  }
+
+  private static Stream<String> containerImages(PodSpec pod) {
+    return Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
+        .map(container -> container.getImage());
+  }
+
+  /** Returns the IDs of the images with these names in the pods that have not finished. */
+  private List<String> imageIds(Function<PodSpec, Stream<String>> names) {
+    return pods.get().stream()
+        .filter(pod -> !Pods.isFinished(pod))
+        .map(Pod::getSpec)
+        .flatMap(names)
         .filter(name -> name != null && ImageNames.isValid(name))
         .distinct()
         .flatMap(
@@ -158,12 +171,17 @@ public final class ImageGarbageCollector {
         .toList();
   }
 
-  private Map<String, Instant> lastUseTimes(List<Image> images, Instant now) {
-    Set<String> inUse = new LinkedHashSet<>(volumeImageIds());
+  private Set<String> idsInUse() {
+    Set<String> inUse = new LinkedHashSet<>(imageIds(ImageGarbageCollector::volumeImages));
     for (Container container : runtime.listContainers(ContainerFilter.getDefaultInstance())) {
       inUse.add(container.getImageRef());
       inUse.add(container.getImage().getImage());
     }
+    return inUse;
+  }
+
+  private Map<String, Instant> lastUseTimes(List<Image> images, Instant now) {
+    Set<String> inUse = idsInUse();
     Map<String, Instant> uses = new LinkedHashMap<>();
     for (Image image : images) {
       String id = image.getId();

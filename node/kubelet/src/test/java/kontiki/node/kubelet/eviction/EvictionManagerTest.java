@@ -36,6 +36,7 @@ class EvictionManagerTest {
   private long freeMemory = 1;
   private Runnable duringDeletion = () -> {};
   private boolean hasUnusedImages = true;
+  private long unusedImageBytes;
   private Set<DiskContent> content = EnumSet.allOf(DiskContent.class);
 
   private final class FakeNode
@@ -97,6 +98,7 @@ class EvictionManagerTest {
 
     @Override
     public void removeUnusedImages() {
+      freeDisk += hasUnusedImages ? unusedImageBytes : 0;
       hasUnusedImages = false;
     }
 
@@ -134,13 +136,28 @@ class EvictionManagerTest {
   }
 
   @Test
-  void deletedVolumesAreFreedFirstAndOnlyAsNeeded() {
+  void deletedVolumesAreFreedLastAndOnlyAsNeeded() {
     counting = false;
     deletedVolumes = 5;
     archiveParts = 1;
     finishedPods = 1;
-    evictorUnderPressure(EvictionSignal.NODE_DISK);
-    assertThat(List.of(deletedVolumes, archiveParts, finishedPods)).containsExactly(3, 1, 1);
+    EvictionManager evictor = evictorUnderPressure(EvictionSignal.NODE_DISK);
+    assertThat(List.of(deletedVolumes, archiveParts, finishedPods)).containsExactly(5, 1, 0);
+
+    evictor.synchronize();
+    assertThat(hasUnusedImages).isFalse();
+    assertThat(List.of(deletedVolumes, archiveParts)).containsExactly(4, 0);
+    assertThat(evicted).isEmpty();
+  }
+
+  @Test
+  void deletedVolumesAndLogsStayIfUnusedImagesAreEnough() {
+    counting = false;
+    deletedVolumes = 5;
+    archiveParts = 1;
+    unusedImageBytes = 20;
+    evictorUnderPressure(EvictionSignal.NODE_DISK, EvictionSignal.IMAGE_DISK);
+    assertThat(List.of(deletedVolumes, archiveParts)).containsExactly(5, 1);
     assertThat(evicted).isEmpty();
   }
 

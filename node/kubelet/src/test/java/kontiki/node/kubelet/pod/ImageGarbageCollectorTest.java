@@ -1,15 +1,11 @@
 package kontiki.node.kubelet.pod;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -18,15 +14,11 @@ import kontiki.node.cri.pb.ContainerConfig;
 import kontiki.node.cri.pb.Image;
 import kontiki.node.cri.pb.ImageSpec;
 import kontiki.node.cri.pb.PodSandboxConfig;
-import kontiki.node.kubelet.mount.LinuxMounter;
-import kontiki.node.kubelet.mount.Mounter;
 import kontiki.node.kubelet.settings.KubeletSettings;
 import kontiki.node.kubelet.settings.PidLogImageLimits;
-import kontiki.node.kubelet.volume.ShellRunner;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.memory.SteppingClock;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ImageGarbageCollectorTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
@@ -108,7 +100,6 @@ class ImageGarbageCollectorTest {
             "example.com/pause:1",
             limits("imageMinimumGCAge", "1h"),
             () -> List.of(pod),
-            _ -> false,
             clock);
     collection.removeUnused();
     clock.advance(Duration.ofMinutes(59));
@@ -123,42 +114,26 @@ class ImageGarbageCollectorTest {
   }
 
   @Test
-  void freesDeletedVolumesBeforeImages(@TempDir Path disk) throws Exception {
-    assumeTrue("root".equals(System.getProperty("user.name")), "only root can mount");
+  void removesNewImagesOnRequestUnlessAPodIsAboutToUseThem() {
     SteppingClock clock = new SteppingClock();
     FakeRuntime runtime = new FakeRuntime(clock);
-    runtime.addImage(image("unused"));
-    List<Path> volumes = new ArrayList<>(List.of(disk.resolve("old"), disk.resolve("new")));
+    List.of("unused", "pulled").forEach(name -> runtime.addImage(image(name)));
+    Pod pod =
+        new PodBuilder()
+            .withNewSpec()
+            .addNewContainer()
+            .withImage("example.com/pulled:1")
+            .endContainer()
+            .endSpec()
+            .build();
     var collector =
         new ImageGarbageCollector(
-            runtime,
-            "pause",
-            PidLogImageLimits.DEFAULT,
-            List::of,
-            _ -> !volumes.isEmpty() && volumes.removeFirst().toFile().delete(),
-            clock);
-    collector.sync();
-    Instant later = clock.instant().plusSeconds(1);
-    Mounter mounts = new LinuxMounter();
-    ShellRunner.run(disk.getParent(), "mount -t tmpfs -o size=1m tmpfs " + disk);
-    try {
-      for (Path volume : volumes) {
-        Files.write(volume, new byte[100 << 10]);
-      }
-      Files.write(disk.resolve("live"), new byte[700 << 10]);
-      collector.freeSpace(disk, List.of(), later);
-      assertThat(volumes).as("no image could be removed").hasSize(2);
-      collector.freeSpace(disk, runtime.listImages(), later);
-      assertThat(volumes).hasSize(1);
-      assertThat(runtime.listImages()).hasSize(1);
+            runtime, "pause", PidLogImageLimits.DEFAULT, () -> List.of(pod), clock);
+    collector.removeUnused();
+    assertThat(runtime.listImages()).hasSize(2);
 
-      Files.write(disk.resolve("live"), new byte[900 << 10]);
-      collector.freeSpace(disk, runtime.listImages(), later);
-      assertThat(volumes).isEmpty();
-      assertThat(runtime.listImages()).isEmpty();
-    } finally {
-      mounts.unmountBelow(disk);
-    }
+    collector.removeUnusedOfAnyAge();
+    assertThat(runtime.listImages()).extracting(Image::getId).containsExactly("pulled");
   }
 
   @Test
@@ -167,8 +142,7 @@ class ImageGarbageCollectorTest {
     FakeRuntime runtime = new FakeRuntime(clock);
     PidLogImageLimits limits =
         limits("imageMaximumGCAge", "1h", "imageGCHighThresholdPercent", 100L);
-    var collector =
-        new ImageGarbageCollector(runtime, "pause", limits, List::of, _ -> false, clock);
+    var collector = new ImageGarbageCollector(runtime, "pause", limits, List::of, clock);
     for (String name : List.of("old", "new")) {
       runtime.addImage(image(name));
       collector.sync();
