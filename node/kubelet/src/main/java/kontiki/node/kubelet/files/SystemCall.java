@@ -38,6 +38,7 @@ public enum SystemCall {
   LISTXATTR(194, 11),
   GETXATTR(191, 8),
   SETXATTR(188, 5),
+  SYNCFS(306, 267),
   MOUNT(165, 40),
   UMOUNT2(166, 39),
   OPEN_TREE(428, 428),

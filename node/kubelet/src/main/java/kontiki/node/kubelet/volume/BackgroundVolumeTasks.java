@@ -38,7 +38,10 @@ final class BackgroundVolumeTasks {
     }
     tasks.remove(name, task);
     if (task.result.state() == Future.State.FAILED) {
-      throw new IOException(task.result.exceptionNow());
+      Throwable cause = task.result.exceptionNow();
+      // Users read the message in an event. That of a subclass is often only a path.
+      boolean isSentence = cause.getClass() == IOException.class;
+      throw new IOException(isSentence ? cause.getMessage() : cause.toString(), cause);
     }
     return true;
   }

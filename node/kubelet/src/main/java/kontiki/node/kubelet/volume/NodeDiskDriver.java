@@ -45,6 +45,7 @@ public final class NodeDiskDriver implements CsiNodeService {
   private final Path root;
   private final Mounter mounts;
   private final BackgroundVolumeTasks copies = new BackgroundVolumeTasks();
+  private final VolumeCloner cloner = new VolumeCloner(DirectoryCopier::copyContents);
 
   private NodeDiskDriver(Path root, Mounter mounts) {
     this.root = root;
@@ -102,7 +103,7 @@ public final class NodeDiskDriver implements CsiNodeService {
    * Clones a volume in the background. An existing target volume is left unchanged.
    *
    * @return whether the clone is complete and synced to disk; if not, the caller retries
-   * @throws IOException if the copy failed, in which case nothing is left behind
+   * @throws IOException if the copy failed or the source changed; nothing is left behind
    */
   public boolean copy(String source, String handle) throws IOException, InterruptedException {
     Path from = root.resolve(requireValidHandle(source));
@@ -111,7 +112,7 @@ public final class NodeDiskDriver implements CsiNodeService {
           requireSource(from);
           Files.copy(from, staging, StandardCopyOption.COPY_ATTRIBUTES);
           ProjectQuotas.assignProject(staging, handle);
-          DirectoryCopier.copyContents(from, staging);
+          cloner.copy(from, staging, handle);
           // Detects a concurrent deletion, which renames the source before it removes any file.
           requireSource(from);
         };
@@ -218,6 +219,7 @@ public final class NodeDiskDriver implements CsiNodeService {
   public void delete(String handle) throws IOException {
     Path directory = root.resolve(requireValidHandle(handle));
     copies.cancel(handle);
+    cloner.forget(handle);
     Path deleting = root.resolve(DELETING_PREFIX + handle);
     // An earlier request may have failed halfway.
     TreeDeleter.delete(deleting);

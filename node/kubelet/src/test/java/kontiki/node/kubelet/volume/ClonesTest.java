@@ -78,7 +78,8 @@ class ClonesTest {
     try {
       Files.createDirectories(root.resolve(".new-1").resolve(CLONE));
       Files.write(Files.createDirectory(root.resolve(SOURCE)).resolve("large"), new byte[600_000]);
-      assertThatThrownBy(this::copy).hasMessageContaining("no space for the 600000 bytes of large");
+      assertThatThrownBy(this::copy)
+          .hasMessageMatching(".* no space for the \\d+ bytes of the source");
       assertThat(root.toFile().list()).containsExactly(SOURCE);
     } finally {
       mounts.unmountBelow(root);
