@@ -11,6 +11,7 @@ import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.volume.RecycleResult;
 import kontiki.orchestrator.client.volume.VolumeOwner;
 import kontiki.pki.transport.HttpExchange;
 
@@ -36,7 +37,8 @@ public record DiskHandler(
     byte[] body = exchange.body().readNBytes(MAX_BODY_BYTES);
     if (isPut && exchange.path().equals("/disks/recycle")) {
       PersistentVolume volume = kontiki.orchestrator.client.Json.read(body, PersistentVolume.class);
-      run(() -> recycler.recycle(volume), "the volume is not empty yet");
+      exchange.respond(200, recycle(volume).body());
+      return;
     } else if (path.length != (isPut ? 4 : 2)
         || !NodeDisk.isHandle(path[1])
         || !NodeDisk.isHandle(path[path.length - 1])) {
@@ -52,6 +54,17 @@ public record DiskHandler(
       throw KubeletServer.notFound(exchange);
     }
     exchange.respond(200, "ok");
+  }
+
+  private RecycleResult recycle(PersistentVolume volume) throws InterruptedException {
+    try {
+      return recycler
+          .recycle(volume)
+          .orElseThrow(
+              () -> new KubeletHttpException(409, "the volume is not empty yet: retry later"));
+    } catch (IOException failed) {
+      throw new KubeletHttpException(422, String.valueOf(failed.getMessage()));
+    }
   }
 
   /** Without an owner, no namespace could restore the data, so it is not kept. */

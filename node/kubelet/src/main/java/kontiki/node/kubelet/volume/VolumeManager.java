@@ -229,7 +229,9 @@ public final class VolumeManager {
     requireOnThisNode(pod, name, volume);
     PersistentVolumeSpec spec = volume.getSpec();
     if (spec.getHostPath() != null) {
-      return hostPaths.prepare(name, spec.getHostPath());
+      Path path = hostPaths.prepare(name, spec.getHostPath());
+      new HostPathUsage(paths.rootDir()).record(volume);
+      return path;
     }
     if (spec.getCsi() != null) {
       return mountCsi(pod, CsiVolumeSpec.of(volume, podVolume, claim), group);

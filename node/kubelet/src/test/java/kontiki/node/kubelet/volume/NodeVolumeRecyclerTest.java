@@ -7,9 +7,11 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import kontiki.node.kubelet.files.DeepTree;
 import kontiki.node.kubelet.mount.SymlinkMounts;
 import kontiki.orchestrator.client.Json;
+import kontiki.orchestrator.client.volume.RecycleResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,14 +26,41 @@ class NodeVolumeRecyclerTest {
         json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), PersistentVolume.class);
   }
 
+  /** Recycles a volume that a pod has used on this node. */
   private void recycle(PersistentVolume volume) throws Exception {
+    new HostPathUsage(directory.resolve("kubelet")).record(volume);
+    assertThat(request(volume)).isEqualTo(RecycleResult.EMPTIED);
+  }
+
+  private RecycleResult request(PersistentVolume volume) throws Exception {
     NodeVolumeRecycler recycler =
         new NodeVolumeRecycler(
             Files.createDirectories(directory.resolve("kubelet")), new SymlinkMounts());
-    boolean empty;
+    Optional<RecycleResult> result;
     do {
-      empty = recycler.recycle(volume);
-    } while (!empty);
+      result = recycler.recycle(volume);
+    } while (result.isEmpty());
+    return result.get();
+  }
+
+  @Test
+  void leavesHostPathThatItsLastPvcDidNotUseOnThisNode() throws Exception {
+    Path data = Files.createDirectory(directory.resolve("data"));
+    PersistentVolume volume = volume("Recycle", "'hostPath':{'path':'" + data + "'}");
+    assertThat(request(volume)).isEqualTo(RecycleResult.UNUSED);
+    recycle(volume);
+
+    volume.getSpec().getClaimRef().setUid("next");
+    Path unrelated = Files.writeString(data.resolve("file"), "unrelated");
+    assertThat(request(volume)).isEqualTo(RecycleResult.FILES_LEFT);
+    assertThat(unrelated).hasContent("unrelated");
+  }
+
+  @Test
+  void neverRecyclesTheDirectoryOfTheDefaultClass() throws Exception {
+    Path volumes = Files.createDirectory(directory.resolve("kontiki-kubelet-volumes"));
+    assertThatThrownBy(() -> recycle(volume("Recycle", "'hostPath':{'path':'" + volumes + "'}")))
+        .hasMessageContaining("the volumes of the default class");
   }
 
   @Test

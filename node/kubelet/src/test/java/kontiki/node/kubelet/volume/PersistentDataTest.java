@@ -88,6 +88,19 @@ class PersistentDataTest {
   }
 
   @Test
+  void recordsThatAPodUsedARecyclableHostPath() throws IOException {
+    node.createBoundClaim(NodeDisk.DRIVER, DISK, "{}");
+    node.change(
+        DISK,
+        "{'csi':null,'persistentVolumeReclaimPolicy':'Recycle','hostPath':{'path':'/data'}}");
+    PersistentVolume volume = node.client().resource(PersistentVolume.class).get(DISK);
+    HostPathUsage usage = new HostPathUsage(directory);
+    assertThat(usage.wasUsed(volume)).isFalse();
+    node.prepare(node.pod("p", DISK, "{}"));
+    assertThat(usage.wasUsed(volume)).isTrue();
+  }
+
+  @Test
   void deletesDeepEmptyDir() throws IOException {
     Pod pod = node.pod("p", "{'volumes':[{'name':'data','emptyDir':{}}]}");
     DeepTree.create(node.prepare(pod), 30);
