@@ -65,7 +65,7 @@ class BackupFailureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0-de3bd7f8", "0.1.0-3c69692d", "1.0.0"})
+  @ValueSource(strings = {"0.1.0-de3bd7f8", "0.1.0-3c69692d", "1.0.0", "1.1.0"})
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void theFileOfAReleaseVerifiesAndRestores(String release) {
     host = testbed.addHost("alpha");
@@ -81,12 +81,13 @@ class BackupFailureTest {
     cluster.down();
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"1.0.0", "1.1.0"})
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void theWholeBackupOfAReleaseRestoresWithItsVolumes() {
+  void theWholeBackupOfAReleaseRestoresWithItsVolumes(String release) {
     host = testbed.addHost("alpha");
     host.write("/var/lib/phrase", "released\n");
-    Path archive = LocalCommands.ROOT.resolve("tests/released/1.0.0/whole-backup.tar.gz");
+    Path archive = LocalCommands.ROOT.resolve("tests/released/" + release + "/whole-backup.tar.gz");
     host.run("mkdir", "-p", DESTINATION).succeeds();
     host.run("tar", "xzf", archive.toString(), "-C", DESTINATION).succeeds();
     cluster = new Cluster(host);

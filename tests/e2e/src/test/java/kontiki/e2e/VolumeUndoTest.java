@@ -276,7 +276,8 @@ class VolumeUndoTest {
   }
 
   private String filesOnDisk() {
-    return host.shell("find " + KUBELET + "/disks -name file -exec cat {} +").output();
+    return host.shell("find " + Host.DATA_DIR + "/nodes/alpha/volumes -name file -exec cat {} +")
+        .output();
   }
 
   private void apply(String yaml) {

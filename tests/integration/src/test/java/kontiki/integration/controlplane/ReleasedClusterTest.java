@@ -13,7 +13,11 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.host.Main;
+import kontiki.node.kubelet.mount.LinuxMounter;
+import kontiki.node.kubelet.runtime.VolumeLocation;
+import kontiki.node.kubelet.volume.VolumeMigration;
 import kontiki.node.setup.host.registry.RegistrySettingsStore;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
@@ -80,6 +84,7 @@ class ReleasedClusterTest {
   void opensDataDirectoryOfDe3bd7f8() throws Throwable {
     ClusterSpec spec = unpackDataDirectory("0.1.0-de3bd7f8");
     assertThat(spec.ingress().gateway()).isTrue();
+    Path volumes = moveVolumes(spec.layout());
     serve(
         spec,
         api -> {
@@ -87,8 +92,7 @@ class ReleasedClusterTest {
           String volume =
               get(api, "/api/v1", "persistentvolumeclaims/data-db-0")
                   .stringAt("spec", "volumeName");
-          assertThat(spec.layout().volumes("kn1").resolve(volume).resolve("file"))
-              .hasContent("kept");
+          assertThat(volumes.resolve(volume).resolve("file")).hasContent("kept");
         });
   }
 
@@ -117,33 +121,34 @@ class ReleasedClusterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0-3c69692d", "1.0.0"})
-  void opensDataDirectoryOfFormat6(String release) throws Throwable {
+  @ValueSource(strings = {"0.1.0-3c69692d", "1.0.0", "1.1.0"})
+  void opensDataDirectorySinceFormat6(String release) throws Throwable {
     ClusterSpec spec = unpackDataDirectory(release);
+    Path volumes = moveVolumes(spec.layout());
     serve(
         spec,
         api -> {
-          assertObjectsOfFormat6(api);
+          assertObjectsSinceFormat6(api);
           List<JsonObject> pvcs = api.get("/api/v1/persistentvolumeclaims").ok().objects("items");
           assertThat(pvcs)
-              .map(pvc -> spec.layout().volumes("kn1").resolve(pvc.stringAt("spec", "volumeName")))
+              .map(pvc -> volumes.resolve(pvc.stringAt("spec", "volumeName")))
               .hasSize(2)
               .allSatisfy(volume -> assertThat(volume.resolve("file")).hasContent("kept"));
         });
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0-3c69692d", "1.0.0"})
-  void restoresBackupOfFormat6(String release) throws Throwable {
+  @ValueSource(strings = {"0.1.0-3c69692d", "1.0.0", "1.1.0"})
+  void restoresBackupSinceFormat6(String release) throws Throwable {
     ClusterBackup.Content content =
         ClusterBackup.read(
             RELEASED.resolve(release + "/cluster.backup"), "released".toCharArray(), directory);
     ClusterSpec spec = relocate(content.spec());
     ClusterBackup.unpack(content, spec, ReleasedClusterTest::restoreSnapshot);
-    serve(spec, ReleasedClusterTest::assertObjectsOfFormat6);
+    serve(spec, ReleasedClusterTest::assertObjectsSinceFormat6);
   }
 
-  private static void assertObjectsOfFormat6(TestClient api)
+  private static void assertObjectsSinceFormat6(TestClient api)
       throws IOException, InterruptedException {
     assertSecret(api);
     assertThat(get(api, "/apis/example.com/v1", "notes/n").toString())
@@ -185,6 +190,16 @@ class ReleasedClusterTest {
     assertThat(tar.errorReader().lines()).isEmpty();
     assertThat(tar.waitFor()).isZero();
     return relocate(ClusterSpec.read(new ClusterDataDirLayout(data).spec()).orElseThrow());
+  }
+
+  /** Does what the node's kubelet does when it starts, and then empties the kubelet's directory. */
+  private static Path moveVolumes(ClusterDataDirLayout layout) throws IOException {
+    assertThat(layout.volumes("kn1")).as("before the move").isNotEmptyDirectory();
+    Path kubelet = layout.kubeletDirectory("kn1");
+    assertThat(new VolumeMigration(new VolumeLocation(kubelet), new LinuxMounter()).run())
+        .isEmpty();
+    DurableFiles.deleteTree(kubelet);
+    return layout.volumes("kn1");
   }
 
   private ClusterSpec relocate(ClusterSpec spec) {

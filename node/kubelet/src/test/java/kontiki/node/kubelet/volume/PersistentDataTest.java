@@ -91,8 +91,7 @@ class PersistentDataTest {
   void recordsThatAPodUsedARecyclableHostPath() throws IOException {
     node.createBoundClaim(NodeDisk.DRIVER, DISK, "{}");
     node.change(
-        DISK,
-        "{'csi':null,'persistentVolumeReclaimPolicy':'Recycle','hostPath':{'path':'/data'}}");
+        DISK, "{'csi':null,'persistentVolumeReclaimPolicy':'Recycle','hostPath':{'path':'/data'}}");
     PersistentVolume volume = node.client().resource(PersistentVolume.class).get(DISK);
     HostPathUsage usage = new HostPathUsage(directory);
     assertThat(usage.wasUsed(volume)).isFalse();
