@@ -4,7 +4,8 @@ package kontiki.base;
 public final class KubernetesVersion {
   public static final int MINOR = 37;
   public static final String RELEASE = "v1." + MINOR + ".0";
-  public static final String GIT_VERSION = RELEASE + "+kontiki";
+  public static final String SUFFIX = "+kontiki";
+  public static final String GIT_VERSION = RELEASE + SUFFIX;
 
   private KubernetesVersion() {}
 }

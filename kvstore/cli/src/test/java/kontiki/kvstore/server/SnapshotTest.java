@@ -27,6 +27,7 @@ import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
 import kontiki.kvstore.api.pb.SnapshotRequest;
 import kontiki.kvstore.api.pb.SnapshotResponse;
+import kontiki.kvstore.api.upgrade.MemberRelease;
 import kontiki.kvstore.cli.snapshot.SnapshotDownloader;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -110,7 +111,7 @@ class SnapshotTest {
           call.detach(before);
           call.cancel(null);
         }
-        TestCluster.await("the file to be deleted", () -> isEmpty(files));
+        TestCluster.await("the file to be deleted", () -> hasNoSnapshot(files));
       }
     }
   }
@@ -123,9 +124,9 @@ class SnapshotTest {
         .build();
   }
 
-  private static boolean isEmpty(Path directory) {
+  private static boolean hasNoSnapshot(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
-      return files.findAny().isEmpty();
+      return files.allMatch(file -> file.endsWith(MemberRelease.FILE));
     } catch (IOException e) {
       throw new AssertionError(e);
     }

@@ -9,10 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import kontiki.base.Release;
 import kontiki.base.files.DurableFiles;
 import kontiki.base.files.LockFiles;
 import kontiki.base.platform.FileOperations;
 import kontiki.base.platform.Platform;
+import kontiki.kvstore.api.upgrade.MemberRelease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,6 +109,8 @@ final class DataDirectory implements AutoCloseable {
     String cluster = Long.toHexString(clusterId);
     String id = Long.toHexString(memberId);
     if (!Files.exists(file)) {
+      // The data is new, restored or converted from etcd's files, so it needs no snapshot.
+      new MemberRelease(root).record().write(Release.current());
       String text =
           "name=%s\nmember=%s\ncluster=%s\n%s\n".formatted(name, id, cluster, VERIFIES_PEER_SANS);
       DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
@@ -133,6 +137,16 @@ final class DataDirectory implements AutoCloseable {
   void prepareLog(@Nullable Path walDirectory) throws IOException {
     try {
       new RaftLogDirectory(member).prepare(walDirectory);
+    } catch (EtcdMemberStartException | IOException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Takes the snapshot that a new release needs. Unlocks the directory if that fails. */
+  void prepareUpgrade(UpgradeSnapshot snapshot) throws IOException {
+    try {
+      snapshot.takeIfNeeded();
     } catch (EtcdMemberStartException | IOException e) {
       close();
       throw e;

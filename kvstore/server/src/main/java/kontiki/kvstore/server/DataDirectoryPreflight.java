@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.kvstore.api.upgrade.MemberRelease;
 import kontiki.kvstore.server.auth.PasswordHasher;
 import kontiki.kvstore.server.membership.ForcedClusterRecovery;
 import kontiki.kvstore.server.takeover.EtcdDataMigration;
@@ -33,6 +34,7 @@ final class DataDirectoryPreflight {
     }
     requireDataDirectory(root);
     DataDirectory.rejectUnfinishedRestore(root);
+    new MemberRelease(root).record().requireReadable(root);
     Path wal = EtcdDataMigration.walDirectory(root, config.walDirectory());
     if (!EtcdDataMigration.isNeeded(root, wal)) {
       return;

@@ -192,6 +192,9 @@ public final class EtcdCommand implements Callable<Integer> {
             });
     Thread shutdownHook = Thread.ofPlatform().name("shutdown").unstarted(server::closeBeforeExit);
     Runtime.getRuntime().addShutdownHook(shutdownHook);
+    UpgradeSnapshot.standaloneFiles(config.dataDirectory())
+        .expireInBackground(
+            InstantSource.system(), error -> LOG.warn("cannot delete an expired snapshot", error));
     boolean ready = false;
     for (long polls = 1;
         !ready && failed.getCount() > 0;

@@ -134,6 +134,7 @@ public final class EtcdServer implements AutoCloseable {
     this.directory =
         DataDirectory.open(config.dataDirectory(), config.name(), known.clusterId(), self.getID());
     directory.prepareLog(config.walDirectory());
+    directory.prepareUpgrade(new UpgradeSnapshot(config, known, clock));
     bootstrap.persist(known);
     this.identity = force ? forceNewCluster(known) : known;
     forceFlag.persist(force);

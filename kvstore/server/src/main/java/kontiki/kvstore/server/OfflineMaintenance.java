@@ -3,6 +3,7 @@ package kontiki.kvstore.server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Function;
+import kontiki.kvstore.api.upgrade.MemberRelease;
 import kontiki.kvstore.mvcc.Checksum;
 import kontiki.kvstore.mvcc.Compactor;
 import kontiki.kvstore.mvcc.FormatMigration;
@@ -90,6 +91,7 @@ public final class OfflineMaintenance {
   private static <T> T withEngine(Path directory, Function<RocksEngine, T> work)
       throws IOException {
     DataDirectory.rejectUnfinishedRestore(directory);
+    new MemberRelease(directory).record().requireReadable(directory);
     if (!isDataDirectory(directory)) {
       throw new EtcdMemberStartException(
           "%s is not the data directory of a member (no %s)"

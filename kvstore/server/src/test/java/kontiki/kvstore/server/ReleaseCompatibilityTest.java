@@ -45,7 +45,7 @@ class ReleaseCompatibilityTest {
   @Test
   void opensDataDirectoryOfKilledMember() throws IOException, InterruptedException {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
-      Files.move(unpacked("store-data").resolve("data"), cluster.dataDirectory(1));
+      Files.move(unpack("store-data", directory).resolve("data"), cluster.dataDirectory(1));
       cluster.startAll();
       FormatMigration migration = new FormatMigration(cluster.server(1).node().store());
       TestCluster.await("the migration", () -> !migration.isPending());
@@ -74,7 +74,7 @@ class ReleaseCompatibilityTest {
   @Test
   void restoresBackup() throws IOException, InterruptedException {
     Path engine = directory.resolve("db");
-    Backup backup = new Backup(unpacked("store-backup").resolve("backup"));
+    Backup backup = new Backup(unpack("store-backup", directory).resolve("backup"));
     SnapshotRestorer.Summary summary =
         SnapshotRestorer.run(backup.newest(), engine, new SnapshotRestorer.Options(0, true));
     assertThat(summary.revision()).isEqualTo(45);
@@ -82,7 +82,7 @@ class ReleaseCompatibilityTest {
     assertThat(contents(engine)).isEqualTo(expectedBefore());
   }
 
-  private Path unpacked(String name) throws IOException, InterruptedException {
+  static Path unpack(String name, Path directory) throws IOException, InterruptedException {
     Process tar =
         new ProcessBuilder(
                 "tar",
@@ -96,7 +96,7 @@ class ReleaseCompatibilityTest {
     return directory;
   }
 
-  private static TreeMap<String, String> contents(Path engine) {
+  static TreeMap<String, String> contents(Path engine) {
     try (MvccStore store =
             new MvccStore(RocksEngine.open(engine, RocksSettings.TINY), new HeaderIds(1, 2));
         StoreView view = store.view()) {
@@ -115,7 +115,7 @@ class ReleaseCompatibilityTest {
   }
 
   /** One line for each key and one for its value. */
-  private static TreeMap<String, String> expected() throws IOException {
+  static TreeMap<String, String> expected() throws IOException {
     List<String> lines = Files.readAllLines(FILES.resolve("keys.txt"));
     TreeMap<String, String> expected = new TreeMap<>();
     for (int i = 0; i < lines.size(); i += 2) {

@@ -1,8 +1,10 @@
 package kontiki.node.host;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import kontiki.base.cli.ErrorFormatter;
 import kontiki.base.platform.Platform;
 import kontiki.kvstore.cli.KvCommand;
 import kontiki.kvstore.server.RestoreCommand;
@@ -11,6 +13,7 @@ import kontiki.node.reach.ReachCommand;
 import kontiki.node.setup.cli.componentflags.KubernetesFlagPreprocessor;
 import kontiki.node.setup.maintenance.carotation.CaPropagationWaiter;
 import kontiki.node.setup.maintenance.carotation.LocalClusterAccess;
+import kontiki.node.setup.maintenance.upgrade.WorkerSkewCheck;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.node.setup.supervisor.ComponentLauncher;
@@ -84,12 +87,19 @@ public final class CommandTable {
       return group.equals(COMPONENTS);
     }
 
-    /** Throws if the command cannot run on this operating system. */
-    void checkPlatform() {
+    /** Throws if the command cannot run on this operating system, or with this control plane. */
+    void checkCanRun() {
       if (!PORTABLE.contains(name)) {
         Platform.requireLinux(
             "'kontiki " + name + "'",
             "run it on a Linux host, or start a local cluster with 'kontiki up --container'");
+      }
+      if (name.equals("kubelet") || name.equals("proxy")) {
+        try {
+          WorkerSkewCheck.beforeComponentStarts();
+        } catch (IOException refused) {
+          throw new IllegalStateException(ErrorFormatter.text(refused), refused);
+        }
       }
     }
 

@@ -140,7 +140,7 @@ public final class Main implements Runnable, RootCommand {
     try {
       if (named.isPresent()) {
         if (!List.of(arguments).contains("--help") && !List.of(arguments).contains("-h")) {
-          named.get().checkPlatform();
+          named.get().checkCanRun();
         }
         named.get().addTo(line, arguments);
       }

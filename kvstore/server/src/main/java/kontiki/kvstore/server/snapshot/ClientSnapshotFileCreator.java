@@ -1,5 +1,7 @@
 package kontiki.kvstore.server.snapshot;
 
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
@@ -11,8 +13,11 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+import kontiki.base.files.DurableFiles;
+import kontiki.base.platform.Platform;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.Member;
+import kontiki.kvstore.api.upgrade.MemberRelease;
 import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.raft.storage.DiskSpace;
@@ -43,7 +48,10 @@ public final class ClientSnapshotFileCreator {
     this.disk = Files.getFileStore(directory);
     try (Stream<Path> leftovers = Files.list(directory)) {
       for (Iterator<Path> files = leftovers.iterator(); files.hasNext(); ) {
-        Files.delete(files.next());
+        Path file = files.next();
+        if (!file.endsWith(MemberRelease.FILE)) {
+          Files.delete(file);
+        }
       }
     }
   }
@@ -61,13 +69,8 @@ public final class ClientSnapshotFileCreator {
     }
     FileChannel file = null;
     try {
-      SpaceCheck space = new SpaceCheck();
-      if (!space.fits(estimatedBytes)) {
-        // The estimate includes garbage.
-        LongAdder bytes = new LongAdder();
-        view.history(version -> bytes.add((long) version.name().length + version.value().length));
-        space.require(bytes.sum());
-      }
+      SpaceCheck space = new SpaceCheck(directory, disk);
+      space.beforeStart(view, estimatedBytes);
       Path path = Files.createTempFile(directory, "snapshot-", ".db");
       file =
           FileChannel.open(
@@ -87,16 +90,54 @@ public final class ClientSnapshotFileCreator {
   }
 
   /**
+   * Writes the view to a new file, followed by its SHA-256 hash, as {@code snapshot save} does.
+   *
+   * @param estimatedBytes the size of the data in RocksDB
+   * @throws RefusedException if the disk has no space
+   */
+  public static void save(StoreView view, List<Member> members, long estimatedBytes, Path path)
+      throws IOException {
+    Path directory = path.toAbsolutePath().resolveSibling("");
+    SpaceCheck space = new SpaceCheck(directory, Files.getFileStore(directory));
+    space.beforeStart(view, estimatedBytes);
+    Platform.files().createNew(path, DurableFiles.OWNER_ONLY).close();
+    try (FileChannel file =
+        FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      EtcdSnapshotWriter.write(view, members, file, space::beforeWrite);
+    }
+    byte[] hash = MoreFiles.asByteSource(path).hash(Hashing.sha256()).asBytes();
+    Files.write(path, hash, StandardOpenOption.APPEND);
+  }
+
+  /** Returns the size of all versions of all keys, which is most of a snapshot. Reads them all. */
+  public static long dataBytes(StoreView view) {
+    LongAdder bytes = new LongAdder();
+    view.history(version -> bytes.add((long) version.name().length + version.value().length));
+    return bytes.sum();
+  }
+
+  /**
    * Keeps a snapshot from causing NOSPACE. The file is not compressed, and the store keeps writing,
    * so the check is repeated. A small snapshot is possible even on a nearly full disk.
    */
-  private final class SpaceCheck {
+  private static final class SpaceCheck {
+    private final Path directory;
+    private final FileStore disk;
     private final long minFreeBytes;
     private long uncheckedBytes;
 
-    SpaceCheck() {
+    SpaceCheck(Path directory, FileStore disk) {
+      this.directory = directory;
+      this.disk = disk;
       DiskSpace space = DiskSpace.of(disk);
       minFreeBytes = Math.min(space.reservedBytes() * 3 / 2, space.freeBytes() / 8 * 7);
+    }
+
+    void beforeStart(StoreView view, long estimatedBytes) {
+      if (!fits(estimatedBytes)) {
+        // The estimate includes garbage.
+        require(dataBytes(view));
+      }
     }
 
     boolean fits(long bytes) {

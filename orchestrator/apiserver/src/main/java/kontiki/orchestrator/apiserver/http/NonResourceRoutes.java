@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
+import kontiki.base.Release;
 import kontiki.base.metrics.HealthCheckMetrics;
 import kontiki.base.metrics.MetricsRegistry;
 import kontiki.base.zpages.ZPages;
@@ -17,6 +18,9 @@ import kontiki.pki.transport.Headers;
 /** Serves non-resource paths: health, version, metrics and discovery. Thread-safe. */
 public final class NonResourceRoutes implements RequestDispatcher.PathRoute {
   private static final String PLAIN_TEXT = "text/plain; charset=utf-8";
+  private static final Headers VERSION_HEADERS =
+      Headers.of(
+          "content-type", "application/json", Release.VERSION_HEADER, Release.current().version());
 
   private final ApiServerHealthChecks health;
   private final MetricsRegistry metrics;
@@ -54,7 +58,7 @@ public final class NonResourceRoutes implements RequestDispatcher.PathRoute {
     return switch (first) {
       case "livez", "readyz", "healthz" -> serveHealth(request, path, first);
       case "version" -> {
-        request.respond(200, "application/json", Json.writeIndented(ServerVersion.document()));
+        request.respond(200, VERSION_HEADERS, Json.writeIndented(ServerVersion.document()));
         yield true;
       }
       case "metrics" -> serveMetrics(request, path);

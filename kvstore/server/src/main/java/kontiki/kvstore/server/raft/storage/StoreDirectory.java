@@ -30,6 +30,8 @@ public final class StoreDirectory {
   /** A member may restart in the same process while its last run still deletes an old state. */
   private static final Object DELETION_LOCK = new Object();
 
+  static final String INCOMING = "db.incoming";
+
   private final Path incoming;
   private final RocksSettings settings;
   private final HeaderIds ids;
@@ -50,7 +52,7 @@ public final class StoreDirectory {
     this.writeLatency = writeLatency;
     this.onCorruption = onCorruption;
     this.directory = directory;
-    this.incoming = directory.resolve("db.incoming");
+    this.incoming = directory.resolve(INCOMING);
     this.settings = settings;
     this.ids = ids;
   }

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import kontiki.base.ReleaseRecord;
 import kontiki.base.cli.Step;
 import kontiki.base.process.CommandRunner;
 import kontiki.node.setup.bootstrap.teardown.ClusterTeardown;
@@ -71,9 +72,15 @@ public final class ClusterUpSequence {
         "write-spec",
         "Write %s.".formatted(spec.layout().spec()),
         () -> {
+          lastRelease(spec.layout()).requireReadable(spec.dataDirectory());
           Files.createDirectories(spec.dataDirectory());
           spec.write(spec.layout().spec());
         });
+  }
+
+  /** Returns the record of the release whose supervisor has last run on this data directory. */
+  public static ReleaseRecord lastRelease(ClusterDataDirLayout layout) {
+    return new ReleaseRecord(layout.root().resolve("release"));
   }
 
   /** Handles the case where the supervisor is running but the cluster does not become ready. */

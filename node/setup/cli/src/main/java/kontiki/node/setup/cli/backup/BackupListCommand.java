@@ -5,10 +5,13 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import kontiki.base.cli.TextColumns;
 import kontiki.base.text.Units;
+import kontiki.kvstore.api.upgrade.UpgradeSnapshotFiles;
 import kontiki.node.setup.cli.ClusterStarter;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.ClusterFlags;
@@ -93,6 +96,24 @@ final class BackupListCommand extends HostCommand {
     }
     print(out(), "Local snapshots", rows);
     out().println();
+    printUpgradeSnapshots(cluster);
+  }
+
+  private void printUpgradeSnapshots(ClusterSpec cluster) throws IOException {
+    List<List<String>> rows = new ArrayList<>(List.of(List.of("FILE", "AGE", "SIZE", "EXPIRES")));
+    for (UpgradeSnapshotFiles.Entry snapshot :
+        new LocalSnapshots(cluster).beforeUpgrades().list()) {
+      rows.add(
+          List.of(
+              snapshot.file().toString(),
+              HumanDuration.of(Duration.between(snapshot.time(), Instant.now())),
+              Units.formatSize(Files.size(snapshot.file())),
+              LocalDate.ofInstant(snapshot.expiry(), ZoneOffset.UTC).toString()));
+    }
+    if (rows.size() > 1) {
+      print(out(), "Snapshots from before upgrades", rows);
+      out().println();
+    }
   }
 
   /** The list of backups is most needed when the newest is unreadable. */

@@ -16,6 +16,7 @@ import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
 import kontiki.node.setup.bootstrap.join.ControlPlaneFlagStore;
 import kontiki.node.setup.bootstrap.join.DiscoveredCluster;
 import kontiki.node.setup.bootstrap.join.TokenDiscovery;
+import kontiki.node.setup.bootstrap.join.VersionSkew;
 import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
@@ -316,6 +317,7 @@ public final class JoinCommand extends HostCommand {
     DiscoveredCluster target = new TokenDiscovery(server, secret, caCertHashes).discover();
     printer.step("found the cluster at " + server + "; verified the token and the CA");
     KubeConfig bootstrap = target.bootstrapKubeconfig(secret, server);
+    VersionSkew.query(bootstrap, List.of(server, target.server())).requireCanJoin(controlPlane);
     try (ApiClient api = ApiClient.connect(bootstrap)) {
       KubeadmConfigMap settings = KubeadmConfigMap.read(api);
       NetworkSpec network =

@@ -11,13 +11,17 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import kontiki.base.Release;
+import kontiki.base.ReleaseRecord;
 import kontiki.base.files.LockFiles;
 import kontiki.node.setup.bootstrap.controlplane.KubeconfigApiServerUpdater;
 import kontiki.node.setup.bootstrap.join.CsrCertificateRenewer;
+import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
 import kontiki.node.setup.host.images.SupervisorContainerdSync;
 import kontiki.node.setup.host.outbound.SupervisorNetworkReconciler;
 import kontiki.node.setup.host.systemd.SystemdCgroups;
 import kontiki.node.setup.maintenance.backup.BackupScheduler;
+import kontiki.node.setup.maintenance.backup.LocalSnapshots;
 import kontiki.node.setup.maintenance.carotation.CaSyncLoop;
 import kontiki.node.setup.maintenance.upgrade.UpgradeRequestWatcher;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
@@ -30,6 +34,7 @@ import kontiki.node.setup.supervisor.LocalCertificateRenewer;
 import kontiki.node.setup.supervisor.ProcessTopology;
 import kontiki.node.setup.supervisor.Supervisor;
 import kontiki.pki.ca.PkiDirectory;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,6 +48,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description = "Keep the components of a cluster running (started by 'kontiki up').")
 public final class SuperviseCommand implements Callable<Integer> {
+  private static final Logger LOG = LoggerFactory.getLogger(SuperviseCommand.class);
 
   @Option(
       names = "--data-dir",
@@ -71,6 +77,7 @@ public final class SuperviseCommand implements Callable<Integer> {
       if (lock == null) {
         throw new IOException("the cluster in " + layout.root() + " already has a supervisor");
       }
+      recordRelease(layout);
       SystemdCgroups.moveIntoUnit(spec.id());
       PkiDirectory pki = PkiDirectory.open(layout.pki());
       InstantSource clock = InstantSource.system();
@@ -113,9 +120,26 @@ public final class SuperviseCommand implements Callable<Integer> {
         Thread.ofVirtual().name("upgrade").start(new UpgradeRequestWatcher(spec)::run);
       }
       BackupScheduler.start(spec, clock);
+      new LocalSnapshots(spec)
+          .beforeUpgrades()
+          .expireInBackground(clock, error -> LOG.warn("cannot delete an expired snapshot", error));
       supervisor.run();
     }
     return 0;
+  }
+
+  /** Lets an earlier release see, after a rollback, whether it can read the data. */
+  private static void recordRelease(ClusterDataDirLayout layout) throws IOException {
+    ReleaseRecord record = ClusterUpSequence.lastRelease(layout);
+    record.requireReadable(layout.root());
+    try {
+      if (!record.isCurrent()) {
+        record.write(Release.current());
+      }
+    } catch (IOException failure) {
+      // The components must start on a full disk too.
+      LOG.warn("cannot record the release: reason={}", failure.toString());
+    }
   }
 
   /** Sets the OOM score adjustment of Kubernetes' node components. Child processes inherit it. */
@@ -123,8 +147,7 @@ public final class SuperviseCommand implements Callable<Integer> {
     try {
       Files.writeString(Path.of("/proc/self/oom_score_adj"), "-999", StandardOpenOption.WRITE);
     } catch (IOException failure) {
-      LoggerFactory.getLogger(SuperviseCommand.class)
-          .warn("components are not protected from the OOM killer: reason={}", failure.toString());
+      LOG.warn("components are not protected from the OOM killer: reason={}", failure.toString());
     }
   }
 }

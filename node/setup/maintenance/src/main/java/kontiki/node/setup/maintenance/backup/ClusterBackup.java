@@ -64,7 +64,18 @@ public final class ClusterBackup {
   public record Content(
       ClusterSpec spec, Map<String, byte[]> caFiles, byte[] resolvConf, Path store) {}
 
+  /** Writes the etcd snapshot of a backup. */
+  public interface SnapshotSource {
+    /** The file does not exist yet. */
+    void writeTo(Path file) throws IOException, InterruptedException;
+  }
+
   private ClusterBackup() {}
+
+  /** Returns the source that downloads a snapshot from a running member. */
+  public static SnapshotSource runningMember(ClusterSpec spec, List<String> etcdEndpoints) {
+    return file -> downloadSnapshot(etcdEndpoints, PkiDirectory.open(spec.layout().pki()), file);
+  }
 
   /**
    * Writes a backup file.
@@ -76,10 +87,15 @@ public final class ClusterBackup {
   public static void write(
       ClusterSpec spec, List<String> etcdEndpoints, Path file, char[] passphrase)
       throws IOException, InterruptedException {
+    write(spec, runningMember(spec, etcdEndpoints), file, passphrase);
+  }
+
+  static void write(ClusterSpec spec, SnapshotSource snapshot, Path file, char[] passphrase)
+      throws IOException, InterruptedException {
     Path partialFile = file.resolveSibling("." + file.getFileName() + ".part");
     try (WorkDirectory work = WorkDirectory.lock(spec.layout(), "file")) {
       try {
-        export(spec, etcdEndpoints, work.path());
+        export(spec, snapshot, work.path());
         pack(work.path(), partialFile, passphrase, file);
         if (Files.exists(file)) {
           throw new IOException(file + " already exists: choose another name");
@@ -95,10 +111,15 @@ public final class ClusterBackup {
   /** Writes the entries of a backup as files in a directory, which only root may read. */
   public static void export(ClusterSpec spec, List<String> etcdEndpoints, Path directory)
       throws IOException, InterruptedException {
+    export(spec, runningMember(spec, etcdEndpoints), directory);
+  }
+
+  private static void export(ClusterSpec spec, SnapshotSource snapshot, Path directory)
+      throws IOException, InterruptedException {
     ClusterDataDirLayout layout = spec.layout();
     PkiDirectory pki = PkiDirectory.open(layout.pki());
     Map<String, byte[]> caFiles = ControlPlaneCertBundle.read(pki);
-    downloadSnapshot(etcdEndpoints, pki, directory.resolve(STORE));
+    snapshot.writeTo(directory.resolve(STORE));
     if (!hasSameContent(caFiles, ControlPlaneCertBundle.read(pki))) {
       throw new IOException(
           "the cluster's keys changed during the backup, so the snapshot may not match them: run"

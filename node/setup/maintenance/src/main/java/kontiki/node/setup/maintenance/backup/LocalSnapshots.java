@@ -6,6 +6,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import kontiki.base.Release;
+import kontiki.base.files.DurableFiles;
+import kontiki.kvstore.api.upgrade.UpgradeSnapshotFiles;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.spec.ClusterSpec;
 
@@ -23,7 +26,12 @@ public record LocalSnapshots(ClusterSpec spec) {
     return spec.layout().backups().resolve("snapshots");
   }
 
-  /** Returns the snapshots, oldest first. */
+  /** Returns the snapshots from before upgrades. They expire by age, and not by rotation. */
+  public UpgradeSnapshotFiles beforeUpgrades() {
+    return new UpgradeSnapshotFiles(directory(), SUFFIX);
+  }
+
+  /** Returns the scheduled and manual snapshots, oldest first. */
   public List<Snapshot> list() throws IOException {
     List<Snapshot> snapshots = new ArrayList<>();
     for (Path file : DirectoryTrees.list(directory())) {
@@ -38,11 +46,7 @@ public record LocalSnapshots(ClusterSpec spec) {
   /** Takes a snapshot, and then deletes the oldest that exceed the number or the budget. */
   public Path take(BackupSettings settings) throws IOException, InterruptedException {
     try (WorkDirectory _ = WorkDirectory.lock(spec.layout(), "snapshot")) {
-      for (Path file : DirectoryTrees.list(Files.createDirectories(directory()))) {
-        if (file.toString().endsWith(SUFFIX + ".part")) {
-          Files.delete(file);
-        }
-      }
+      prepareDirectory();
       String id = BackupIds.next(list().stream().map(Snapshot::id).toList(), Instant.now());
       Path file = directory().resolve(id + SUFFIX);
       ClusterBackup.write(spec, spec.etcdEndpoints(), file, new char[0]);
@@ -52,6 +56,29 @@ public record LocalSnapshots(ClusterSpec spec) {
       }
       return file;
     }
+  }
+
+  /** Takes the snapshot for the upgrade to this release, unless that has just been done. */
+  public Path takeBeforeUpgrade(ClusterBackup.SnapshotSource source)
+      throws IOException, InterruptedException {
+    try (WorkDirectory _ = WorkDirectory.lock(spec.layout(), "snapshot")) {
+      prepareDirectory();
+      return beforeUpgrades()
+          .ensure(
+              Release.current(),
+              Instant.now(),
+              file -> ClusterBackup.write(spec, source, file, new char[0]));
+    }
+  }
+
+  /** Deletes what an interrupted snapshot has left. */
+  private void prepareDirectory() throws IOException {
+    for (Path file : DirectoryTrees.list(Files.createDirectories(directory()))) {
+      if (file.toString().endsWith(SUFFIX + ".part")) {
+        Files.delete(file);
+      }
+    }
+    DurableFiles.sync(spec.layout().backups());
   }
 
   /** Returns the snapshots to delete. The newest always stays. */

@@ -1,24 +1,31 @@
 package kontiki.node.setup.maintenance.upgrade;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import kontiki.base.cli.ErrorFormatter;
 import kontiki.base.cli.Step;
 import kontiki.base.net.RestartSynDropRules;
 import kontiki.base.time.Poller;
+import kontiki.kvstore.api.upgrade.MemberRelease;
 import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.host.containerd.RuntimeRestartWaiter;
 import kontiki.node.setup.host.processes.ProcessIdentity;
+import kontiki.node.setup.maintenance.backup.ClusterBackup;
+import kontiki.node.setup.maintenance.backup.LocalSnapshots;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
+import kontiki.node.setup.spec.ClusterNetworkDefaults;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ProgressMarker;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.node.setup.supervisor.ComponentPhase;
 import kontiki.node.setup.supervisor.ComponentReport;
+import kontiki.node.setup.supervisor.ProcessTopology;
 import kontiki.node.setup.supervisor.SupervisorStateFile;
 import kontiki.pki.ca.PkiDirectory;
 
@@ -40,8 +47,19 @@ public record HostUpgrade(ClusterSpec spec, StepPrinter printer, Consumer<String
     if (plan.outdated().isEmpty() && !isResumed) {
       return List.of();
     }
+    ClusterUpSequence.lastRelease(layout).requireReadable(layout.root());
     var restarts = new ComponentRollingRestart(spec, PkiDirectory.open(layout.pki()), progress);
     List<Step> steps = new ArrayList<>();
+    if (!spec.hasControlPlane()) {
+      String effect = "Check that no control plane runs an earlier release.";
+      var check = new WorkerSkewCheck(spec, plan.installed());
+      steps.add(new Step("check-version-skew", effect, check::requireCanUpgrade));
+    }
+    Optional<MemberRelease> member = memberThatNeedsSnapshot(plan);
+    if (member.isPresent()) {
+      String effect = "Take a local snapshot of the datastore, while it still runs.";
+      steps.add(new Step("take-snapshot", effect, () -> takeSnapshot(member.get())));
+    }
     steps.add(
         new Step(
             "create-credentials",
@@ -73,6 +91,40 @@ public record HostUpgrade(ClusterSpec spec, StepPrinter printer, Consumer<String
     }
     steps.add(steps.removeLast().andThen(() -> ProgressMarker.UPGRADE.clear(layout)));
     return steps;
+  }
+
+  /** Returns a member that the plan restarts, and whose data this release has not opened yet. */
+  private Optional<MemberRelease> memberThatNeedsSnapshot(UpgradePlan plan) throws IOException {
+    for (int number : spec.memberNumbers().toList()) {
+      var member =
+          new MemberRelease(spec.layout().store(ClusterNetworkDefaults.memberName(number)));
+      String component = ProcessTopology.etcdMemberName(number);
+      if (plan.outdated().stream().anyMatch(process -> process.components().contains(component))
+          && member.needsSnapshot()) {
+        return Optional.of(member);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * The member would take the snapshot when it restarts. Taking it now keeps that time out of the
+   * API's downtime, and a failure leaves the cluster running.
+   */
+  private void takeSnapshot(MemberRelease member) throws IOException, InterruptedException {
+    progress.accept("taking a snapshot of the datastore");
+    try {
+      Path file =
+          new LocalSnapshots(spec)
+              .takeBeforeUpgrade(ClusterBackup.runningMember(spec, spec.etcdEndpoints()));
+      progress.accept("the snapshot is in " + file);
+    } catch (IOException failed) {
+      throw new IOException(
+          ("nothing was restarted, because the upgrade cannot take a snapshot first: %s. Fix that,"
+               + " and run this command again. To upgrade without a snapshot, create the file %s")
+              .formatted(ErrorFormatter.text(failed), member.skipMarker()),
+          failed);
+    }
   }
 
   /** A component that failed in an earlier run is no longer outdated, but must stop this one. */
