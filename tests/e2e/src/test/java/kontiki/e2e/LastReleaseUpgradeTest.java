@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.Host;
+import kontiki.e2e.fixture.JoinCommand;
 import kontiki.e2e.fixture.NamespaceHost;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Release;
@@ -52,6 +54,8 @@ class LastReleaseUpgradeTest {
           - {name: secret, mountPath: /secret}
       """;
 
+  private static final String NEWER_WORKER = "a worker must not be newer than a control plane";
+
   @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
 
   private Cluster cluster;
@@ -71,10 +75,19 @@ class LastReleaseUpgradeTest {
     inApp("echo kept >/data/file; echo kept >/memory/file");
     List<String> containers = containers(cluster);
 
+    testbed.step("an upgrade that cannot take a snapshot restarts nothing");
+    Map<String, String> processes = Cluster.componentPids(host);
+    String backups = Host.DATA_DIR + "/backups";
+    host.shell("mkdir -p %1$s; mount -t tmpfs -o size=1m tmpfs %1$s".formatted(backups)).succeeds();
+    host.kontiki("upgrade apply --yes").fails("nothing was restarted.*not enough disk space");
+    host.run("umount", backups).succeeds();
+    assertThat(Cluster.componentPids(host)).isEqualTo(processes);
+
     testbed.step("the upgrade restarts no container, and the new kubelet updates the volumes");
     List<RequestLoop> loops = startRequests(testbed, cluster, host);
-    host.kontiki("upgrade apply --yes").succeeds("This host runs");
+    host.kontiki("upgrade apply --yes").succeeds("(?s)the snapshot is in .*This host runs");
     loops.forEach(RequestLoop::assertNoFailure);
+    String snapshot = onlySnapshot(host);
     cluster.kubectl("patch secret password -p", "stringData: {value: new}").succeeds();
     Poll.within(120, () -> assertThat(inApp("cat /secret/value")).isEqualTo("new"));
     cluster.awaitReadyPods(1, "app=kept");
@@ -83,7 +96,7 @@ class LastReleaseUpgradeTest {
     host.curl("http://" + host.address() + ":8080").succeeds("You've hit");
 
     testbed.step("the host has the standard paths, and private logs");
-    host.shell("cat /var/lib/kubelet/disks/*/file").succeeds("^kept$");
+    host.shell("cat " + Host.DATA_DIR + "/nodes/alpha/volumes/*/file").succeeds("^kept$");
     host.run("ls", "/etc/cni/net.d/11-kontiki.conflist", "/opt/cni/bin/bridge").succeeds();
 
     host.run("runuser", "-u", "nobody", "ls", Host.DATA_DIR + "/log").fails("Permission denied");
@@ -95,14 +108,96 @@ class LastReleaseUpgradeTest {
     assertThat(inApp("cat /data/file")).isEqualTo("kept");
 
     testbed.step("a rollback keeps all data and the built-in pod network");
-    rollBack(host, release);
+    host.run(release, "upgrade", "apply", "--yes").succeeds("This host runs");
     cluster.awaitReadyPods(1, "app=kept");
     cluster.kubectl("patch secret password -p", "stringData: {value: newer}").succeeds();
     Poll.within(120, () -> assertThat(inApp("cat /secret/value")).isEqualTo("newer"));
     assertThat(inApp("cat /data/file")).isEqualTo("kept");
     assertThat(host.read(Host.DATA_DIR + "/log/alpha-node.log"))
         .doesNotContain("another CNI plugin");
+
+    testbed.step("the last release restores the snapshot");
+    restore(host, release, snapshot);
+    cluster.kubectl("get secret password -o jsonpath={.data.value}").succeeds("^b2xk$");
     cluster.reset(host);
+  }
+
+  /** The packages are updated on both hosts, and the components restart without an upgrade. */
+  @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void restartsAfterAPackageUpdate() {
+    String release = Release.launcher(testbed, Release.LAST);
+    Host alpha = testbed.addHost("alpha");
+    Host beta = testbed.addHost("beta");
+    cluster = new Cluster(alpha, beta);
+    alpha.run(release, "init", "--yes", "--upload-certs").succeeds();
+    cluster.kubectl("create secret generic password --from-literal value=old").succeeds();
+
+    testbed.step("a host with this release cannot join");
+    JoinCommand join = cluster.controlPlaneJoinCommand();
+    beta.kontiki("join " + join.arguments()).fails("must run the cluster's release");
+    beta.kontiki("join " + join.asWorker().arguments()).fails(NEWER_WORKER);
+    assertThat(beta.exists(Host.DATA_DIR + "/cluster.json")).isFalse();
+
+    testbed.step("a worker cannot be upgraded first");
+    beta.shell(release + " join " + join.asWorker().arguments()).succeeds();
+    Map<String, String> processes = Cluster.componentPids(beta);
+    beta.kontiki("upgrade apply --yes").fails(NEWER_WORKER);
+    assertThat(Cluster.componentPids(beta)).isEqualTo(processes);
+
+    testbed.step("its old supervisor cannot start the new kubelet, and neither can a boot");
+    Release.redirect(beta, release, beta.launcher());
+    beta.run("kill", "-KILL", processes.get("beta/kubelet")).succeeds();
+    Poll.within(60, () -> beta.kontiki("status").fails(NEWER_WORKER));
+    beta.reboot();
+    cluster.recordCleanState(beta);
+    beta.kontiki("up --yes").fails(NEWER_WORKER);
+
+    testbed.step("a member that the old supervisor restarts after a crash takes a snapshot");
+    cluster.kubectl("create configmap last-write").succeeds();
+    Release.redirect(alpha, release, alpha.launcher());
+    alpha.run("kill", "-KILL", Cluster.componentPids(alpha).get("store-m1")).succeeds();
+    Poll.within(120, () -> cluster.kubectl("delete configmap last-write").succeeds());
+    String snapshot = onlySnapshot(alpha);
+
+    testbed.step("the worker recovers by itself, and the upgrade takes no second snapshot");
+    Poll.within(120, () -> beta.kontiki("status").succeeds());
+    assertThat(alpha.kontiki("upgrade apply --yes").output()).doesNotContain("snapshot");
+    assertThat(onlySnapshot(alpha)).isEqualTo(snapshot);
+    cluster.reset(beta);
+
+    testbed.step("the last release restores that snapshot, with the last write");
+    alpha.run("umount", release).succeeds();
+    restore(alpha, release, snapshot);
+    cluster.kubectl("get configmap last-write").succeeds();
+    cluster.kubectl("get secret password -o jsonpath={.data.value}").succeeds("^b2xk$");
+
+    testbed.step("after that rollback, 'up' takes a snapshot again");
+    alpha.run("rm", snapshot).succeeds();
+    alpha.run(release, "down", "--keep-data").succeeds();
+    alpha.kontiki("up --yes").succeeds();
+    assertThat(onlySnapshot(alpha)).isNotEqualTo(snapshot);
+    cluster.kubectl("delete node beta --ignore-not-found").succeeds();
+    cluster.reset(alpha);
+  }
+
+  /** Returns the one snapshot from before an upgrade that {@code backup ls} must list. */
+  private static String onlySnapshot(Host host) {
+    List<String> files =
+        host.kontiki("backup ls")
+            .output()
+            .lines()
+            .map(line -> line.split(" ")[0])
+            .filter(file -> file.contains("-before-"))
+            .toList();
+    assertThat(files).hasSize(1);
+    return files.getFirst();
+  }
+
+  /** The steps of the manual for returning to the data from before an upgrade. */
+  private static void restore(Host host, String release, String snapshot) {
+    host.kontiki("down --keep-data").succeeds();
+    host.run(release, "backup", "restore", snapshot).succeeds();
   }
 
   @Test
@@ -115,7 +210,7 @@ class LastReleaseUpgradeTest {
     hosts.start();
     hosts.createService();
     hosts.createLedger(hosts.delta);
-    hosts.cluster.kubectl("version").succeeds("^Server Version: v1.36");
+    hosts.cluster.kubectl("version").succeeds("^Server Version: v1.37");
 
     testbed.step("one command upgrades all hosts, and no request fails");
     for (Host host : all) {
@@ -132,6 +227,7 @@ class LastReleaseUpgradeTest {
     service.assertNoFailure();
     hosts.awaitStarts("ledger-0", 1);
     hosts.cluster.awaitThreeMembers();
+    List.of(hosts.alpha, hosts.beta, hosts.gamma).forEach(LastReleaseUpgradeTest::onlySnapshot);
     hosts.cluster.kubectl("get clustertrustbundles").succeeds("kontiki.io:workload:ca");
   }
 
@@ -148,7 +244,7 @@ class LastReleaseUpgradeTest {
             new RequestLoop("Service", _ -> host.curl(url).succeeds("You've hit"))));
   }
 
-  /** The steps of the manual for a control plane node. */
+  /** The steps of the manual for a rollback to format 6, which every release since reads. */
   static void rollBack(Host host, String release) {
     host.kontiki("down --keep-data").succeeds();
     host.shell(host.launcher() + " kv revert-format " + Host.DATA_DIR + "/store/*")

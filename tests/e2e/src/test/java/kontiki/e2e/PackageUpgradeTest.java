@@ -23,7 +23,7 @@ class PackageUpgradeTest {
 
   @Test
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
-  void upgradeRestartsNoContainerAndPurgeLeavesNothing() {
+  void upgradeRestartsNoContainerAndResetWithPurgeLeavesNothing() {
     Path previous = Release.debianPackage(testbed, Release.LAST);
     GuestHost host = (GuestHost) testbed.addHost("alpha");
     Cluster cluster = new Cluster(host);
@@ -49,6 +49,7 @@ class PackageUpgradeTest {
     List<RequestLoop> loops = LastReleaseUpgradeTest.startRequests(testbed, cluster, host);
     host.kontiki("upgrade apply --yes", version).succeeds("This host runs " + version);
     loops.forEach(RequestLoop::assertNoFailure);
+    host.kontiki("backup ls").succeeds("-before-" + version);
     cluster.kubectl("patch secret password -p", "stringData: {value: new}").succeeds();
     Poll.within(
         180,
@@ -62,9 +63,10 @@ class PackageUpgradeTest {
     cluster.kubectl("run second --image kontiki/kubia --labels app=kept").succeeds();
     cluster.awaitReadyPods(2, "app=kept");
 
-    testbed.step("purging leaves nothing");
+    testbed.step("a reset and a purge leave nothing");
     String foreign = "/opt/cni/bin/portmap";
     host.write(foreign, "replaced by another program");
+    host.kontiki("reset --yes").succeeds();
     host.run("dpkg", "--purge", "kontiki").succeeds();
     cluster.assertClean(host);
     assertThat(
