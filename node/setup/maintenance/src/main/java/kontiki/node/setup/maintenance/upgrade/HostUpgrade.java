@@ -1,5 +1,6 @@
 package kontiki.node.setup.maintenance.upgrade;
 
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,16 +115,30 @@ public record HostUpgrade(ClusterSpec spec, StepPrinter printer, Consumer<String
   private void takeSnapshot(MemberRelease member) throws IOException, InterruptedException {
     progress.accept("taking a snapshot of the datastore");
     try {
-      Path file =
-          new LocalSnapshots(spec)
-              .takeBeforeUpgrade(ClusterBackup.runningMember(spec, spec.etcdEndpoints()));
-      progress.accept("the snapshot is in " + file);
+      progress.accept("the snapshot is in " + downloadSnapshot());
     } catch (IOException failed) {
       throw new IOException(
           ("nothing was restarted, because the upgrade cannot take a snapshot first: %s. Fix that,"
                + " and run this command again. To upgrade without a snapshot, create the file %s")
               .formatted(ErrorFormatter.text(failed), member.skipMarker()),
           failed);
+    }
+  }
+
+  /** Tries again after a timeout, as on an overloaded host. */
+  private Path downloadSnapshot() throws IOException, InterruptedException {
+    Poller poller = new Poller(HEALTH_TIMEOUT, POLL_INTERVAL);
+    while (true) {
+      try {
+        return new LocalSnapshots(spec)
+            .takeBeforeUpgrade(ClusterBackup.runningMember(spec, spec.etcdEndpoints()));
+      } catch (IOException failed) {
+        Status.Code code = Status.fromThrowable(failed).getCode();
+        if ((code != Status.Code.DEADLINE_EXCEEDED && code != Status.Code.UNAVAILABLE)
+            || !poller.pause()) {
+          throw failed;
+        }
+      }
     }
   }
 
