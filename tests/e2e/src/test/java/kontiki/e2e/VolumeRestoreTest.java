@@ -44,6 +44,19 @@ class VolumeRestoreTest {
         containers: [{name: main, image: kontiki/kubia, volumeMounts: [{name: data, mountPath: /data}]}]
       """;
 
+  private static final String STATIC_VOLUME =
+      """
+      apiVersion: v1
+      kind: PersistentVolume
+      metadata: {name: files}
+      spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, hostPath: {path: /srv/files}}
+      ---
+      apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: {name: files, namespace: shop}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, storageClassName: ""}
+      """;
+
   @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
 
   private Host host;
@@ -61,14 +74,21 @@ class VolumeRestoreTest {
         .succeeds();
     cluster.kubectl("create namespace shop").succeeds();
     cluster.apply(APP.formatted("db"));
+    cluster.apply(STATIC_VOLUME);
     write("db-0", "monday");
     String monday = backUp();
     write("db-0", "tuesday");
     host.kontiki("backup show").succeeds("shop +\\d+", "shop/data-db-0 +\\S+ ago");
 
     restoreClaims(monday);
-    restoreDeletedNamespace();
+    restoreDeletedNamespace(monday);
     deleteBackups(monday);
+    testbed.step("a deleted PVC gets the data back that its node has kept");
+    write("db-0", "thursday");
+    cluster.kubectl("-n shop delete statefulset/db pvc/data-db-0").succeeds();
+    host.kontiki("backup restore -n shop --pvc data-db-0 --kept-volumes").succeeds("took back");
+    cluster.apply(APP.formatted("db"));
+    assertHas("db-0", "thursday");
     cluster.down();
   }
 
@@ -80,10 +100,10 @@ class VolumeRestoreTest {
     cluster.apply(READER);
     assertHas("reader", "monday");
     assertHas("db-0", "tuesday");
-    host.kontiki(restore).succeeds("deleted pod db-0", "the replaced data is in");
+    host.kontiki(restore + " --to-node beta").fails("already has a volume on node");
+    host.kontiki(restore).succeeds("deleted pod db-0", "ctl undo pvc/data-db-0 -n shop");
     assertHas("db-0", "monday");
-    host.shell("cat " + Host.DATA_DIR + "/nodes/*/kubelet/disks/.replaced-*/file")
-        .succeeds("^tuesday$");
+    undoReplacement();
     backUp();
     host.kontiki("backup restore -n shop --pvc old").fails("delete them first: reader");
 
@@ -98,14 +118,56 @@ class VolumeRestoreTest {
     host.kontiki("backup restore -n shop --pvc old").fails("has no volume of its own");
   }
 
-  private void restoreDeletedNamespace() {
+  private void undoReplacement() {
+    testbed.step("the replaced data is listed, and comes back for its own namespace only");
+    String first = replacedVolume();
+    String node = cluster.kubectl("get nodes -o jsonpath={.items[0].metadata.name}").output();
+    String request = "/deletedvolumes/v1/namespaces/%s?node=" + node + "&volume=" + first;
+    cluster.kubectl("create -f /dev/null --raw", request.formatted("default")).fails("not found");
+    cluster.kubectl("-n shop create rolebinding view --clusterrole=view --user=viewer").succeeds();
+    cluster
+        .kubectl("create --as=viewer -f /dev/null --raw", request.formatted("shop"))
+        .fails("forbidden");
+    host.kontiki("ctl undo pvc/data-db-0 -n shop --dry-run").succeeds("dry run");
+    assertThat(replacedVolume()).isEqualTo(first);
+    host.kontiki("ctl undo pvc/data-db-0 -n shop").succeeds("pod/db-0 deleted");
+    assertHas("db-0", "tuesday");
+    String second = replacedVolume();
+    host.kontiki("ctl undo pvc/data-db-0 -n shop").fails("add --volume " + second);
+    host.kontiki("ctl claims -n shop --purge data-db-0").fails("use --yes");
+    host.kontiki("ctl claims -n shop --yes --purge", "").fails("needs the name");
+    host.kontiki("ctl claims -n shop --yes --purge " + second).succeeds("purged");
+
+    testbed.step("what release 1.1.0 has replaced belongs to the PVC, and does not expire");
+    String volume =
+        cluster.kubectl("-n shop get pvc data-db-0 -o jsonpath={.spec.volumeName}").output();
+    host.shell(
+            "cd %s/nodes/*/volumes; old=.replaced-%s-$(date +%%s)000; mkdir -m 777 $old; echo sunday >$old/file"
+                .formatted(Host.DATA_DIR, volume))
+        .succeeds();
+    host.kontiki("ctl claims --deleted -n shop").succeeds("^data-db-0 .* purged +replaced$");
+    host.kontiki("ctl claims --deleted -n default").succeeds("No deleted PVCs");
+    host.kontiki("ctl undo pvc/data-db-0 -n shop").succeeds();
+    assertHas("db-0", "sunday");
+  }
+
+  private String replacedVolume() {
+    return host.kontiki("ctl claims --deleted -n shop")
+        .succeeds("^data-db-0 +pvc-\\S+ +1Gi .* replaced$")
+        .output()
+        .replaceFirst("(?s).*data-db-0 +(\\S+).*", "$1");
+  }
+
+  private void restoreDeletedNamespace(String monday) {
     testbed.step("a deleted namespace gets the data back that its node has kept");
     cluster.apply(APP.formatted("new"));
     write("new-0", "not in any backup");
     write("db-0", "wednesday");
     cluster.kubectl("delete namespace shop").succeeds();
-    within(120, () -> cluster.kubectl("get pv").succeeds("No resources found"));
-    host.kontiki("backup restore -n shop --kept-volumes").succeeds("took back shop/data-new-0");
+    host.kontiki("backup restore -n shop --id " + monday).fails("keep newer data");
+    host.kontiki("backup restore -n shop")
+        .succeeds("took back shop/data-new-0", "retained PV files");
+    within(60, () -> cluster.kubectl("-n shop get pvc files").succeeds("Bound +files"));
     cluster.apply(APP.formatted("new"));
     assertHas("db-0", "wednesday");
     assertHas("new-0", "not in any backup");
@@ -121,7 +183,8 @@ class VolumeRestoreTest {
     String last = backUp();
     host.kontiki("backup ls").succeeds("shop/data-new-0 .* this copy is kept");
     host.kontiki("backup rm " + last).fails("would lose the newest good copy");
-    host.kontiki("backup restore -n shop --pvc data-new-0").succeeds();
+    host.kontiki("backup restore -n shop --pvc data-new-0 --backup-volumes")
+        .succeeds("from backup");
     cluster.apply(APP.formatted("new"));
     assertHas("new-0", "not in any backup");
     host.kontiki("backup rm --yes --deleted shop").succeeds("will not have shop/data-new-0");

@@ -19,6 +19,9 @@ public final class NodeDisk {
   /** The annotation on a PV whose directory may contain data, and so must never be recreated. */
   public static final String HAS_DATA = DRIVER + "/has-data";
 
+  /** The annotation on a PV that has its {@link VolumeOwner}. */
+  public static final String OWNER = DRIVER + "/owner";
+
   /**
    * The kind, in the API group {@link #DRIVER}, of a data source that restores a deleted volume.
    */

@@ -30,8 +30,6 @@ import kontiki.orchestrator.client.volume.VolumeOwner;
  */
 record VolumeOwnerRecorder(
     ApiClient client, Store<PersistentVolumeClaim> claims, Store<ResourceQuota> quotas) {
-  private static final String OWNER = NodeDisk.DRIVER + "/owner";
-
   /** The limit for the JSON of the labels, and for that of the annotations. */
   private static final int MAX_METADATA_BYTES = 1024;
 
@@ -41,7 +39,7 @@ record VolumeOwnerRecorder(
 
   /** Returns the recorded owner, unless the PV has been given to another PVC since. */
   static Optional<VolumeOwner> owner(PersistentVolume volume) {
-    String json = Claims.annotation(volume.getMetadata(), OWNER);
+    String json = Claims.annotation(volume.getMetadata(), NodeDisk.OWNER);
     var claim = volume.getSpec().getClaimRef();
     return json.isEmpty() || claim == null
         ? Optional.empty()
@@ -69,12 +67,12 @@ record VolumeOwnerRecorder(
             .or(() -> namespaceUid(claim.get().getMetadata()))
             .map(
                 uid -> Json.writeText(new VolumeOwner(uid, describe(claim.get(), volume)).toJson()))
-            .filter(text -> !text.equals(Claims.annotation(volume.getMetadata(), OWNER)));
+            .filter(text -> !text.equals(Claims.annotation(volume.getMetadata(), NodeDisk.OWNER)));
     if (json.isPresent()) {
       var changed = new PersistentVolumeBuilder(volume).editMetadata();
       client
           .resource(PersistentVolume.class)
-          .update(changed.addToAnnotations(OWNER, json.get()).endMetadata().build());
+          .update(changed.addToAnnotations(NodeDisk.OWNER, json.get()).endMetadata().build());
     }
     return json.isPresent();
   }

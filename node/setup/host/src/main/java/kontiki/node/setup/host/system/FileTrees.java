@@ -38,8 +38,16 @@ public interface FileTrees {
     }
   }
 
-  /** The size of a file system, and the part of it that is available. */
-  record Space(long totalBytes, long freeBytes) {}
+  /**
+   * The size of a file system, and the part of it that is available.
+   *
+   * @param totalInodes 0 if it has no fixed number of inodes
+   */
+  record Space(long totalBytes, long freeBytes, long totalInodes, long freeInodes) {
+    public Space(long totalBytes, long freeBytes) {
+      this(totalBytes, freeBytes, 0, 0);
+    }
+  }
 
   /** A copy of some trees, made in two steps so that the second is short. */
   interface Mirror {

@@ -63,7 +63,8 @@ record LocalFileTrees(Host host) implements FileTrees {
   @Override
   public Space space(Path path) throws IOException {
     FilesystemSpace space = FilesystemSpace.of(path);
-    return new Space(space.capacityBytes(), space.availableBytes());
+    return new Space(
+        space.capacityBytes(), space.availableBytes(), space.inodes(), space.inodesFree());
   }
 
   @Override

@@ -67,10 +67,20 @@ public record NodeTask(
    * Restores the volume {@code source} of a snapshot as {@code target}.
    *
    * @param ifExists what to do if the target exists
+   * @param size the free space that it needs; null to write without a check
+   * @param owner the JSON of the target's {@code VolumeOwner}, which is kept with replaced data;
+   *     empty if it is unknown
    */
-  public record Restore(String snapshot, String source, String target, IfExists ifExists) {
+  public record Restore(
+      String snapshot,
+      String source,
+      String target,
+      IfExists ifExists,
+      @Nullable VolumeSize size,
+      String owner) {
     public Restore {
       ifExists = Objects.requireNonNullElse(ifExists, IfExists.KEEP);
+      owner = Objects.requireNonNullElse(owner, "");
     }
   }
 

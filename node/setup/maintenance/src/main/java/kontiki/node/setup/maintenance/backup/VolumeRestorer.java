@@ -5,21 +5,39 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import kontiki.node.kubelet.volume.NodeDiskDriver;
+import kontiki.node.kubelet.volume.ReplacedVolume;
 import kontiki.node.setup.host.system.ErrorText;
+import kontiki.node.setup.host.system.FileTrees;
 import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.volume.VolumeDisk.Free;
+import kontiki.orchestrator.client.volume.VolumeOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Restores volumes into a node's directory. A volume gets its name only when it is complete and on
  * disk, so no pod sees a part of it, and until then no pod gets an empty one in its place. No
- * existing data is deleted. Not thread-safe.
+ * existing data is deleted, and no volume is written that would fill the disk. Not thread-safe.
  */
 public final class VolumeRestorer {
   private static final String STAGING = ".restore";
+
+  /**
+   * The free space that a restore always leaves is the lower of the two default eviction
+   * thresholds: a share of the disk on a host's node, and a fixed size on a node of {@code up}. No
+   * kubelet runs during the restore of a host, so the actual thresholds are unknown here.
+   */
+  private static final long MAX_RESERVED_BYTES = 1L << 30;
+
+  private static final int RESERVED_BYTES_PERCENT = 10;
+  private static final long MAX_RESERVED_INODES = 100_000;
+  private static final int RESERVED_INODES_PERCENT = 5;
 
   private final Host host;
   private final Restic restic;
@@ -36,9 +54,41 @@ public final class VolumeRestorer {
     host.delete(root.resolve(STAGING));
   }
 
+  /** Throws if the volumes that {@link #restoreAll} would write do not fit. Writes nothing. */
+  public void requireSpace(Manifest manifest, String node) throws IOException {
+    List<VolumeSize> sizes = new ArrayList<>();
+    for (VolumeCopy copy : manifest.volumes()) {
+      if (copy.node().equals(node) && !host.exists(target(copy.handle()))) {
+        sizes.add(VolumeSize.of(copy));
+      }
+    }
+    if (!sizes.isEmpty()) {
+      requireSpace(sizes.stream().reduce(VolumeSize::plus).orElseThrow());
+    }
+  }
+
+  private void requireSpace(VolumeSize size) throws IOException {
+    Path existing = root;
+    while (!host.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    FileTrees.Space disk = host.trees().space(existing);
+    long bytes = Math.min(MAX_RESERVED_BYTES, disk.totalBytes() / 100 * RESERVED_BYTES_PERCENT);
+    long inodes = Math.min(MAX_RESERVED_INODES, disk.totalInodes() / 100 * RESERVED_INODES_PERCENT);
+    Optional<String> shortage =
+        size.shortage(
+            new Free(disk.freeBytes(), bytes),
+            disk.totalInodes() == 0 ? Free.UNLIMITED : new Free(disk.freeInodes(), inodes));
+    if (shortage.isPresent()) {
+      throw new IOException(
+          "%s has too little free space: %s. Free some, or use a larger disk"
+              .formatted(root, shortage.get()));
+    }
+  }
+
   /**
    * Restores the volumes that a node had, except those that exist. The smallest come first, so that
-   * one that fills the disk fails alone.
+   * one that does not fit fails alone.
    *
    * @return the errors of the volumes that are not restored
    * @throws IOException if it cannot even keep pods from starting without their data
@@ -58,7 +108,12 @@ public final class VolumeRestorer {
       try {
         var task =
             new NodeTask.Restore(
-                copy.snapshot(), copy.handle(), copy.handle(), NodeTask.IfExists.KEEP);
+                copy.snapshot(),
+                copy.handle(),
+                copy.handle(),
+                NodeTask.IfExists.KEEP,
+                VolumeSize.of(copy),
+                "");
         progress.accept(
             restore(task).isNew()
                 ? "restored " + copy.describe(manifest)
@@ -84,6 +139,9 @@ public final class VolumeRestorer {
       throw new IOException("the destination no longer has the data of volume " + source);
     }
     deleteLeftovers();
+    if (task.size() != null) {
+      requireSpace(task.size());
+    }
     // A killed restic may still write to its own directory for a moment.
     Path staging = root.resolve(STAGING).resolve(Long.toHexString(host.nanoTime()));
     try {
@@ -95,7 +153,8 @@ public final class VolumeRestorer {
       if (!host.isDirectory(volume)) {
         throw new IOException("the copy of volume " + source + " is not a directory");
       }
-      String replaced = task.ifExists() == NodeTask.IfExists.REPLACE ? moveAway(target) : "";
+      String replaced =
+          task.ifExists() == NodeTask.IfExists.REPLACE ? moveAway(target, task.owner()) : "";
       host.move(volume, target);
       host.delete(NodeDiskDriver.missingMarker(target));
       return new NodeTask.Restored(true, replaced);
@@ -117,16 +176,21 @@ public final class VolumeRestorer {
     }
   }
 
-  /** A pod that has the volume mounted keeps the old data until it is deleted. */
-  private String moveAway(Path volume) throws IOException {
+  /** The kubelet keeps the old data from now on. A pod that has it mounted goes on using it. */
+  private String moveAway(Path volume, String owner) throws IOException {
     if (!host.exists(volume)) {
       return "";
     }
-    Path replaced =
-        root.resolve(".replaced-" + volume.getFileName() + "-" + host.now().toEpochMilli());
+    var replaced =
+        new ReplacedVolume(
+            volume,
+            host.now(),
+            VolumeOwner.of(owner.isEmpty() ? new JsonObject() : Json.parseObject(owner)),
+            ReplacedVolume.Cause.RESTORE);
+    host.write(replaced.recordFile(), replaced.recordContent());
     host.write(NodeDiskDriver.missingMarker(volume), new byte[0]);
     host.trees().clearQuota(volume, String.valueOf(volume.getFileName()));
-    host.move(volume, replaced);
-    return replaced.toString();
+    host.move(volume, replaced.data());
+    return replaced.data().toString();
   }
 }

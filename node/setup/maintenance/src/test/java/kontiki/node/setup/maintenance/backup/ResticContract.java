@@ -62,7 +62,7 @@ abstract class ResticContract {
 
   NodeTask.Restored restore(String snapshot, NodeTask.IfExists ifExists) throws IOException {
     return new VolumeRestorer(host, restic, volumes)
-        .restore(new NodeTask.Restore(snapshot, HANDLE, COPY, ifExists));
+        .restore(new NodeTask.Restore(snapshot, HANDLE, COPY, ifExists, new VolumeSize(5, 2), ""));
   }
 
   @Test
@@ -115,7 +115,11 @@ abstract class ResticContract {
     assertThat(test.read(file)).isEqualTo("saved");
     assertThat(test.read(replaced.resolve("file"))).isEqualTo("newer");
     assertThat(host.list(volumes))
-        .containsExactly(replaced, volumes.resolve(HANDLE), file.getParent());
+        .containsExactly(
+            volumes.resolve(".record" + replaced.getFileName()),
+            replaced,
+            volumes.resolve(HANDLE),
+            file.getParent());
   }
 
   @Test

@@ -49,7 +49,8 @@ class ResticTest extends ResticContract {
     Command.of(List.of("sh", "-ec", script, volumes.toString(), path)).runOn(host);
     Path deep = volumes.resolve("d".repeat(200));
     var task =
-        new NodeTask.Restore(backup("", HANDLE).id(), HANDLE, HANDLE, NodeTask.IfExists.KEEP);
+        new NodeTask.Restore(
+            backup("", HANDLE).id(), HANDLE, HANDLE, NodeTask.IfExists.KEEP, null, "");
 
     new VolumeRestorer(host, restic, deep).restore(task);
 

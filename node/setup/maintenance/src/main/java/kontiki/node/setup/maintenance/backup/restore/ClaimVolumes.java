@@ -2,7 +2,6 @@ package kontiki.node.setup.maintenance.backup.restore;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import kontiki.node.setup.maintenance.backup.BackupContext;
@@ -13,10 +12,13 @@ import kontiki.node.setup.maintenance.backup.Destination;
 import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
 import kontiki.node.setup.maintenance.backup.NodeChannel;
 import kontiki.node.setup.maintenance.backup.NodeTask;
+import kontiki.node.setup.maintenance.backup.VolumeSize;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
+import kontiki.orchestrator.client.volume.VolumeOwner;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the PVs of restored PVCs, and fills their directories. Stateless. */
@@ -87,18 +89,37 @@ record ClaimVolumes(BackupContext context) {
     return "pvc-" + UUID.nameUUIDFromBytes(uniqueText.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The empty key of the new nodes stands for all old ones. */
-  static String nodeFor(VolumeCopy copy, Map<String, String> newNodes) {
-    return newNodes.getOrDefault(copy.node(), newNodes.getOrDefault("", copy.node()));
-  }
-
   static String nodeOf(JsonObject pv) {
     return pv.stringOrEmpty("metadata", "annotations", Claims.SELECTED_NODE);
   }
 
+  /** Returns the recorded owner, unless the PV has been given to another PVC since. */
+  private static String ownerOf(JsonObject pv) {
+    String owner = pv.stringOrEmpty("metadata", "annotations", NodeDisk.OWNER);
+    return !owner.isEmpty()
+            && VolumeOwner.of(Json.parseObject(owner))
+                .pvcUid()
+                .equals(pv.stringAt("spec", "claimRef", "uid"))
+        ? owner
+        : "";
+  }
+
+  /** Throws if kept data is on another node than the PV that an earlier run has created for it. */
+  static void requireSameNode(JsonObject pv, KeptData data) throws IOException {
+    if (data.isRetainedPv() || !nodeOf(pv).equals(data.node())) {
+      throw new IOException(
+          "nothing was changed, because the PVC already has another volume on node %s, and so cannot get the newer data of %s: delete the PVC first, or use --backup-volumes"
+              .formatted(nodeOf(pv), data));
+    }
+  }
+
   /** Restores a copy as the directory of a PV. Returns null if the node runs release 1.0.0. */
   NodeTask.@Nullable Restored fill(
-      JsonObject pv, BackupSource.Whole backup, VolumeCopy copy, NodeTask.IfExists ifExists)
+      JsonObject pv,
+      BackupSource.Whole backup,
+      VolumeCopy copy,
+      NodeTask.IfExists ifExists,
+      VolumeOptions options)
       throws IOException {
     String node = nodeOf(pv);
     Destination destination =
@@ -113,7 +134,12 @@ record ClaimVolumes(BackupContext context) {
             backup.manifest().passwords().getOrDefault(copy.node(), ""),
             null,
             new NodeTask.Restore(
-                copy.snapshot(), copy.handle(), BackupPlan.handleOf(pv), ifExists));
+                copy.snapshot(),
+                copy.handle(),
+                BackupPlan.handleOf(pv),
+                ifExists,
+                options.checksSpace() ? VolumeSize.of(copy) : null,
+                ownerOf(pv)));
     NodeChannel.Outcome outcome = context.nodes().tryRun(node, task, context.progress());
     if (!outcome.error().isEmpty()) {
       throw new IOException("node " + node + ": " + outcome.error());
