@@ -15,9 +15,9 @@ part_ordinary_user() {
   check 'root finds no JDK 25' fails 'no JDK 25' on_laptop bash -c '. "$0"' $home/kontiki/.ci/building/jdk
   check "the README's quick start, word for word" says 'Welcome to nginx' quick_start_as_user 1
   check 'the background recording is stopped' stop_recording
-  check 'the other cluster received no request, and its kubeconfig is unchanged' other_cluster_is_untouched
+  check 'the other cluster received no request' diff /dev/null "$work/other-cluster.log"
   check 'nothing in the home directory belongs to root' lacks . find "$work/laptop/home/ada" -user root
-  check 'a Secret keeps its bytes' says '^Z3LDvG4=$' as_user 'unset KUBECONFIG
+  check 'a Secret keeps its bytes' says '^Z3LDvG4=$' as_user '
     ./kontiki ctl create secret generic db --from-literal password=grün && ./kontiki ctl get secret db -o jsonpath={.data.password}'
   check 'image ls loads its native library' says nginx as_user 'sudo ./kontiki image ls'
   check 'down --keep-data stops the pods gracefully' says 'stopping 1 pod' as_user 'sudo ./kontiki down --keep-data'
@@ -27,7 +27,7 @@ part_ordinary_user() {
   check 'the named clusters are deleted' as_user 'sudo ./kontiki down --yes --name east && sudo ./kontiki down --yes --name west'
   check "the README's last command" says 'The cluster is removed' quick_start_as_user 2
   check 'the user can still build' says 'Built in' as_user .ci/build
-  check 'the other cluster is still untouched' other_cluster_is_untouched
+  check 'the other cluster is not selected again, and its entries are unchanged' other_cluster_is_untouched
   kill "$(cat "$work/registry.pid")" "$(cat "$work/hub.pid")"
   stop_machines
 }
@@ -85,7 +85,8 @@ while True: print("connection", server.accept()[0].close(), flush=True)' >>"$wor
 }
 
 other_cluster_is_untouched() {
-  diff /dev/null "$work/other-cluster.log" && cmp "$work/work.kubeconfig" "$work/laptop/home/ada/work.kubeconfig"
+  fails 'context' as_user './kontiki ctl get nodes' && diff /dev/null "$work/other-cluster.log" &&
+    diff -I ^current-context "$work/work.kubeconfig" "$work/laptop/home/ada/work.kubeconfig"
 }
 
 stop_recording() { # it would take minutes. Its script leads a session, and exits when the rest of that is killed.
@@ -96,7 +97,7 @@ stop_recording() { # it would take minutes. Its script leads a session, and exit
 }
 
 down_without_native_libraries() {
-  as_user 'unset KUBECONFIG; ./kontiki ctl --context kontiki-east run web --image kontiki/kubia
+  as_user './kontiki ctl --context kontiki-east run web --image kontiki/kubia
     ./kontiki ctl --context kontiki-east wait --for condition=Ready pod/web --timeout 120s
     mv node/executable/target/run/native{,.hidden}; trap "mv node/executable/target/run/native{.hidden,}" EXIT
     sudo ./kontiki down --keep-data --name east'

@@ -26,6 +26,13 @@ public interface CaConsumers {
       throws IOException, InterruptedException;
 
   /**
+   * Updates the files that embed the set's CAs or certificates, such as users' kubeconfigs.
+   *
+   * @throws IOException if one stays outdated, so that the next phase would lock its user out
+   */
+  default void updateCopies(PkiDirectory directory, CertificateSet set) throws IOException {}
+
+  /**
    * Returns the certificate expiry times of the cluster's other hosts, by host name. These are the
    * last reported values, so unreachable hosts are included.
    *

@@ -115,10 +115,33 @@ final class PkiRotateCommand implements Callable<Integer> {
     if (phase == Phase.DROP && !step) {
       requireNoOldCertificates(directory);
     }
+    // An interrupted second phase has passed this point, and its files may not match each other.
+    if (phase != Phase.ISSUE || !rotation.isNewKeyActive()) {
+      requireUpdatedCopies(directory);
+    }
     rotation.run(phase);
     PrintWriter out = spec.commandLine().getOut();
     out.println(set.directory() + ": " + phase.completionMessage());
+    if (phase == Phase.DROP) {
+      try {
+        parent.consumers().updateCopies(directory, set);
+      } catch (IOException failure) {
+        out.println(
+            "warning: a kubeconfig works, but still trusts the old CA: " + failure.getMessage());
+      }
+    }
     out.flush();
+  }
+
+  private void requireUpdatedCopies(PkiDirectory directory) throws IOException {
+    try {
+      parent.consumers().updateCopies(directory, set);
+    } catch (IOException failure) {
+      throw new IOException(
+          ("%s: stopped, because the rotation would lock out a user: %s. The old CA is still"
+                  + " trusted: fix the file or move it away, then run the command again")
+              .formatted(set.directory(), failure.getMessage()));
+    }
   }
 
   private void requireNext(Phase next, int expected) {

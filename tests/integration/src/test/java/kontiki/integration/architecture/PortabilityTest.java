@@ -44,7 +44,8 @@ class PortabilityTest {
           // Only for systemd, glibc's locales and sudo on Linux.
           "SystemdNotifier channel/epoll",
           "CallerLocale foreign/Linker",
-          "UserKubeconfig getent",
+          "UserKubeconfigLocator getent",
+          "UserKubeconfigLocator /proc",
           // Only the commands of a node use them.
           "OomScoreAdj /proc",
           "OwnerOnly PosixFilePermissions.asFileAttribute",

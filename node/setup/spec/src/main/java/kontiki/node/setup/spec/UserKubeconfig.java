@@ -1,6 +1,5 @@
 package kontiki.node.setup.spec;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -8,19 +7,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.base.files.DurableFiles;
 import kontiki.base.platform.Platform;
-import kontiki.base.process.CommandRunner;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.yaml.Yaml;
 import kontiki.orchestrator.client.KubeConfig;
+import kontiki.pki.ca.TextFiles;
 
 /**
  * Edits the kubeconfig of the user who started the cluster. Like kind, it adds and removes one
@@ -28,42 +32,18 @@ import kontiki.orchestrator.client.KubeConfig;
  * cluster's context is removed.
  */
 public record UserKubeconfig(Path file) {
+  /** What to print if {@link #remove} returns true. */
+  public static final String CHOOSE_HINT =
+      "kubectl now uses no cluster: choose one with 'kubectl config use-context NAME'";
+
   private static final String BACKUP_SUFFIX = ".before-kontiki";
+  private static final String CA_DATA = "certificate-authority-data";
+  private static final Pattern PLAIN_CURRENT_CONTEXT =
+      Pattern.compile("^current-context: +\"?[-\\w.:/@]*\"?$", Pattern.MULTILINE);
 
-  /**
-   * Returns the invoking user's kubeconfig: the first file in KUBECONFIG, or else the one in the
-   * home directory of the sudo user or the current user.
-   */
+  /** Returns the invoking user's kubeconfig: see {@link UserKubeconfigLocator#firstFile}. */
   public static Path locate() throws IOException {
-    return locate(System.getenv(), "getent");
-  }
-
-  static Path locate(Map<String, String> environment, String getent) throws IOException {
-    for (String named : environment.getOrDefault("KUBECONFIG", "").split(File.pathSeparator, -1)) {
-      if (!named.isBlank()) {
-        return Path.of(named).toAbsolutePath();
-      }
-    }
-    return defaultFile(environment, getent);
-  }
-
-  /** Returns whether sudo may have dropped a KUBECONFIG that the user's next command will use. */
-  public static boolean isVariableHidden(Map<String, String> environment) {
-    return environment.containsKey("SUDO_USER") && !environment.containsKey("KUBECONFIG");
-  }
-
-  private static Path defaultFile(Map<String, String> environment, String getent)
-      throws IOException {
-    String user = environment.getOrDefault("SUDO_USER", "");
-    if (Platform.current() == Platform.LINUX && !user.isEmpty() && !user.equals("root")) {
-      // Users from LDAP or SSSD are not in /etc/passwd.
-      String[] fields =
-          CommandRunner.tryRun("", List.of(getent, "passwd", user)).output().split(":", -1);
-      if (fields.length > 5) {
-        return Path.of(fields[5], ".kube", "config");
-      }
-    }
-    return Platform.current().defaultKubeconfig(environment);
+    return UserKubeconfigLocator.ofThisProcess().firstFile();
   }
 
   /**
@@ -128,8 +108,37 @@ public record UserKubeconfig(Path file) {
    * Adds the entries of {@code added} and makes its context the current one.
    *
    * @param otherContexts those of the host's other clusters; a file with one is not the original
+   * @return whether another context was current before, or none
    */
-  public void merge(KubeConfig added, List<String> otherContexts) throws IOException {
+  public boolean merge(KubeConfig added, List<String> otherContexts) throws IOException {
+    String name = added.currentContext();
+    KubeConfig before = prepare(added, otherContexts);
+    KubeConfig after = withEntries(before, added).withCurrentContext(name);
+    if (!after.yaml().equals(before.yaml())) {
+      write(after);
+    }
+    return !before.currentContext().equals(name) || !before.contexts().contains(name);
+  }
+
+  /** Like {@link #merge}, but leaves the current context of an existing file as it is. */
+  public void add(KubeConfig added, List<String> otherContexts) throws IOException {
+    KubeConfig before = prepare(added, otherContexts);
+    write(Files.exists(file) ? withEntries(before, added) : added);
+  }
+
+  /** Keeps the current context, and the user's changes to the context, such as its namespace. */
+  private static KubeConfig withEntries(KubeConfig before, KubeConfig added) {
+    JsonObject entries = document(added);
+    if (before.contexts().contains(added.currentContext())) {
+      entries.remove("contexts");
+    }
+    return before
+        .merge(KubeConfig.parse(entries.toString(), Path.of("")))
+        .withCurrentContext(before.currentContext());
+  }
+
+  /** Creates the backup or the directory, and returns the file's content. */
+  private KubeConfig prepare(KubeConfig added, List<String> otherContexts) throws IOException {
     check(added.currentContext());
     KubeConfig before = KubeConfig.empty();
     Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent());
@@ -150,16 +159,17 @@ public record UserKubeconfig(Path file) {
     } else if (!Files.exists(directory)) {
       install(Files.createDirectories(DurableFiles.temporary(directory)), directory);
     }
-    write(before.merge(added).withCurrentContext(added.currentContext()));
+    return before;
   }
 
   private void write(KubeConfig config) throws IOException {
-    write(config.yaml().getBytes(StandardCharsets.UTF_8));
+    write(config.yaml(), DurableFiles.OWNER_ONLY);
   }
 
-  private void write(byte[] content) throws IOException {
+  private void write(String text, Set<PosixFilePermission> permissions) throws IOException {
     Path temporary = DurableFiles.temporary(target());
-    DurableFiles.write(temporary, content, DurableFiles.OWNER_ONLY);
+    DurableFiles.write(temporary, text.getBytes(StandardCharsets.UTF_8), DurableFiles.OWNER_ONLY);
+    Platform.files().setPermissions(temporary, permissions);
     install(temporary, target());
   }
 
@@ -171,7 +181,7 @@ public record UserKubeconfig(Path file) {
     DurableFiles.sync(target.resolveSibling(""));
   }
 
-  private static Path nearestExisting(Path path) {
+  static Path nearestExisting(Path path) {
     return Files.exists(path) ? path : nearestExisting(Objects.requireNonNull(path.getParent()));
   }
 
@@ -192,62 +202,130 @@ public record UserKubeconfig(Path file) {
     }
   }
 
+  /** Returns whether the file has a context that {@code up} has added. */
+  public boolean has(String context) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    KubeConfig config = load(file);
+    return config.contexts().contains(context) && !isOtherCluster(config, context);
+  }
+
   /** Replaces the entries of {@code changed}, unless its context has been removed from the file. */
   public void renew(KubeConfig changed) throws IOException {
-    if (!Files.exists(file)) {
-      return;
-    }
-    KubeConfig before = load(file);
-    if (before.contexts().contains(changed.currentContext())
-        && !isOtherCluster(before, changed.currentContext())) {
-      // A supervisor and a command may renew at the same time.
-      Path temporary = target().resolveSibling("." + UUID.randomUUID() + ".new");
-      try {
-        before.merge(changed).write(temporary);
-        install(temporary, target());
-      } finally {
-        Files.deleteIfExists(temporary);
-      }
+    if (has(changed.currentContext())) {
+      replace(withEntries(load(file), changed));
     }
   }
 
   /**
-   * Removes the context, and deletes the file if it contained nothing else.
-   *
-   * @param otherContexts those of the host's other clusters; the first replaces a removed current
-   *     context
+   * Replaces the CAs and the credentials if the file has a copy of the administrator's entries,
+   * which is recognized by its name and a CA that both have. The server's address is kept.
    */
-  public void remove(String context, List<String> otherContexts) throws IOException {
-    deleteTemporaryFiles();
-    if (!Files.exists(file)) {
+  public void renewCopy(KubeConfig admin) throws IOException {
+    if (!Files.isRegularFile(file)) {
       return;
     }
-    KubeConfig current = load(file);
-    if (!current.contexts().contains(context) || isOtherCluster(current, context)) {
-      // An interruption can leave a backup that is only a copy.
-      if (Files.exists(backup()) && Files.mismatch(file, backup()) < 0) {
+    String name = admin.currentContext();
+    KubeConfig before = load(file);
+    JsonObject copy = document(before);
+    if (Collections.disjoint(cas(copy, name), cas(document(admin), name))) {
+      return;
+    }
+    String bundle = field(document(admin), "cluster", name, CA_DATA).findFirst().orElseThrow();
+    copy.objects("clusters").stream()
+        .filter(entry -> entry.string("name", "").equals(name))
+        .forEach(entry -> entry.ensureObject("cluster").put(CA_DATA, bundle));
+    JsonObject user = document(admin);
+    user.remove("clusters");
+    user.remove("contexts");
+    replace(
+        KubeConfig.parse(copy.toString(), Path.of(""))
+            .merge(KubeConfig.parse(user.toString(), Path.of("")))
+            .withCurrentContext(before.currentContext()));
+  }
+
+  private static List<String> cas(JsonObject document, String cluster) {
+    return field(document, "cluster", cluster, CA_DATA)
+        .map(data -> new String(Base64.getMimeDecoder().decode(data), StandardCharsets.UTF_8))
+        .flatMap(bundle -> Stream.of(bundle.replaceAll("\\s", "").split("-----[A-Z]+-----")))
+        .filter(certificate -> !certificate.isEmpty())
+        .toList();
+  }
+
+  /** A supervisor and a command may call this at the same time. */
+  private void replace(KubeConfig config) throws IOException {
+    Path temporary = target().resolveSibling("." + UUID.randomUUID() + ".new");
+    try {
+      config.write(temporary);
+      install(temporary, target());
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  /**
+   * Removes the context, and never selects another. If it is the current one, its name stays in
+   * {@code current-context}, so that kubectl fails until the user chooses. Without that name,
+   * kubectl would use the current context of the next file in KUBECONFIG.
+   *
+   * @return whether the user now has to choose one of the remaining contexts
+   */
+  public boolean remove(String context) throws IOException {
+    return remove(context, UserKubeconfigLocator.ofThisProcess().files());
+  }
+
+  boolean remove(String context, List<Path> callerFiles) throws IOException {
+    deleteTemporaryFiles();
+    if (!has(context)) {
+      // An interruption can leave a backup that has nothing that the file lacks.
+      if (Files.exists(file) && Files.exists(backup()) && isRestored()) {
         Files.delete(backup());
       }
-      return;
+      return false;
     }
+    KubeConfig current = load(file);
     KubeConfig remaining = current.without(context);
-    if (current.currentContext().equals(context)) {
-      remaining =
-          remaining.withCurrentContext(
-              otherContexts.stream().filter(current.contexts()::contains).findFirst().orElse(""));
-    }
-    boolean isUnchanged = Files.exists(backup()) && sameEntries(remaining);
-    if (isUnchanged && Files.isSymbolicLink(file)) {
-      write(Files.readAllBytes(backup()));
+    boolean hasOthers =
+        !isEmpty(remaining)
+            || (callerFiles.contains(file)
+                && callerFiles.stream().anyMatch(one -> !one.equals(file) && Files.exists(one)));
+    String selected = hasOthers ? current.currentContext() : "";
+    remaining = remaining.withCurrentContext(selected);
+    Optional<String> original = Files.exists(backup()) ? original(remaining) : Optional.empty();
+    if (original.isPresent()) {
+      write(original.get(), Platform.files().permissions(backup()));
       Files.delete(backup());
-    } else if (isUnchanged) {
-      Files.move(
-          backup(), file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } else if (isEmpty(remaining) && !Files.exists(backup())) {
+    } else if (!hasOthers && !Files.exists(backup())) {
       Files.delete(file);
     } else {
       write(remaining);
     }
+    return selected.equals(context);
+  }
+
+  private boolean isRestored() throws IOException {
+    return Files.mismatch(file, backup()) < 0
+        || original(load(file)).equals(Optional.of(TextFiles.read(file)));
+  }
+
+  /**
+   * Returns the backup's text, with its comments and with the current context of {@code wanted}, or
+   * empty if the two differ in anything else.
+   */
+  private Optional<String> original(KubeConfig wanted) throws IOException {
+    if (!sameEntries(wanted)) {
+      return Optional.empty();
+    }
+    String text = TextFiles.read(backup());
+    String selected = wanted.currentContext();
+    if (load(backup()).currentContext().equals(selected)) {
+      return Optional.of(text);
+    }
+    Matcher line = PLAIN_CURRENT_CONTEXT.matcher(text);
+    return selected.matches("[a-zA-Z][-\\w.:/@]*") && line.find()
+        ? Optional.of(line.replaceFirst("current-context: \"" + selected + "\""))
+        : Optional.empty();
   }
 
   private static boolean isEmpty(KubeConfig config) {

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
 import kontiki.base.platform.FileOperations;
 import kontiki.base.platform.Platform;
 import kontiki.orchestrator.client.KubeConfig;
@@ -51,13 +50,97 @@ class UserKubeconfigTest {
     file = directory.resolve(".kube/config");
   }
 
+  private void choose(String context) throws IOException {
+    KubeConfig.load(file).withCurrentContext(context).write(file);
+  }
+
+  private static String withCurrent(String text, String context) {
+    return text.replace("current-context: work", "current-context: \"" + context + "\"");
+  }
+
+  private UserKubeconfig existing(String text) throws IOException {
+    Files.createDirectories(file.getParent());
+    return new UserKubeconfig(Files.writeString(file, text));
+  }
+
+  @Test
+  void removalKeepsTheContextThatTheUserHasChosenSince() throws IOException {
+    String original =
+        OTHERS.replace("contexts:\n", "contexts:\n- {name: staging, context: {cluster: work}}\n");
+    UserKubeconfig user = existing(original);
+    user.merge(ADDED, List.of());
+    choose("staging");
+
+    assertThat(user.remove("kontiki")).isFalse();
+
+    assertThat(file).hasContent(withCurrent(original, "staging"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"missing", "", OTHERS, "{current-context: a, contexts: [{name: a}]}"})
+  void removingTheCurrentContextSelectsNoOtherCluster(String first) throws IOException {
+    Path second = Files.writeString(directory.resolve("second"), OTHERS.replace("work", "prod"));
+    List<Path> files = List.of(file, second);
+    UserKubeconfig user = first.equals("missing") ? new UserKubeconfig(file) : existing(first);
+    user.merge(ADDED, List.of());
+
+    assertThat(user.remove("kontiki", files)).isTrue();
+
+    KubeConfig merged = KubeConfig.loadAll(files);
+    assertThat(merged.currentContext()).isEqualTo("kontiki");
+    assertThat(merged.contexts()).contains("prod").doesNotContain("kontiki");
+  }
+
+  @Test
+  void addingAtBootSelectsNothing() throws IOException {
+    existing(OTHERS).add(ADDED, List.of());
+    assertThat(KubeConfig.load(file).contexts()).containsExactly("work", "kontiki");
+    assertThat(KubeConfig.load(file).currentContext()).isEqualTo("work");
+  }
+
+  @Test
+  void keepsTheNamespaceOfTheContext() throws IOException {
+    UserKubeconfig user = new UserKubeconfig(file);
+    user.merge(ADDED, List.of());
+    String context = "{name: kontiki, context: {cluster: kontiki, user: kontiki, namespace: shop}}";
+    KubeConfig.load(file)
+        .merge(KubeConfig.parse("contexts: [" + context + "]", directory))
+        .write(file);
+
+    user.renew(ADDED);
+    assertThat(user.merge(ADDED, List.of())).isFalse();
+
+    assertThat(KubeConfig.load(file).namespace()).isEqualTo("shop");
+  }
+
+  @Test
+  void renewsOnlyACopyFromTheSameCluster() throws IOException {
+    String old = "-----BEGIN CERTIFICATE-----\nb2xk\n-----END CERTIFICATE-----\n";
+    String next = old.replace("b2xk", "bmV3");
+    KubeConfig admin =
+        KubeConfig.of("kontiki", "kontiki", "https://a:6443", next + old, "c2", "k2");
+    KubeConfig.of("kontiki", "kontiki", "https://b:6443", old, "c1", "k1").write(file);
+    new UserKubeconfig(file).renewCopy(admin);
+    assertThat(KubeConfig.load(file).connection())
+        .isEqualTo(
+            KubeConfig.of("kontiki", "kontiki", "https://b:6443", next + old, "c2", "k2")
+                .connection());
+
+    KubeConfig other =
+        KubeConfig.of(
+            "kontiki", "kontiki", "https://a:6443", old.replace("b2xk", "eA=="), "c", "k");
+    other.write(file);
+    new UserKubeconfig(file).renewCopy(admin);
+    assertThat(file).hasContent(other.yaml());
+  }
+
   @Test
   void createsAndRemovesMissingFile() throws IOException {
     new UserKubeconfig(file).merge(ADDED, List.of());
     assertThat(KubeConfig.load(file).currentContext()).isEqualTo("kontiki");
     assertThat(PosixFilePermissions.toString(Platform.files().permissions(file)))
         .isEqualTo("rw-------");
-    new UserKubeconfig(file).remove("kontiki", List.of());
+    new UserKubeconfig(file).remove("kontiki");
     assertThat(file).doesNotExist();
   }
 
@@ -69,7 +152,8 @@ class UserKubeconfigTest {
     new UserKubeconfig(file).merge(ADDED, List.of());
     assertThat(KubeConfig.load(file).contexts()).containsExactly("work", "kontiki");
     assertThat(directory.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
-    new UserKubeconfig(file).remove("kontiki", List.of());
+    choose("work");
+    assertThat(new UserKubeconfig(file).remove("kontiki")).isFalse();
     assertThat(Files.readString(file)).isEqualTo(OTHERS);
     assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
   }
@@ -88,7 +172,7 @@ class UserKubeconfigTest {
     Files.writeString(file, original);
 
     new UserKubeconfig(file).merge(ADDED, List.of());
-    new UserKubeconfig(file).remove("kontiki", List.of());
+    new UserKubeconfig(file).remove("kontiki");
 
     assertThat(Files.readString(file)).isEqualTo(original);
     assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
@@ -115,7 +199,7 @@ class UserKubeconfigTest {
     user.merge(ADDED, List.of());
     KubeConfig more = KubeConfig.of("new", "new", "https://new:6443", "ca", "cert", "key");
     KubeConfig.load(file).merge(more).write(file);
-    user.remove("kontiki", List.of());
+    user.remove("kontiki");
     assertThat(KubeConfig.load(file).contexts()).containsExactly("work", "new");
     assertThat(directory.resolve(".kube/config.before-kontiki")).hasContent(OTHERS);
   }
@@ -129,7 +213,7 @@ class UserKubeconfigTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining(file + " is not a valid kubeconfig");
     assertThatThrownBy(() -> user.merge(ADDED, List.of())).isInstanceOf(IOException.class);
-    assertThatThrownBy(() -> user.remove("kontiki", List.of())).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> user.remove("kontiki")).isInstanceOf(IOException.class);
     assertThat(file).hasContent("not: [yaml");
     assertThat(directory.resolve(".kube/config.before-kontiki")).doesNotExist();
   }
@@ -146,11 +230,11 @@ class UserKubeconfigTest {
             "kontiki-east", "kontiki-east", "https://127.0.0.1:6543", "ca", "cert", "key"),
         List.of("kontiki"));
 
-    user.remove(first, List.of(last));
+    user.remove(first);
     assertThat(KubeConfig.load(file).contexts()).containsExactly("work", last);
-    assertThat(KubeConfig.load(file).currentContext()).isEqualTo(last);
-    user.remove(last, List.of());
-    assertThat(Files.readString(file)).isEqualTo(OTHERS);
+    assertThat(KubeConfig.load(file).currentContext()).isEqualTo("kontiki-east");
+    user.remove(last);
+    assertThat(Files.readString(file)).isEqualTo(withCurrent(OTHERS, "kontiki-east"));
   }
 
   @ParameterizedTest
@@ -167,7 +251,7 @@ class UserKubeconfigTest {
     assertThatThrownBy(() -> new UserKubeconfig(file).merge(ADDED, List.of()))
         .hasMessageContaining("already uses the name kontiki");
     new UserKubeconfig(file).renew(ADDED);
-    new UserKubeconfig(file).remove("kontiki", List.of());
+    new UserKubeconfig(file).remove("kontiki");
 
     assertThat(file).hasContent(original);
   }
@@ -178,9 +262,9 @@ class UserKubeconfigTest {
     Path target = Files.writeString(directory.resolve("target"), OTHERS);
     Path link = Files.createSymbolicLink(directory.resolve("link"), target);
     new UserKubeconfig(link).merge(ADDED, List.of());
-    new UserKubeconfig(link).remove("kontiki", List.of());
+    new UserKubeconfig(link).remove("kontiki");
     assertThat(link).isSymbolicLink();
-    assertThat(target).hasContent(OTHERS);
+    assertThat(target).hasContent(withCurrent(OTHERS, "kontiki"));
   }
 
   @Test
@@ -188,7 +272,7 @@ class UserKubeconfigTest {
     new UserKubeconfig(file).merge(ADDED, List.of());
     KubeConfig user = KubeConfig.parse("users: [{name: me, user: {token: secret}}]", directory);
     KubeConfig.load(file).merge(user).write(file);
-    new UserKubeconfig(file).remove("kontiki", List.of());
+    new UserKubeconfig(file).remove("kontiki");
     assertThat(file).content().contains("secret");
   }
 
@@ -197,17 +281,5 @@ class UserKubeconfigTest {
   void refusesADevice() {
     assertThatThrownBy(() -> new UserKubeconfig(Path.of("/dev/null")).check("kontiki"))
         .hasMessageContaining("not a regular file");
-  }
-
-  @Test
-  @DisabledOnOs(OS.WINDOWS)
-  void findsTheSudoUserInAnyUserDatabase() throws IOException {
-    Path getent = directory.resolve("getent");
-    Files.writeString(getent, "#!/bin/sh\necho \"$2:*:5000:5000::/net/$1/$2:/bin/sh\"\n");
-    Files.setPosixFilePermissions(getent, PosixFilePermissions.fromString("rwx------"));
-    assertThat(UserKubeconfig.locate(Map.of("SUDO_USER", "ada"), getent.toString()))
-        .isEqualTo(Path.of("/net/passwd/ada/.kube/config"));
-    assertThat(UserKubeconfig.locate(Map.of("KUBECONFIG", ":/a:/b"), getent.toString()))
-        .isEqualTo(Path.of("/a"));
   }
 }

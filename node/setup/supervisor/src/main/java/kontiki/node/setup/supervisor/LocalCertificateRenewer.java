@@ -15,7 +15,6 @@ import kontiki.base.time.ClockStepDetector;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
-import kontiki.node.setup.spec.UserKubeconfig;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
@@ -147,9 +146,8 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
   public static void writeKubeconfigs(ClusterSpec spec, PkiDirectory pki) throws IOException {
     KubeconfigGenerator kubeconfigs = new KubeconfigGenerator(pki, spec.network());
     kubeconfigs.write(spec);
-    Optional<Path> file = spec.kubeconfig();
-    if (file.isPresent()) {
-      new UserKubeconfig(file.get()).renew(kubeconfigs.admin());
+    if (spec.kubeconfig().isPresent()) {
+      new ClusterContexts(spec).renew(kubeconfigs.admin());
     }
   }
 }

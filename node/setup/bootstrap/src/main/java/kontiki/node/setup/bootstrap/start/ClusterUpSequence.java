@@ -26,7 +26,6 @@ import kontiki.node.setup.host.outbound.NodeOutboundNatConfigurer;
 import kontiki.node.setup.host.outbound.NodeResolvConf;
 import kontiki.node.setup.host.processes.ClusterCgroups;
 import kontiki.node.setup.host.processes.ClusterProcessFinder;
-import kontiki.node.setup.host.system.CreatedDirectories;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.host.systemd.SystemdServiceControl;
 import kontiki.node.setup.spec.CertificatePlanner;
@@ -41,10 +40,12 @@ import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.spec.ProgressMarker;
 import kontiki.node.setup.spec.SecretEncryptionKeys;
-import kontiki.node.setup.spec.UserKubeconfig;
 import kontiki.node.setup.supervisor.CertificateValidityCheck;
+import kontiki.node.setup.supervisor.ClusterContexts;
 import kontiki.node.setup.supervisor.ClusterLocator;
+import kontiki.node.setup.supervisor.DatastorePresence;
 import kontiki.node.setup.supervisor.SupervisorProcess;
+import kontiki.orchestrator.client.KubeConfig;
 import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 
@@ -162,6 +163,7 @@ public final class ClusterUpSequence {
   }
 
   private void activate(Path activeSpec, boolean isRestart) throws IOException {
+    DatastorePresence.check(spec);
     if (isRestart
         && !SystemdServiceControl.isInsideUnit()
         && ClusterLocator.supervisor(spec).isPresent()) {
@@ -250,10 +252,7 @@ public final class ClusterUpSequence {
     PkiDirectory pki = prepareCredentials();
     if (certificateTimes().equals(before)) {
       // 'kontiki pki' may have reissued the kubeconfig's client certificate.
-      if (spec.kubeconfig().isPresent()) {
-        new UserKubeconfig(spec.kubeconfig().get())
-            .renew(new KubeconfigGenerator(pki, spec.network()).admin());
-      }
+      new ClusterContexts(spec).renew(new KubeconfigGenerator(pki, spec.network()).admin());
       return false;
     }
     printer.step("reissued certificates in " + layout.pki());
@@ -372,20 +371,14 @@ public final class ClusterUpSequence {
     }
   }
 
-  private void mergeKubeconfig() throws IOException {
-    PkiDirectory pki = PkiDirectory.open(layout.pki());
-    Path file = UserKubeconfig.locate();
-    new CreatedDirectories(layout.createdDirectories())
-        .recordMissing(List.of(file.resolveSibling("")));
-    ClusterSpec withFile = spec.withKubeconfig(file);
-    withFile.write(layout.spec());
-    withFile.write(HostClusters.LOCAL.activeSpec(spec.slot()));
-    new UserKubeconfig(file)
-        .merge(
-            new KubeconfigGenerator(pki, spec.network()).admin(),
-            HostClusters.LOCAL.contextsExcept(spec.slot()));
-    if (!ProgramName.isInContainer()) {
-      printer.step("context " + spec.slot().context() + " is in " + file);
+  /** Makes the cluster's context the caller's current one, unless the caller is systemd. */
+  public void mergeKubeconfig() throws IOException {
+    KubeConfig admin =
+        new KubeconfigGenerator(PkiDirectory.open(layout.pki()), spec.network()).admin();
+    if (SystemdServiceControl.isInsideUnit()) {
+      new ClusterContexts(spec).restore(admin, printer::step);
+    } else {
+      new ClusterContexts(spec).select(admin, printer::step);
     }
   }
 }

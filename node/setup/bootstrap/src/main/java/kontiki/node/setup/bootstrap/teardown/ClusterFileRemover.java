@@ -46,6 +46,7 @@ public record ClusterFileRemover(ClusterSpec spec, Consumer<String> progress) {
     if (spec.network().isHostNode()) {
       steps.add(nodePaths());
     }
+    steps.addAll(SystemdServiceControl.unbindSteps(spec));
     var created = new CreatedDirectories(spec.layout().createdDirectories());
     if (!created.list().isEmpty()) {
       String effect = "Delete these, if they are empty: " + String.join(", ", created.list()) + ".";

@@ -44,7 +44,7 @@ public final class ClusterContainerTeardown {
         new Step(
                 "remove-context",
                 "Remove the context %s from %s.".formatted(cluster.context(), file),
-                () -> new UserKubeconfig(file).remove(cluster.context(), List.of()))
+                () -> new UserKubeconfig(file).remove(cluster.context()))
             .andThen(() -> command.out().println(result(cluster, keepData))));
     return steps;
   }

@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import kontiki.base.cli.DryRunFlag;
 import kontiki.base.cli.ErrorFormatter;
 import kontiki.base.cli.Step;
@@ -32,7 +34,7 @@ import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.HostClusters;
 import kontiki.node.setup.spec.ProcessMode;
 import kontiki.node.setup.spec.ProgramName;
-import kontiki.node.setup.spec.UserKubeconfig;
+import kontiki.node.setup.supervisor.ClusterContexts;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -176,14 +178,16 @@ public final class DownCommand extends HostCommand {
     }
     ClusterTeardown teardown = new ClusterTeardown(cluster, printer::step);
     steps.addAll(teardown.stopSteps(gracePeriod));
-    cluster
-        .kubeconfig()
-        .ifPresent(file ->
-            steps.add(
-                new Step(
-                    "remove-context",
-                    "Remove the context %s from %s.".formatted(slot.context(), file),
-                    () -> removeContext(slot, file, printer))));
+    Set<Path> kubeconfigs = new ClusterContexts(cluster).files();
+    // A shutdown, or 'systemctl stop', changes no user's kubeconfig.
+    if (!kubeconfigs.isEmpty() && !SystemdServiceControl.isInsideUnit()) {
+      String names = kubeconfigs.stream().map(Path::toString).collect(Collectors.joining(", "));
+      steps.add(
+          new Step(
+              "remove-context",
+              "Remove the context %s from %s.".formatted(slot.context(), names),
+              () -> removeContext(cluster, printer)));
+    }
     var files = new ClusterFileRemover(cluster, printer::step);
     steps.addAll(keepData ? List.of(files.temporaryFiles()) : files.allFiles());
     boolean isLink = Files.isSymbolicLink(cluster.dataDirectory());
@@ -203,17 +207,11 @@ public final class DownCommand extends HostCommand {
   }
 
   /** Removes the context. A corrupt kubeconfig is reported but does not stop the teardown. */
-  private void removeContext(ClusterSlot slot, Path kubeconfig, StepPrinter printer) {
+  private void removeContext(ClusterSpec cluster, StepPrinter printer) {
     try {
-      new UserKubeconfig(kubeconfig)
-          .remove(slot.context(), HostClusters.LOCAL.contextsExcept(slot));
-      String state = keepData ? " is no longer in " : " removed from ";
-      printer.step("context " + slot.context() + state + kubeconfig);
+      new ClusterContexts(cluster).remove(printer::step);
     } catch (IOException failure) {
-      err()
-          .println(
-              "error: cannot remove the context %s: %s"
-                  .formatted(slot.context(), ErrorFormatter.text(failure)));
+      err().println(ErrorFormatter.format(failure));
       hasFailed = true;
     }
   }

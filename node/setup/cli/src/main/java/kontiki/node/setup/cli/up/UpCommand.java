@@ -18,6 +18,7 @@ import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.ClusterStarter;
 import kontiki.node.setup.cli.HostCommand;
+import kontiki.node.setup.cli.HostDataLoss;
 import kontiki.node.setup.cli.container.ClusterContainer;
 import kontiki.node.setup.cli.container.ClusterContainerStarter;
 import kontiki.node.setup.cli.container.ContainerFlags;
@@ -36,10 +37,11 @@ import kontiki.node.setup.spec.ClusterSlot;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ExternalTrafficSettings;
 import kontiki.node.setup.spec.KubeconfigGenerator;
+import kontiki.node.setup.spec.LocalNode;
 import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.ProcessMode;
 import kontiki.node.setup.spec.ProgramName;
-import kontiki.node.setup.spec.UserKubeconfig;
+import kontiki.node.setup.supervisor.ClusterContexts;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.node.setup.supervisor.SupervisorProcess;
 import kontiki.orchestrator.client.ApiClient;
@@ -143,7 +145,11 @@ public final class UpCommand extends HostCommand {
       })
   private @Nullable Boolean isolated;
 
-  @Option(names = "--yes", description = "Install missing packages without asking.")
+  @Option(
+      names = "--yes",
+      description =
+          "Do not ask before installing missing packages, or before --nodes removes a node that"
+              + " keeps the data of deleted PVCs.")
   private boolean yes;
 
   @Mixin private DryRunFlag dryRun = new DryRunFlag();
@@ -201,11 +207,13 @@ public final class UpCommand extends HostCommand {
   }
 
   private List<Step> steps(Path directory, ClusterStarter starter, StepPrinter printer)
-      throws IOException {
+      throws IOException, InterruptedException {
     Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(name, directory);
     if (existing.isPresent()) {
       checkMatchesExisting(existing.get());
       ipFamily.check(existing.get());
+    } else if (SystemdServiceControl.isInsideUnit()) {
+      throw new IOException(UpMessages.missingAtBoot(directory));
     } else {
       // For the service account key and the admin's certificate.
       RsaKeys.prepare(2);
@@ -215,14 +223,21 @@ public final class UpCommand extends HostCommand {
     ClusterSpec cluster =
         components.applyTo(
             withIsolation(proxyMode.applyTo(base.withNetwork(extraSans.applyTo(base.network())))));
+    if (selectsContext(cluster)) {
+      new ClusterContexts(cluster).check();
+    }
     return existing.isPresent() && ClusterLocator.isStarted(cluster)
         ? updateSteps(existing.get(), cluster, starter, printer)
         : startSteps(cluster, existing.isPresent(), starter, printer);
   }
 
+  private static boolean selectsContext(ClusterSpec cluster) {
+    return !cluster.network().isHostNode() && !SystemdServiceControl.isInsideUnit();
+  }
+
   private List<Step> updateSteps(
       ClusterSpec existing, ClusterSpec cluster, ClusterStarter starter, StepPrinter printer)
-      throws IOException {
+      throws IOException, InterruptedException {
     List<Step> steps = new ArrayList<>(registries.save(cluster));
     boolean hasOtherChanges = !steps.isEmpty() || !cluster.equals(existing);
     List<Step> resize = resize(existing, printer);
@@ -236,15 +251,26 @@ public final class UpCommand extends HostCommand {
     }
     podNetwork.mode().ifPresent(mode -> steps.add(changePodNetwork(cluster, mode)));
     steps.addAll(components.publish(cluster));
+    if (selectsContext(cluster)) {
+      steps.add(
+          steps.removeLast().andThen(new ClusterUpSequence(cluster, printer)::mergeKubeconfig));
+    }
+    steps.addAll(SystemdServiceControl.bindSteps(cluster));
     return steps;
   }
 
   /** Applies {@code --nodes}, or completes an interrupted removal. */
-  private List<Step> resize(ClusterSpec cluster, StepPrinter printer) throws IOException {
+  private List<Step> resize(ClusterSpec cluster, StepPrinter printer)
+      throws IOException, InterruptedException {
     int count = nodes == null ? cluster.nodes() : nodes;
     List<Step> steps = new ArrayList<>();
     if (!SystemdServiceControl.isInsideUnit()) {
       steps.addAll(new ClusterResizer(printer).steps(cluster, count));
+    }
+    if (count < cluster.nodes() && !steps.isEmpty() && !dryRun.isSet()) {
+      List<String> removed =
+          cluster.localNodes().stream().skip(count).map(LocalNode::name).toList();
+      HostDataLoss.ofDeletedVolumes(cluster, removed).confirm(yes, err());
     }
     if (!steps.isEmpty()) {
       String result = "The cluster has " + count + (count == 1 ? " node." : " nodes.");
@@ -255,16 +281,14 @@ public final class UpCommand extends HostCommand {
 
   private List<Step> startSteps(
       ClusterSpec cluster, boolean exists, ClusterStarter starter, StepPrinter printer)
-      throws IOException {
-    if (!cluster.network().isHostNode()) {
-      new UserKubeconfig(UserKubeconfig.locate()).check(cluster.slot().context());
-    }
+      throws IOException, InterruptedException {
     List<Step> steps = new ArrayList<>();
     steps.add(
         starter
             .preflight(cluster, exists)
             .andThen(() -> UpMessages.announce(cluster, exists, printer)));
     steps.add(ClusterUpSequence.writeSpec(cluster));
+    steps.addAll(SystemdServiceControl.bindSteps(cluster));
     steps.addAll(registries.save(cluster));
     steps.addAll(new ClusterUpSequence(cluster, printer).steps(this::tolerateInService));
     if (SystemdServiceControl.isInsideUnit()) {

@@ -1,13 +1,13 @@
 package kontiki.node.setup.cli.up;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.Locale;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.host.processes.ClusterCgroups;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.ProgramName;
-import kontiki.node.setup.spec.UserKubeconfig;
 import kontiki.orchestrator.api.value.IpAddresses;
 
 /** What {@code kontiki up} prints before and after it starts a cluster. */
@@ -35,6 +35,12 @@ final class UpMessages {
     }
   }
 
+  static String missingAtBoot(Path directory) {
+    return ("there is no cluster in %1$s, and kontiki.service never creates one: mount its disk,"
+            + " or run '%2$s up', with --data-dir if the cluster is in another directory")
+        .formatted(directory, ProgramName.NAME);
+  }
+
   static void printNextSteps(ClusterSpec cluster, StepPrinter printer, PrintWriter out) {
     if (ProgramName.isInContainer()) {
       return; // the addresses and commands differ outside of the container
@@ -46,9 +52,6 @@ final class UpMessages {
     String ready = cluster.nodes() == 1 ? "node ready" : cluster.nodes() + " nodes ready";
     out.println(
         String.format(Locale.ROOT, "%n%s after %.1f s. Now try:", ready, printer.seconds()));
-    if (UserKubeconfig.isVariableHidden(System.getenv())) {
-      out.println("  unset KUBECONFIG    # sudo hid it, so it may select another cluster");
-    }
     out.println(
         """
           ./kontiki ctl create deployment web --image %s

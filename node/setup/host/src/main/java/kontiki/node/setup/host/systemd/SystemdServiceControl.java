@@ -73,6 +73,31 @@ public final class SystemdServiceControl {
             || isRunning());
   }
 
+  /** Returns the step that makes the unit start this cluster, if it would start another. */
+  public static List<Step> bindSteps(ClusterSpec cluster) throws IOException {
+    if (cluster.slot().isNamed()
+        || cluster.network().isHostNode()
+        || isInsideUnit()
+        || !ProgramName.isInstalled()
+        || !SystemdUnit.LOCAL.isAvailable()
+        || !SystemdUnit.LOCAL.startsOtherThan(cluster.layout())) {
+      return List.of();
+    }
+    String effect = "Make %s use %s.".formatted(UNIT, cluster.dataDirectory());
+    return List.of(
+        new Step("bind-service", effect, () -> SystemdUnit.LOCAL.bind(cluster.layout())));
+  }
+
+  /** Returns the step that undoes {@link #bindSteps}, if there is something to undo. */
+  public static List<Step> unbindSteps(ClusterSpec cluster) throws IOException {
+    if (!SystemdUnit.LOCAL.hasSingleHostDropIn(cluster.layout())) {
+      return List.of();
+    }
+    var standard = new ClusterDataDirLayout(ClusterDataDirLayout.DEFAULT_ROOT);
+    String effect = "Delete the drop-in of " + UNIT + ".";
+    return List.of(new Step("unbind-service", effect, () -> SystemdUnit.LOCAL.bind(standard)));
+  }
+
   /** Returns whether the unit is running, starting or waiting to be restarted. */
   public static boolean isRunning() throws IOException {
     return SystemdUnit.LOCAL.isAvailable()

@@ -20,6 +20,10 @@ public record SystemdUnit(Path root) {
   public static final SystemdUnit LOCAL = new SystemdUnit(Path.of("/"));
 
   private static final String UNIT = "kontiki.service";
+  private static final String INIT_HEADER =
+      "# Of 'kontiki init' or 'kontiki join'; 'kontiki reset' takes it away.";
+  private static final String UP_HEADER =
+      "# Written by 'kontiki up --data-dir', and deleted with that cluster.";
 
   /** Returns whether the host runs systemd and the package is installed. */
   public boolean isAvailable() {
@@ -42,19 +46,61 @@ public record SystemdUnit(Path root) {
 
   /** Returns whether {@code init} or {@code join} configured the unit for this data directory. */
   public boolean isBoundTo(ClusterDataDirLayout layout) throws IOException {
-    return Files.exists(dropIn())
-        && Files.readAllLines(dropIn()).contains("ConditionPathExists=" + layout.spec());
+    return dropInText().lines().toList().contains("ConditionPathExists=" + layout.spec())
+        && !dropInText().startsWith(UP_HEADER);
   }
 
-  /**
-   * Returns whether the user has enabled the unit without a drop-in, and this is the default data
-   * directory that it starts.
-   */
-  public boolean isEnabledFor(ClusterDataDirLayout layout) {
-    return layout.root().equals(ClusterDataDirLayout.DEFAULT_ROOT)
-        && !Files.exists(dropIn())
+  /** Returns whether the user has enabled the unit, and it starts this single-host cluster. */
+  public boolean isEnabledFor(ClusterDataDirLayout layout) throws IOException {
+    return dropInText().equals(singleHostText(layout))
         && Files.isSymbolicLink(
             root.resolve("etc/systemd/system/multi-user.target.wants").resolve(UNIT));
+  }
+
+  /** Returns whether the unit would start another single-host cluster than this one. */
+  public boolean startsOtherThan(ClusterDataDirLayout layout) throws IOException {
+    String text = dropInText();
+    return (text.isEmpty() || text.startsWith(UP_HEADER)) && !text.equals(singleHostText(layout));
+  }
+
+  /** Returns whether {@link #bind} has written a drop-in for this data directory. */
+  public boolean hasSingleHostDropIn(ClusterDataDirLayout layout) throws IOException {
+    return dropInText().equals(text(UP_HEADER, layout));
+  }
+
+  /** Makes the unit start this single-host cluster. It stays enabled or disabled. */
+  public void bind(ClusterDataDirLayout layout) throws IOException {
+    String text = singleHostText(layout);
+    if (text.isEmpty()) {
+      removeDropIn();
+    } else {
+      Files.createDirectories(dropInDirectory());
+      DurableFiles.write(dropIn(), text.getBytes(StandardCharsets.UTF_8));
+    }
+    reload();
+  }
+
+  private String dropInText() throws IOException {
+    return Files.exists(dropIn()) ? Files.readString(dropIn()) : "";
+  }
+
+  /** The default data directory needs no drop-in. */
+  private static String singleHostText(ClusterDataDirLayout layout) {
+    return layout.root().equals(ClusterDataDirLayout.DEFAULT_ROOT) ? "" : text(UP_HEADER, layout);
+  }
+
+  private static String text(String header, ClusterDataDirLayout layout) {
+    return """
+    %3$s
+    [Unit]
+    RequiresMountsFor=%1$s
+    ConditionPathExists=%2$s
+
+    [Service]
+    ExecStart=
+    ExecStart=/usr/bin/kontiki up --yes --data-dir %1$s
+    """
+        .formatted(layout.root(), layout.spec(), header);
   }
 
   /**
@@ -62,18 +108,7 @@ public record SystemdUnit(Path root) {
    * Returns whether this call enabled it.
    */
   public boolean enable(ClusterDataDirLayout layout) throws IOException {
-    String text =
-"""
-# Of 'kontiki init' or 'kontiki join'; 'kontiki reset' takes it away.
-[Unit]
-RequiresMountsFor=%1$s
-ConditionPathExists=%2$s
-
-[Service]
-ExecStart=
-ExecStart=/usr/bin/kontiki up --yes --data-dir %1$s
-"""
-            .formatted(layout.root(), layout.spec());
+    String text = text(INIT_HEADER, layout);
     if (Files.exists(dropIn())
         && Files.readString(dropIn()).equals(text)
         && !Files.exists(marker())) {
@@ -96,7 +131,11 @@ ExecStart=/usr/bin/kontiki up --yes --data-dir %1$s
   public void disable() throws IOException {
     systemctl("disable");
     removeDropIn();
-    if (equals(LOCAL)) {
+    reload();
+  }
+
+  private void reload() throws IOException {
+    if (equals(LOCAL) && isAvailable()) {
       CommandRunner.run("systemctl", "daemon-reload");
     }
   }

@@ -18,6 +18,34 @@ class SystemdUnitTest {
   @TempDir Path root;
 
   @Test
+  void unitStartsTheSingleHostClusterThatWasStartedLast() throws IOException {
+    SystemdUnit service = new SystemdUnit(root);
+    var standard = new ClusterDataDirLayout(ClusterDataDirLayout.DEFAULT_ROOT);
+    var custom = new ClusterDataDirLayout(Path.of("/srv/cluster"));
+    Path dropIns = root.resolve("etc/systemd/system/kontiki.service.d");
+    assertThat(service.startsOtherThan(standard)).isFalse();
+    assertThat(service.startsOtherThan(custom)).isTrue();
+
+    service.bind(custom);
+    assertThat(dropIns.resolve("machine.conf"))
+        .content()
+        .contains("RequiresMountsFor=/srv/cluster", "--data-dir /srv/cluster");
+    assertThat(service.startsOtherThan(standard)).isTrue();
+    assertThat(service.hasSingleHostDropIn(custom)).isTrue();
+    assertThat(service.hasSingleHostDropIn(standard)).isFalse();
+    assertThat(service.isBoundTo(custom) || service.isEnabledFor(custom)).isFalse();
+
+    Path wanted = Files.createDirectory(dropIns.resolveSibling("multi-user.target.wants"));
+    Files.createSymbolicLink(wanted.resolve("kontiki.service"), Path.of("unit"));
+    assertThat(service.isEnabledFor(custom)).isTrue();
+    assertThat(service.isEnabledFor(standard)).isFalse();
+
+    service.bind(standard);
+    assertThat(dropIns).doesNotExist();
+    assertThat(service.isEnabledFor(standard)).isTrue();
+  }
+
+  @Test
   void unitStaysEnabledUntilReset() throws IOException {
     Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/systemctl")), "no systemctl here");
     SystemdUnit service = new SystemdUnit(root);

@@ -14,14 +14,19 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import kontiki.base.cli.ErrorFormatter;
 import kontiki.base.time.Poller;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.KubeconfigGenerator;
+import kontiki.node.setup.spec.UserKubeconfig;
+import kontiki.node.setup.spec.UserKubeconfigLocator;
+import kontiki.node.setup.supervisor.ClusterContexts;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import kontiki.node.setup.supervisor.LocalCertificateRenewer;
 import kontiki.orchestrator.client.ApiClient;
 import kontiki.orchestrator.client.ApiException;
+import kontiki.orchestrator.client.KubeConfig;
 import kontiki.orchestrator.client.ListOptions;
 import kontiki.pki.ca.AuthorityFiles;
 import kontiki.pki.ca.CaConsumers;
@@ -60,9 +65,6 @@ public final class CaPropagationWaiter implements CaConsumers {
                     + " with '%s', then run this command again to resume")
                 .formatted(spec.dataDirectory(), spec.slot().command("up")));
       }
-      if (set == CertificateSet.API_SERVER) {
-        updateKubeconfigs(spec, directory, progress);
-      }
       try (ApiClient api = KubeconfigGenerator.connectAsAdmin(spec)) {
         List<String> unmanaged = new ArrayList<>();
         if (spec.network().isHostNode()) {
@@ -88,12 +90,28 @@ public final class CaPropagationWaiter implements CaConsumers {
   }
 
   /** The supervisor does this too, but possibly after the next phase has locked them out. */
-  private static void updateKubeconfigs(
-      ClusterSpec spec, PkiDirectory directory, Consumer<String> progress) {
-    try {
-      LocalCertificateRenewer.writeKubeconfigs(spec, directory);
-    } catch (IOException e) {
-      progress.accept("warning: a kubeconfig stays outdated: " + e.getMessage());
+  @Override
+  public void updateCopies(PkiDirectory directory, CertificateSet set) throws IOException {
+    Optional<ClusterSpec> found = cluster(directory).filter(ClusterSpec::hasControlPlane);
+    if (set != CertificateSet.API_SERVER || found.isEmpty()) {
+      return;
+    }
+    ClusterSpec spec = found.get();
+    LocalCertificateRenewer.writeKubeconfigs(spec, directory);
+    // After 'init', users copy admin.kubeconfig themselves, so only the caller's copy is known.
+    KubeConfig admin = new KubeconfigGenerator(directory, spec.network()).admin();
+    UserKubeconfigLocator caller = UserKubeconfigLocator.ofThisProcess();
+    List<Path> copies = new ArrayList<>(caller.files());
+    caller.fileOfRootShell().ifPresent(copies::add);
+    copies.removeIf(file -> file.startsWith(spec.dataDirectory()));
+    copies.removeAll(new ClusterContexts(spec).files());
+    for (Path file : copies) {
+      try {
+        new UserKubeconfig(file).renewCopy(admin);
+      } catch (IOException failure) {
+        throw new IOException(
+            "cannot update the kubeconfig " + file + ": " + ErrorFormatter.text(failure), failure);
+      }
     }
   }
 
