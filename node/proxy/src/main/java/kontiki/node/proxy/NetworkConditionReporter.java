@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import kontiki.base.files.FileProblems;
 import kontiki.orchestrator.api.value.Timestamps;
+import kontiki.node.proxy.policy.PolicyEnforcementScope;
 import kontiki.orchestrator.client.ApiException;
 import kontiki.orchestrator.client.Json;
 import kontiki.orchestrator.client.PatchType;
@@ -78,6 +79,20 @@ public final class NetworkConditionReporter {
         "NetworkPoliciesApplied",
         "network policies are enforced on this node");
     isWritten = false;
+  }
+
+  /** Publishes whether policies cover all of the node's pods. The next call retries a failure. */
+  void reportScope(Node node, PolicyEnforcementScope scope) {
+    String key = PolicyEnforcementScope.ANNOTATION;
+    if (scope.annotationValue().equals(node.getMetadata().getAnnotations().get(key))) {
+      return;
+    }
+    var patch = Map.of("metadata", Map.of("annotations", Map.of(key, scope.annotationValue())));
+    try {
+      nodeClient.withClient(nodes -> nodes.mergePatch(node.getMetadata().getName(), patch));
+    } catch (IOException | ApiException e) {
+      LOG.warn("cannot set the annotation {} on the Node: {}", key, e.getMessage());
+    }
   }
 
   /** Lists the configuration files that are ignored. The next call retries a failed update. */

@@ -311,6 +311,7 @@ public final class NodeNetworkSyncer implements AutoCloseable {
     }
     if (node.isPresent()) {
       backends.condition().reportRecovery(node.get());
+      backends.condition().reportScope(node.get(), PolicyEnforcementScope.of(plugin));
     }
   }
 

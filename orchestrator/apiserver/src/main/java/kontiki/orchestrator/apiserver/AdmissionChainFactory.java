@@ -32,6 +32,7 @@ import kontiki.orchestrator.apiserver.admission.PrivilegedContainerValidator;
 import kontiki.orchestrator.apiserver.admission.PvcResizeAdmission;
 import kontiki.orchestrator.apiserver.admission.RbacEscalationAdmission;
 import kontiki.orchestrator.apiserver.admission.ResourceClaimStatusAdmission;
+import kontiki.orchestrator.apiserver.admission.RestoreAdmission;
 import kontiki.orchestrator.apiserver.admission.RuntimeClassAdmission;
 import kontiki.orchestrator.apiserver.admission.ServiceAccountAdmission;
 import kontiki.orchestrator.apiserver.admission.StorageObjectInUseProtection;
@@ -123,6 +124,7 @@ final class AdmissionChainFactory {
             lookup("nodes"), lookup("pods"), lookup("serviceaccounts"), audiences, authorizer));
     // These are part of authorization, so no flag disables them.
     plugins.add(new CreateOnUpdateAdmission(authorizer));
+    plugins.add(new RestoreAdmission(authorizer));
     plugins.add(new DeviceAdminAccessAdmission(lookup("namespaces")));
     plugins.add(new ResourceClaimStatusAdmission(authorizer));
     plugins.add(

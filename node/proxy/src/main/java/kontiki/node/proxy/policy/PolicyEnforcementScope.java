@@ -15,6 +15,12 @@ public enum PolicyEnforcementScope {
   /** Pods may have any IP, so only known pods are covered. */
   KNOWN_PODS("are enforced only for traffic that this node forwards, once a pod's IP is known");
 
+  /** The annotation of a Node that says whether NetworkPolicies cover all of its pods. */
+  public static final String ANNOTATION = "kontiki.io/network-policies";
+
+  /** The value of {@link #ANNOTATION} if they do. */
+  public static final String ENFORCED = "enforced";
+
   private final String description;
 
   PolicyEnforcementScope(String description) {
@@ -32,6 +38,11 @@ public enum PolicyEnforcementScope {
               default -> KNOWN_PODS;
             })
         .orElse(POD_CIDR);
+  }
+
+  /** Returns the value of {@link #ANNOTATION}. */
+  public String annotationValue() {
+    return this == KNOWN_PODS ? "partial" : ENFORCED;
   }
 
   /** Describes the scope for a log message. */

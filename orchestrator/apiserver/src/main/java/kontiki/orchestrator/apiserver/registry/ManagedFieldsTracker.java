@@ -32,14 +32,16 @@ final class ManagedFieldsTracker {
   /**
    * Records the call's manager as the owner of the fields that its request changes. Runs before
    * admission, so nobody owns what admission and the strategies add. Does nothing for an apply,
-   * which has already recorded its fields.
+   * which has already recorded its fields, and for a restore, which sends them.
    *
    * @param object in the call's version; its managedFields are set in place
    * @param old in the call's version; null for a new object
    */
   static void recordWrite(
       ResourceCall call, JsonObject object, @Nullable JsonObject old, Instant now) {
-    if (call.options().apply() || UNTRACKED_SUBRESOURCES.contains(call.subresource())) {
+    if (call.options().apply()
+        || UNTRACKED_SUBRESOURCES.contains(call.subresource())
+        || RestoredObjects.isRestore(call, object)) {
       return;
     }
     // Only a client's own document is already in canonical form.

@@ -121,11 +121,14 @@ public final class ObjectWriter {
         POSITIVE_NUMBER.matcher(ObjectMetadataAccessor.resourceVersion(object)).matches();
     ObjectPruningAndDefaulting.setTypeAndNamespace(call, object);
     ObjectMetadataAccessor.fillForCreate(object, newUid(), Timestamps.seconds(now));
+    boolean isRestore = RestoredObjects.isRestore(call, object);
     ManagedFieldsTracker.recordWrite(call, object, null, now);
     Object managedFields = object.at("metadata", "managedFields");
     admission.admit(new AdmissionRequest(AdmissionRequest.Operation.CREATE, call, object, null));
     ManagedFieldsTracker.restoreIfMalformed(call, object, managedFields);
+    RestoredObjects.unmark(object);
     JsonObject stored = ObjectConverter.convert(object, resource.type());
+    JsonObject saved = isRestore ? stored.deepCopy() : null;
     StoredEmptyLists.replaceByNull(resource.type(), stored);
     StatusRules.clearForCreate(call.type(), stored);
     DisabledFields.drop(call, stored, null);
@@ -134,6 +137,9 @@ public final class ObjectWriter {
     strategy.recordCreator(stored, call.user());
     if (strategy.hasGeneration()) {
       ObjectMetadataAccessor.of(stored).put("generation", 1L);
+    }
+    if (saved != null) {
+      RestoredObjects.keepSavedFields(stored, saved);
     }
     stored = ObjectPruningAndDefaulting.normalize(resource.type(), stored);
 
@@ -288,6 +294,7 @@ public final class ObjectWriter {
     Object managedFields = next.at("metadata", "managedFields");
     next = admissionAdapter.admitUpdate(call, next, old);
     ManagedFieldsTracker.restoreIfMalformed(call, next, managedFields);
+    RestoredObjects.unmark(next);
     JsonObject stored = ObjectConverter.convert(next, resource.type());
     StoredEmptyLists.replaceByNull(resource.type(), stored);
     DisabledFields.drop(call, stored, old);

@@ -37,6 +37,8 @@ record MetadataSetting(
           kontiki.io/device-plugin-resources kontiki.io/doctor kontiki.io/metrics-targets
           kontiki.io/published-entries kontiki.io/selinux kontiki.io/upgrade kontiki.io/wireguard
           backup.kontiki.io/last-good-copy backup.kontiki.io/problem backup.kontiki.io/restoring
+          backup.kontiki.io/allowed backup.kontiki.io/copy-of backup.kontiki.io/held-objects
+          backup.kontiki.io/restored-object backup.kontiki.io/to-replace kontiki.io/network-policies
           federation.kontiki.io/cluster federation.kontiki.io/imported federation.kontiki.io/join-csr
           federation.kontiki.io/manifest-set federation.kontiki.io/manifests-hash
           federation.kontiki.io/overwrite-sequence federation.kontiki.io/revision
