@@ -110,6 +110,7 @@ class BusyDatabaseBackupTest {
   /** With data checksums, reading a damaged page is an error, and pg_amcheck reads them all. */
   private void checkCopy() {
     kontiki("backup restore -n shop --as copy");
+    kontiki("backup start copy");
     within(120, () -> cluster.kubectl("-n copy logs lmdb-0").succeeds("^consistent after [1-9]"));
     within(900, () -> cluster.kubectl("-n copy exec db-0 -- pg_isready").succeeds());
     inDatabase("copy", "pg_amcheck --install-missing --heapallindexed postgres");

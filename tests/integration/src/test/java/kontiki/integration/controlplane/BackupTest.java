@@ -48,7 +48,7 @@ class BackupTest {
 
   @TempDir private Path directory;
 
-  private ClusterSpec machine(int number) throws IOException {
+  static ClusterSpec machine(Path directory, int number) throws IOException {
     String address = "127.0.8." + number;
     return new ClusterSpec(
         "same-id",
@@ -134,7 +134,7 @@ class BackupTest {
 
   @Test
   void restoresDatastoreAndCas() throws Exception {
-    ClusterSpec before = machine(1);
+    ClusterSpec before = machine(directory, 1);
     before.write(before.layout().spec());
     PkiDirectory pki = certificates(before);
     SecretEncryptionKeys.ensure(before);
@@ -161,7 +161,7 @@ class BackupTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("the passphrase is wrong");
 
-    ClusterSpec after = machine(2);
+    ClusterSpec after = machine(directory, 2);
     Path parts = Files.createDirectories(directory.resolve("parts"));
     ClusterBackup.Content content = ClusterBackup.read(file, PASSPHRASE, parts);
     assertThat(content.spec()).isEqualTo(before);

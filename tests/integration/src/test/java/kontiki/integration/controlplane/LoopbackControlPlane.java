@@ -80,10 +80,7 @@ public final class LoopbackControlPlane implements AutoCloseable {
     processes.add(
         ComponentProcess.start(
             directory, "info", SingleMemberFlags.flags(directory.resolve("store"), pki)));
-    List<String> flags =
-        new ArrayList<>(
-            TestControlPlane.apiServerFlags(
-                pki, "https://127.0.0.1:" + processes.getFirst().port("listening address=")));
+    List<String> flags = new ArrayList<>(TestControlPlane.apiServerFlags(pki, storeUrl()));
     flags.removeIf(
         flag -> flag.matches("--(encryption|secure-port|node-client|enable-bootstrap).*"));
     flags.addAll(
@@ -108,6 +105,10 @@ public final class LoopbackControlPlane implements AutoCloseable {
             client.get("/readyz").length > 0
                 && client.resource(Namespace.class).find("default").isPresent());
     create(ServiceAccount.class, "{metadata: {name: default}}");
+  }
+
+  String storeUrl() throws IOException, InterruptedException {
+    return "https://127.0.0.1:" + processes.getFirst().port("listening address=");
   }
 
   /** Starts the controllers, with flags for both implementations and for Kubernetes alone. */

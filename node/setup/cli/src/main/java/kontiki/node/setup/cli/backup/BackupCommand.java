@@ -57,6 +57,7 @@ import picocli.CommandLine.Spec;
       BackupListCommand.Show.class,
       BackupCommand.Verify.class,
       BackupRestoreCommand.class,
+      BackupStartCommand.class,
       BackupRemoveCommand.class,
       BackupCommand.Task.class
     },

@@ -183,6 +183,10 @@ final class NamespaceRestoreFlags {
       command
           .out()
           .printf("Namespace %s is restored from backup %s.%n", request.target(), backup.id());
+      if (request.isCopy()) {
+        String start = cluster.slot().command("backup start " + request.target());
+        command.out().printf("Its workloads are stopped. To start them: sudo %s%n", start);
+      }
     }
   }
 

@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Set;
+import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import kontiki.node.setup.maintenance.backup.restore.StoredObjects.Stored;
@@ -21,11 +21,10 @@ import kontiki.orchestrator.api.yaml.Yaml;
 
 /**
  * Makes the record of a Helm release describe the copy of its namespace. Helm deletes and upgrades
- * whatever that record names, so everything outside the namespace is dropped from it. Pure.
- *
- * @param customKinds the custom kinds that are known to be namespaced, as "GROUP KIND"
+ * whatever that record names, and a rollback creates it. The record therefore keeps only what the
+ * {@link CopyRules} let the copy have without a permission. Pure.
  */
-record HelmReleaseRewriter(NamespaceRenamer renamer, Set<String> customKinds) {
+record HelmReleaseRewriter(NamespaceRenamer renamer) {
   private static final String KEY = "release";
   private static final int MAX_BYTES = 32 << 20;
 
@@ -73,27 +72,27 @@ record HelmReleaseRewriter(NamespaceRenamer renamer, Set<String> customKinds) {
     for (String document : manifest.split("(?m)^---[ \\t]*", -1)) {
       for (Object parsed :
           Yaml.parseAll(document.getBytes(StandardCharsets.UTF_8), JsonLimits.REQUEST)) {
-        if (parsed instanceof JsonObject object && isInNamespace(object)) {
-          renamer.rename(object);
-          kept.append("---\n").append(Yaml.write(object));
+        if (parsed instanceof JsonObject object) {
+          copyOf(object).ifPresent(copy -> kept.append("---\n").append(Yaml.write(copy)));
         }
       }
     }
     return kept.toString();
   }
 
-  private boolean isInNamespace(JsonObject object) {
-    String apiVersion = object.string("apiVersion", "");
-    String kind = object.string("kind", "");
-    ResourceType type = ResourceCatalog.builtin().byKind(apiVersion, kind);
+  private Optional<JsonObject> copyOf(JsonObject object) {
+    ResourceType type =
+        ResourceCatalog.builtin()
+            .byKind(object.string("apiVersion", ""), object.string("kind", ""));
     String namespace = object.stringOrEmpty("metadata", "namespace");
-    return (type == null ? customKinds.contains(kindOf(object)) : type.namespaced())
-        && (namespace.isEmpty() || namespace.equals(renamer.source()));
-  }
-
-  /** Returns an entry for {@link #customKinds}. */
-  static String kindOf(JsonObject object) {
-    return object.string("apiVersion", "").split("/", 2)[0] + " " + object.string("kind", "");
+    if (type == null
+        || !(namespace.isEmpty() || namespace.equals(renamer.source()))
+        || CopyRules.reasonToHold(type.groupResource(), object).isPresent()) {
+      return Optional.empty();
+    }
+    renamer.rename(object);
+    return Optional.of(
+        CopyRules.reduce(type.groupResource(), CopyRules.detach(type.groupResource(), object)));
   }
 
   private static JsonObject decompress(byte[] bytes) throws IOException {

@@ -19,7 +19,7 @@ public record NamespaceContent(
     JsonObject namespace, List<Stored> objects, Map<String, JsonObject> pvs) {
   static final String PVCS = "persistentvolumeclaims";
   private static final String PVS = "persistentvolumes";
-  private static final String NAMESPACES = "namespaces";
+  static final String NAMESPACES = "namespaces";
 
   public static NamespaceContent read(ClusterBackup.Content content, String name)
       throws IOException {

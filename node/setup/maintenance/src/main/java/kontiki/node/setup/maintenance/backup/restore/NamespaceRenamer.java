@@ -3,6 +3,8 @@ package kontiki.node.setup.maintenance.backup.restore;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Set;
+import java.util.regex.Pattern;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -13,11 +15,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param source the namespace in the backup
  * @param target the namespace of the copy
+ * @param services the names of its Services
  */
-record NamespaceRenamer(String source, String target) {
+record NamespaceRenamer(String source, String target, Set<String> services) {
+  private static final Pattern SHORT_SERVICE_NAME =
+      Pattern.compile("(?<![\\w-])([a-z0-9-]++)\\.([a-z0-9-]++)(?![\\w.])");
+
   /**
    * Changes an object in place: each field that names a namespace, such as {@code targetNamespace},
-   * and each name of a Service, such as {@code db.shop.svc}.
+   * each name of a Service, such as {@code db.shop.svc} or {@code db.shop}, and the user and group
+   * names of its ServiceAccounts.
    */
   void rename(JsonObject object) {
     if (object.string("kind", "").equals("Secret")) {
@@ -62,8 +69,20 @@ record NamespaceRenamer(String source, String target) {
     if (text.equals(source)) {
       return field.matches("(?i).*namespaces?|kubernetes\\.io/metadata\\.name") ? target : text;
     }
-    return text.contains(source + ".svc")
-        ? text.replaceAll("(?<=\\.)" + source + "(?=\\.svc(?![a-z0-9-]))", target)
-        : text;
+    if (!text.contains(source)) {
+      return text;
+    }
+    String renamed =
+        text.replaceAll("(?<=\\.)" + source + "(?=\\.svc(?![a-z0-9-]))", target)
+            .replaceAll("(?<=system:serviceaccounts?:)" + source + "(?![a-z0-9-])", target);
+    // A short name such as db.shop can also be that of an object, or a label's value.
+    return text.matches("[\\w.-]+") && !field.matches("(?i).*(host|server|addr|url|endpoint).*")
+        ? renamed
+        : SHORT_SERVICE_NAME
+            .matcher(renamed)
+            .replaceAll(match ->
+                services.contains(match.group(1)) && match.group(2).equals(source)
+                    ? "$1." + target
+                    : "$0");
   }
 }

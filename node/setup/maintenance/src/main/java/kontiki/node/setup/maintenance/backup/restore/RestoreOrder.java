@@ -35,24 +35,25 @@ record RestoreOrder(
           "roles.rbac.authorization.k8s.io",
           "rolebindings.rbac.authorization.k8s.io");
 
-  /** Pods come first, before a controller can use up their share of a quota. */
+  /**
+   * Pods come first, before a controller can use up their share of a quota. Revisions and Jobs come
+   * before their owners, which would otherwise create them again.
+   */
   private static final List<String> WORKLOADS =
       List.of(
           "pods",
+          "controllerrevisions.apps",
           "statefulsets.apps",
           "jobs.batch",
           "daemonsets.apps",
           "replicasets.apps",
           "replicationcontrollers",
           "deployments.apps",
-          "cronjobs.batch");
+          "cronjobs.batch",
+          "horizontalpodautoscalers.autoscaling");
 
   private static final Set<String> RECREATED_BY_OWNER =
-      Set.of(
-          "pods",
-          "replicasets.apps",
-          "controllerrevisions.apps",
-          "endpointslices.discovery.k8s.io");
+      Set.of("pods", "endpointslices.discovery.k8s.io");
 
   static RestoreOrder of(List<Stored> objects) {
     var order =
@@ -66,7 +67,9 @@ record RestoreOrder(
         .filter(RestoreOrder::isNeeded)
         .forEach(stored -> order.listOf(stored).add(stored));
     order.passive.sort(byPosition(FIRST));
-    order.workloads.sort(byPosition(WORKLOADS));
+    // An operator that finds its resource would create the dependents of that resource itself.
+    order.workloads.sort(
+        byPosition(WORKLOADS).thenComparing(stored -> !hasController(stored.object())));
     return order;
   }
 
@@ -79,11 +82,19 @@ record RestoreOrder(
     } else if (stored.resource().equals("resourcequotas")) {
       return quotas;
     }
-    JsonObject object = stored.object();
-    boolean isBuiltIn =
-        ResourceCatalog.builtin().byKind(object.string("apiVersion", ""), object.string("kind", ""))
-            != null;
-    return isBuiltIn && !WORKLOADS.contains(stored.resource()) ? passive : workloads;
+    return isBuiltIn(stored.object()) && !isBuiltInWorkload(stored.resource())
+        ? passive
+        : workloads;
+  }
+
+  static boolean isBuiltIn(JsonObject object) {
+    return ResourceCatalog.builtin()
+            .byKind(object.string("apiVersion", ""), object.string("kind", ""))
+        != null;
+  }
+
+  static boolean isBuiltInWorkload(String resource) {
+    return WORKLOADS.contains(resource);
   }
 
   private static Comparator<Stored> byPosition(List<String> resources) {
@@ -91,7 +102,7 @@ record RestoreOrder(
         stored -> Math.floorMod(resources.indexOf(stored.resource()), resources.size() + 1));
   }
 
-  /** Leaves out what has finished, and what a controller creates again. */
+  /** Leaves out events, finished pods, and what a controller creates again. */
   private static boolean isNeeded(Stored stored) {
     JsonObject object = stored.object();
     JsonObject metadata = object.objectOrEmpty("metadata");
@@ -99,17 +110,14 @@ record RestoreOrder(
       return false;
     }
     return switch (stored.resource()) {
-      case "events", "events.events.k8s.io", "leases.coordination.k8s.io" -> false;
+      case "events", "events.events.k8s.io" -> false;
       case "endpoints" ->
           !metadata.objectOrEmpty("labels").has("endpoints.kubernetes.io/managed-by");
       case "pods" ->
           !Set.of("Succeeded", "Failed").contains(object.stringOrEmpty("status", "phase"));
-      // A finished Job must not run again.
-      case "jobs.batch" ->
-          object.objectOrEmpty("status").objects("conditions").stream()
-              .noneMatch(condition ->
-                  Set.of("Complete", "Failed").contains(condition.string("type", ""))
-                      && "True".equals(condition.string("status")));
+      case "resourceclaims.resource.k8s.io" ->
+          metadata.objects("ownerReferences").stream()
+              .noneMatch(owner -> owner.string("kind", "").equals("Pod"));
       case NamespaceContent.PVCS -> !BackupPlan.isEphemeral(object);
       // It would be signed again, perhaps with another namespace's identity for the old pod's key.
       case "podcertificaterequests.certificates.k8s.io" -> false;

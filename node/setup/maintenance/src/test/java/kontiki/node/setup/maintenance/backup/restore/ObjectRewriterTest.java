@@ -37,7 +37,7 @@ class ObjectRewriterTest {
           false | secrets | metadata: {deletionTimestamp: now}
           true  | persistentvolumeclaims | metadata: {deletionTimestamp: now}
           true  | jobs.batch | status: {active: 1}
-          false | jobs.batch | status: {conditions: [{type: Complete, status: "True"}]}
+          true  | jobs.batch | status: {conditions: [{type: Complete, status: "True"}]}
           false | persistentvolumeclaims | metadata: {ownerReferences: [{kind: Pod}]}
           true  | persistentvolumeclaims | metadata: {ownerReferences: [{kind: StatefulSet, controller: true}]}
           """)
@@ -51,10 +51,10 @@ class ObjectRewriterTest {
       delimiter = '|',
       textBlock =
           """
-          old | services | spec: {clusterIP: 10.96.0.5, ports: [{nodePort: 30001}]} | spec: {ports: [{nodePort: 30001}]}
+          old | services | spec: {clusterIP: 10.96.0.5, ports: [{nodePort: 30001}]} | spec: {clusterIP: 10.96.0.5, ports: [{nodePort: 30001}]}
           new | services | spec: {clusterIP: None, externalIPs: [a], ports: [{nodePort: 30001}]} | spec: {clusterIP: None, ports: [{}]}
-          new | pods | spec: {nodeName: a, hostname: b}, status: {phase: Running} | spec: {hostname: b}
-          new | secrets | type: kubernetes.io/service-account-token, data: {token: a} | type: kubernetes.io/service-account-token
+          new | pods | apiVersion: v1, kind: Pod, spec: {nodeName: a, hostname: b}, status: {phase: Running} | apiVersion: v1, kind: Pod, spec: {hostname: b}
+          new | secrets | type: kubernetes.io/service-account-token, data: {token: a, b: c} | type: kubernetes.io/service-account-token, data: {b: c}
           new | rolebindings.rbac.authorization.k8s.io | subjects: [{namespace: old}, {namespace: other}] | subjects: [{namespace: new}, {namespace: other}]
           new | configmaps | data: {url: "http://db.old.svc:80", a: db.old.svcs, b: db.bold.svc, c: old} | data: {url: "http://db.new.svc:80", a: db.old.svcs, b: db.bold.svc, c: old}
           new | secrets | kind: Secret, data: {a: "ZGIub2xkLnN2Yw==\\n", b: /y5vbGQuc3Zj} | kind: Secret, data: {a: ZGIubmV3LnN2Yw==, b: /y5vbGQuc3Zj}
@@ -85,6 +85,8 @@ class ObjectRewriterTest {
         {apiVersion: v1, kind: Service, metadata: {name: shared, namespace: monitoring}}
         ---
         {apiVersion: example.com/v1, kind: ClusterIssuer, metadata: {name: shared}}
+        ---
+        {apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: shared}}
         """;
     String inside =
         "---\n# Source: a\napiVersion: v1\nkind: Service\nmetadata: {name: own, namespace: old}\n";
@@ -97,7 +99,7 @@ class ObjectRewriterTest {
     ObjectRewriter rewriter = new ObjectRewriter("old", "new", List.of());
 
     String value =
-        rewriter.rewriteWithRelease(release(original.toString())).stringAt("data", "release");
+        rewriter.prepare(release(original.toString())).object().stringAt("data", "release");
 
     byte[] gzip = Base64.getDecoder().decode(Base64.getDecoder().decode(value));
     JsonObject copy =
@@ -105,7 +107,7 @@ class ObjectRewriterTest {
     assertThat(copy.toString()).doesNotContain("old", "shared");
     assertThat(copy.string("manifest")).contains("name: own", "namespace: new");
     assertThat(copy.objects("hooks")).hasSize(1);
-    assertThatThrownBy(() -> rewriter.rewriteWithRelease(release("{hunter2")))
+    assertThatThrownBy(() -> rewriter.prepare(release("{hunter2")))
         .hasMessage("it is not in Helm's format");
   }
 

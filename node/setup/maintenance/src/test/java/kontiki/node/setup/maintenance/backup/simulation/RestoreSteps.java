@@ -28,6 +28,7 @@ import kontiki.node.setup.maintenance.backup.Restic;
 import kontiki.node.setup.maintenance.backup.VolumeRestorer;
 import kontiki.node.setup.maintenance.backup.restore.BackupSource;
 import kontiki.node.setup.maintenance.backup.restore.ClaimRestorer;
+import kontiki.node.setup.maintenance.backup.restore.CopyStarter;
 import kontiki.node.setup.maintenance.backup.restore.NamespaceContent;
 import kontiki.node.setup.maintenance.backup.restore.NamespaceRestorer;
 import kontiki.node.setup.maintenance.backup.restore.StoredObjects.Stored;
@@ -214,6 +215,10 @@ record RestoreSteps(
     }
     CommandRuns.Outcome outcome = runWithFreeSpace(100, restore);
     assertThat(outcome.errors()).as("the result of a restore").isNotNull();
+    assertThat(cluster.api.peekAll(ClusterApi.in("copy", "pods"))).as("a stopped copy").isEmpty();
+    CommandRuns.Action start =
+        () -> new CopyStarter(cluster.context(), "copy").run(List.of("network"));
+    assertThat(runToTheEnd(10, start).errors()).as("the result of starting a copy").isEmpty();
     assertThat(cluster.api.snapshot()).as("the original").containsAllEntriesOf(before);
     for (Stored stored : content.objects()) {
       String name = stored.object().stringAt("metadata", "name");
