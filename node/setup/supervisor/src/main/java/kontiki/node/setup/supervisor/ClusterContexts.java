@@ -75,7 +75,7 @@ public record ClusterContexts(ClusterSpec spec) {
     }
   }
 
-  /** Runs before the files change, so that 'down' finds them after an interruption. */
+  /** Runs before the files change, so that {@link #remove} finds them after an interruption. */
   private void record(List<Path> selected, Consumer<String> progress) throws IOException {
     ClusterDataDirLayout layout = spec.layout();
     ClusterSpec saved = ClusterSpec.read(layout.spec()).orElse(spec);
