@@ -22,8 +22,16 @@ public final class FileExtents {
   private static final int EXTENT_BYTES = 56;
   private static final int BATCH = 1024;
 
-  /** The bytes from {@code start} to before {@code end} of the file are at an address on disk. */
-  public record Extent(long start, long end, long address) {}
+  /**
+   * The bytes from {@code start} to before {@code end} of the file are at an address on disk.
+   *
+   * @param isShared whether another file has these blocks too
+   */
+  public record Extent(long start, long end, long address, boolean isShared) {
+    public Extent(long start, long end, long address) {
+      this(start, end, address, false);
+    }
+  }
 
   private final PathHandle file;
   private final ByteBuffer request =
@@ -52,7 +60,9 @@ public final class FileExtents {
     int at = HEADER_BYTES + EXTENT_BYTES * index++;
     long start = request.getLong(at);
     position = start + request.getLong(at + 16);
-    boolean isPlain = (request.getInt(at + 40) & ~(EXTENT_LAST | EXTENT_SHARED)) == 0;
-    return new Extent(start, position, isPlain ? request.getLong(at + 8) : UNKNOWN_ADDRESS);
+    int flags = request.getInt(at + 40);
+    boolean isPlain = (flags & ~(EXTENT_LAST | EXTENT_SHARED)) == 0;
+    long address = isPlain ? request.getLong(at + 8) : UNKNOWN_ADDRESS;
+    return new Extent(start, position, address, (flags & EXTENT_SHARED) != 0);
   }
 }

@@ -33,6 +33,7 @@ public final class PathHandle implements AutoCloseable {
   private static final int PATH_MAX = 4096;
   private static final int FICLONE = 0x40049409;
   private static final int FICLONERANGE = 0x4020940d;
+  private static final long FIDEDUPERANGE = 0xc0189436L;
 
   private final int descriptor;
   private final FileStatus status;
@@ -237,6 +238,31 @@ public final class PathHandle implements AutoCloseable {
       MemorySegment range =
           arena.allocateFrom(ValueLayout.JAVA_LONG, descriptor, offset, length, offset);
       SystemCall.IOCTL.call(target.descriptor, FICLONERANGE, range);
+    }
+  }
+
+  /**
+   * Makes a range of the target use the blocks of the same range of this file, if both have the
+   * same content. The kernel compares them while it blocks writes, and leaves the target's times as
+   * they are. Both files must be open for reading.
+   *
+   * @param offset a multiple of the block size, as is the length
+   * @return false if the contents differ
+   */
+  public boolean shareEqualRangeWith(PathHandle target, long offset, long length)
+      throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      // This is a struct file_dedupe_range, followed by one struct file_dedupe_range_info.
+      MemorySegment request =
+          arena.allocateFrom(
+              ValueLayout.JAVA_LONG, offset, length, 0, target.descriptor, offset, 0, 0);
+      request.set(ValueLayout.JAVA_SHORT, 16, (short) 1);
+      SystemCall.IOCTL.call(descriptor, FIDEDUPERANGE, request);
+      int status = request.get(ValueLayout.JAVA_INT, 48);
+      if (status < 0) {
+        throw new IOException("FIDEDUPERANGE failed with errno " + -status);
+      }
+      return status == 0;
     }
   }
 

@@ -137,16 +137,16 @@ final class FileCopier implements AutoCloseable {
   }
 
   /** Returns less than a full buffer only at the end of the file. */
-  private static ByteBuffer read(FileChannel file, long position, long size, ByteBuffer buffer)
+  static ByteBuffer read(FileChannel file, long position, long size, ByteBuffer buffer)
       throws IOException {
-    buffer.clear().limit((int) Math.min(BUFFER_BYTES, size - position));
+    buffer.clear().limit((int) Math.min(buffer.capacity(), size - position));
     for (int count = 0; count >= 0 && buffer.hasRemaining(); ) {
       count = file.read(buffer, position + buffer.position());
     }
     return buffer.flip();
   }
 
-  private static void write(FileChannel file, long position, ByteBuffer bytes) throws IOException {
+  static void write(FileChannel file, long position, ByteBuffer bytes) throws IOException {
     for (long next = position; bytes.hasRemaining(); ) {
       next += file.write(bytes, next);
     }

@@ -63,6 +63,12 @@ public interface FileTrees {
      */
     void unshare(Deadline deadline) throws IOException;
 
+    /**
+     * Empties the copy, and repairs the fragmentation of the files that were written while it
+     * existed. Otherwise each mirror would leave more extents, which {@link #complete} must list.
+     */
+    void discardAndDefragment(Deadline deadline) throws IOException;
+
     /** Returns the directory that has the copies, under the names of their roots. */
     Path directory();
   }

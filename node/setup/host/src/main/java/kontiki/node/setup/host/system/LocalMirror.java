@@ -1,8 +1,10 @@
 package kontiki.node.setup.host.system;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ final class LocalMirror implements FileTrees.Mirror {
   private final List<Path> roots;
   private final Path work;
   private final FileCopier.Method method;
+  private final Stopwatch created;
 
   /** The ctime of each inode whose copy is current for as long as it keeps that ctime. */
   private final Map<Long, Instant> current = new HashMap<>();
@@ -46,6 +49,7 @@ final class LocalMirror implements FileTrees.Mirror {
     this.host = host;
     this.roots = roots;
     this.work = work;
+    this.created = Stopwatch.start(host);
     if (clones) {
       method =
           ReflinkUpdater.isSupported(work)
@@ -146,6 +150,32 @@ final class LocalMirror implements FileTrees.Mirror {
       copyAttributes(savedAttributes(file), file);
     }
     host.trees().sync(work, deadline);
+  }
+
+  @Override
+  public void discardAndDefragment(Deadline deadline) throws IOException {
+    if (method != FileCopier.Method.CLONE_CHANGES) {
+      return;
+    }
+    // XFS frees the blocks of a deleted file only later, and they count as shared until then.
+    for (Path copy : host.list(contents())) {
+      try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+        channel.truncate(0);
+      }
+    }
+    Defragmenter defragmenter = new Defragmenter(work.resolve("range"), deadline);
+    TimeRange written = created.fileTimes();
+    LocalFileTrees.walk(
+        roots,
+        (_, entry) -> {
+          deadline.check("defragmenting the files");
+          if (entry.status().isRegularFile()
+              && !entry.status().changed().isBefore(written.from())) {
+            try (PathHandle file = entry.openForReading()) {
+              defragmenter.defragment(file);
+            }
+          }
+        });
   }
 
   private static Path savedAttributes(Path file) {

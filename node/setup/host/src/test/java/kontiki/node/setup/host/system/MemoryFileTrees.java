@@ -117,6 +117,11 @@ public final class MemoryFileTrees implements FileTrees {
       public void unshare(Deadline deadline) {}
 
       @Override
+      public void discardAndDefragment(Deadline deadline) throws IOException {
+        host.delete(directory());
+      }
+
+      @Override
       public Path directory() {
         return work.resolve("tree");
       }

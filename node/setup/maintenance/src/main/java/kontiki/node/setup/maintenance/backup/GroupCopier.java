@@ -236,11 +236,25 @@ final class GroupCopier {
           mirror.complete(deadline);
           return mirror.directory();
         });
-    if (directory.isEmpty()) {
-      return Optional.empty();
+    Optional<Restic.Saved> saved = Optional.empty();
+    if (directory.isPresent()) {
+      mirror.unshare(job.deadline());
+      saved = Optional.of(save(directory.get(), "", job.deadline()));
     }
-    mirror.unshare(job.deadline());
-    return Optional.of(save(directory.get(), "", job.deadline()));
+    defragment(mirror);
+    return saved;
+  }
+
+  /** This only shortens the next pause, so it leaves time for other volumes, and may fail. */
+  private void defragment(FileTrees.Mirror mirror) {
+    context.progress().accept("removing the copy of " + subject() + " from the node's disk");
+    try {
+      mirror.discardAndDefragment(Deadline.after(host, job.deadline().remaining().dividedBy(4)));
+    } catch (IOException failed) {
+      context
+          .progress()
+          .accept("warning: " + subject() + " stays fragmented: " + ErrorText.of(failed));
+    }
   }
 
   /** Returns empty if the work took too long, or if the files changed although pods were paused. */
