@@ -48,7 +48,7 @@ public record Command(
   public static final class FailedException extends IOException {
     private static final long serialVersionUID = 1;
 
-    FailedException(String message) {
+    public FailedException(String message) {
       super(message);
     }
   }

@@ -18,6 +18,7 @@ import kontiki.node.setup.host.system.Command;
 import kontiki.node.setup.host.system.Deadline;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.host.system.Host;
+import kontiki.node.setup.host.system.TimedOutException;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonLimits;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -40,6 +41,20 @@ public final class Restic {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
   private static final int OLDEST_VERSION = 14;
   private static final int FIRST_VERSION_WITH_SPARSE = 15;
+  private static final int FIRST_VERSION_WITH_XATTR_FILTER = 18;
+  private static final String SELINUX_LABEL = "security.selinux";
+
+  /** From this version on, restic retries for 15 minutes if the bucket or the key is wrong. */
+  private static final int FIRST_VERSION_WITH_OPEN_RETRIES = 18;
+
+  private static final Duration FIRST_OPEN_TIMEOUT = Duration.ofSeconds(4);
+
+  /** The responses of S3 that no retry changes. While it retries, restic gives only their text. */
+  private static final Pattern S3_REFUSAL =
+      Pattern.compile(
+          "The specified bucket does not exist|Access Denied"
+              + "|The request signature we calculated does not match the signature you provided"
+              + "|The (AWS )?Access Key Id you provided does not exist in our records");
 
   /** restic saved a snapshot, but could not read every file. */
   private static final int EXIT_INCOMPLETE = 3;
@@ -136,9 +151,22 @@ public final class Restic {
 
   /** Opens the repository and returns its encryption key. */
   String open() throws IOException {
-    var _ = version();
-    return parse(run(OPEN_TIMEOUT, "opening", "--no-lock", "cat", "masterkey"))
-        .string("encrypt", "");
+    if (version() >= FIRST_VERSION_WITH_OPEN_RETRIES && repository.startsWith("s3:")) {
+      try {
+        return readKey(FIRST_OPEN_TIMEOUT);
+      } catch (TimedOutException retrying) {
+        Matcher refusal = S3_REFUSAL.matcher(String.valueOf(retrying.getMessage()));
+        if (refusal.find()) {
+          throw new Command.FailedException(
+              "opening " + repository + " failed: " + refusal.group());
+        }
+      }
+    }
+    return readKey(OPEN_TIMEOUT);
+  }
+
+  private String readKey(Duration timeout) throws IOException {
+    return parse(run(timeout, "opening", "--no-lock", "cat", "masterkey")).string("encrypt", "");
   }
 
   /** Returns whether it has created the repository. restic never replaces one. */
@@ -146,7 +174,7 @@ public final class Restic {
     try {
       var _ = open();
       return false;
-    } catch (Command.FailedException notOpened) {
+    } catch (Command.FailedException | TimedOutException notOpened) {
       try {
         var _ = run(OPEN_TIMEOUT, "creating", "init");
       } catch (IOException notCreated) {
@@ -262,15 +290,38 @@ public final class Restic {
             List.of(
                 "--no-lock", "restore", "--target=" + WORKING_DIRECTORY + target.getFileName()));
     entries.forEach(entry -> arguments.add("--include=/" + entry));
-    if (version() >= FIRST_VERSION_WITH_SPARSE) {
+    int version = version();
+    if (version >= FIRST_VERSION_WITH_SPARSE) {
       arguments.add("--sparse");
+    }
+    if (version >= FIRST_VERSION_WITH_XATTR_FILTER) {
+      // restic would remove a label that the snapshot lacks, which SELinux refuses. The container
+      // runtime labels a volume when it starts a container.
+      arguments.add("--exclude-xattr=" + SELINUX_LABEL);
     }
     arguments.addAll(List.of("--", snapshot));
     host.createDirectory(target);
-    var _ =
-        command(arguments, target.getParent(), false, Command.NO_TIMEOUT, "restoring " + subject)
-            .runOn(host);
+    Command restore =
+        command(arguments, target.getParent(), false, Command.NO_TIMEOUT, "restoring " + subject);
+    Command.Result result = host.run(restore);
+    if (!hasOnlyKeptLabels(result.errors())) {
+      var _ = result.require(restore.activity());
+    }
     host.trees().sync(target, Deadline.none(host));
+  }
+
+  /**
+   * restic 0.17 also tries to remove SELinux's labels, and has no option against that. It restores
+   * everything else, and counts each refusal as an error.
+   */
+  private static boolean hasOnlyKeptLabels(String errors) {
+    List<String> lines = errors.lines().filter(line -> !line.isBlank()).toList();
+    return lines.size() > 1
+        && lines.getLast().equals("Fatal: There were " + (lines.size() - 1) + " errors")
+        && lines.subList(0, lines.size() - 1).stream()
+            .allMatch(line ->
+                line.contains(": xattr.LRemove ")
+                    && line.endsWith(" " + SELINUX_LABEL + ": permission denied"));
   }
 
   /** Replaces a snapshot with one that lacks a tag, and has another ID. */

@@ -29,9 +29,14 @@ abstract class ResticContract {
   Host host;
   Restic restic;
   Path volumes;
-  private Restic.Access access;
+  Restic.Access access;
 
   abstract TestHost create(Path temporary);
+
+  /** Returns the host that runs restic. */
+  Host hostOfRestic() throws IOException {
+    return host;
+  }
 
   /** Damages the stored content of the largest file. */
   abstract void damage(Path repository) throws IOException;
@@ -41,7 +46,7 @@ abstract class ResticContract {
     test = create(temporary);
     host = test.host();
     Destination destination = new Destination(test.root().toString(), Map.of(), "");
-    access = new Restic.Access(host, destination, test.root().resolve("cache"), _ -> {});
+    access = new Restic.Access(hostOfRestic(), destination, test.root().resolve("cache"), _ -> {});
     restic = new Restic(access, destination.nodeRepository("n1"), "pw");
     assertThat(restic.createIfMissing()).isTrue();
     volumes = test.root().resolve("volumes");
