@@ -44,6 +44,20 @@ tests:
     exp_samples:
     - {value: 1, labels: '{alertname="KontikiBackupTooOld",cluster="recovered"}'}
     - {value: 1, labels: '{alertname="KontikiBackupOverdue",cluster="overdue"}'}
+- name: volumes without a copy
+  interval: 5m
+  input_series:
+  - {series: 'kontiki_backup_volume_without_copy{cluster="never",namespace="shop",persistentvolumeclaim="a"}', values: 1x620}
+  - {series: 'kontiki_backup_volume_without_copy{cluster="never",namespace="shop",persistentvolumeclaim="b"}', values: 1x620}
+  - {series: 'kontiki_backup_volume_without_copy{cluster="new",namespace="shop",persistentvolumeclaim="a"}', values: 1x280}
+  - {series: 'kontiki_backup_volume_without_copy{cluster="nfs",namespace="shop",persistentvolumeclaim="a"}', values: 1x620}
+  - {series: 'kontiki_backup_overdue_at_timestamp_seconds{cluster="new"}', values: 612000x620}
+  - {series: 'kontiki_backup_overdue_at_timestamp_seconds{cluster="nfs"}', values: 612000x620}
+  promql_expr_test:
+  - {expr: ALERTS, eval_time: 2h, exp_samples: [{value: 1, labels: 'ALERTS{alertname="KontikiVolumeNotBackedUp",alertstate="firing",severity="warning",cluster="never"}'}]}
+  - expr: count by (cluster) (ALERTS{alertname="KontikiVolumeNotBackedUp",alertstate="firing"})
+    eval_time: 50h
+    exp_samples: [{value: 1, labels: '{cluster="never"}'}, {value: 1, labels: '{cluster="nfs"}'}]
 - name: datastore alarms
   interval: 5m
   input_series:

@@ -16,6 +16,7 @@ part_monitoring() {
   check 'all targets are up' within 120 targets_are_up
   check "every endpoint passes 'promtool check metrics'" endpoints_pass_lint
   check 'the series that the standard rules join are present' within 30 key_series_are_present
+  check 'a PVC without a copy starts KontikiVolumeNotBackedUp until it is labeled' volume_alert
   check 'no alert is pending or firing on a healthy cluster' no_alerts_when_healthy
   [ -z "${RULES:-}" ] || check 'the workload faults are staged' stage_workload_faults
   check 'a failed backup raises KontikiBackupFailed until one succeeds' backup_alert
@@ -128,6 +129,12 @@ key_series_are_present() {
     'kontiki_certificate_end_timestamp_seconds > time()'; do
     has_series "$query" || return 1
   done
+}
+
+volume_alert() {
+  local alert='ALERTS{alertname="KontikiVolumeNotBackedUp"}'
+  within 60 has_series "$alert" && "$kubectl" label pvc --all --all-namespaces velero.io/exclude-from-backup=true &&
+    within 120 no_series "last_over_time(${alert}[30s])"
 }
 
 no_alerts_when_healthy() { # until the first scrape, the "down" alerts are pending

@@ -40,7 +40,7 @@ ok-stateful-set:
   objects:
   - {kind: Service, spec: {clusterIP: None}}
   - kind: StatefulSet
-    spec: {serviceName: app, volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}]}
+    spec: {serviceName: app, volumeClaimTemplates: [{metadata: {name: data, labels: {velero.io/exclude-from-backup: 'true'}}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Mi}}}}]}
 ok-daemon-set:
   objects: [{kind: DaemonSet, pod: {nodeSelector: {kubernetes.io/os: linux}}}]
 ok-autoscaler:

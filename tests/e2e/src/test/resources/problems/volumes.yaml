@@ -33,6 +33,9 @@ volume-key:
 empty-dir-full:
   cause: "Pod/app: The pod was evicted.*1Mi"
   objects: [{kind: Pod, volume: {emptyDir: {sizeLimit: 1Mi}}, script: "head -c 3000000 /dev/zero >/data/file; sleep 9999"}]
+volume-without-backup:
+  cause: "PersistentVolumeClaim/app: .*no full backups are scheduled"
+  objects: [{kind: PersistentVolumeClaim}, {kind: Pod, volume: {persistentVolumeClaim: {claimName: app}}}]
 pvc-in-use:
   cause: "PersistentVolumeClaim/app: .*pod app still uses"
   objects: [{kind: PersistentVolumeClaim}, {kind: Pod, volume: {persistentVolumeClaim: {claimName: app}}}]

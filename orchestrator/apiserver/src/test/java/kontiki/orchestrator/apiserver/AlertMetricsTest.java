@@ -47,6 +47,31 @@ class AlertMetricsTest {
   }
 
   @Test
+  void exportsTheVolumesWithoutACopyInAClusterThatNeverHadABackup() throws Exception {
+    try (TestApiServer server =
+            TestApiServer.start(directory, EtcdProcess.createPki(directory), new MemoryStorage());
+        TestClient admin = new TestClient(server)) {
+      String claim =
+          "{'metadata':{'name':'%s','labels':{'velero.io/exclude-from-backup':'%s'}},"
+              + "'spec':{'accessModes':['ReadWriteOnce'],'resources':{'requests':{'storage':'1'}}},"
+              + "'status':{'phase':'Bound'}}";
+      String claims = "/api/v1/namespaces/default/persistentvolumeclaims";
+      for (String name : List.of("data", "cache")) {
+        String body = claim.formatted(name, name.equals("cache"));
+        admin.post(claims, body).ok();
+        admin.patch(claims + "/" + name + "/status", "merge-patch", body).ok();
+      }
+      admin.post(claims, claim.formatted("pending", false)).ok();
+
+      assertThat(admin.text("/metrics").lines())
+          .filteredOn(line -> line.startsWith("kontiki_backup"))
+          .containsExactly(
+              "kontiki_backup_volume_without_copy{namespace=\"default\",persistentvolumeclaim=\"data\"}"
+                  + " 1");
+    }
+  }
+
+  @Test
   void exportsLocalCertificatesAndSkipsAMissingDirectory() throws Exception {
     PkiDirectory pki = EtcdProcess.createPki(directory);
     try (TestApiServer server = TestApiServer.start(directory, pki, new MemoryStorage());

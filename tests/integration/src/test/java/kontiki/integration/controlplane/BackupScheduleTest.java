@@ -20,8 +20,10 @@ import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.BackupStatus;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.Destination;
+import kontiki.node.setup.maintenance.backup.DirectVolumes;
 import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.Manifest;
+import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.problems.checks.BackupProblem;
 import kontiki.orchestrator.client.ApiClient;
@@ -132,6 +134,25 @@ class BackupScheduleTest {
       BackupLease.acquire(api, "beta", warnings::add).close();
     }
     assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aWorkloadWithABindMountIsNamedAsLeftOut(TestControlPlane cluster) throws Exception {
+    String deployment =
+        """
+        {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "db"}, "spec": {
+          "selector": {"matchLabels": {"app": "db"}},
+          "template": {"metadata": {"labels": {"app": "db"}}, "spec": {
+            "volumes": [{"name": "data", "hostPath": {"path": "/srv/db"}}],
+            "containers": [{"name": "db", "image": "db", "volumeMounts": [{"name": "data", "mountPath": "/data"}]}]}}}}
+        """;
+    try (ApiClient client = cluster.admin()) {
+      ClusterApi api = new HttpClusterApi(client);
+      api.apply("/apis/apps/v1/namespaces/default/deployments", Json.parseObject(deployment));
+
+      assertThat(DirectVolumes.find(api))
+          .isEqualTo(Map.of("default/deployment/db", "writes to the hostPath volume /srv/db"));
+    }
   }
 
   @Test

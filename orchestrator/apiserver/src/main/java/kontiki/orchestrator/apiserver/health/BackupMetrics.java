@@ -2,6 +2,7 @@ package kontiki.orchestrator.apiserver.health;
 
 import java.time.Instant;
 import kontiki.base.metrics.MetricsWriter;
+import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
 import kontiki.orchestrator.apiserver.cache.CachedObject;
@@ -14,7 +15,6 @@ import kontiki.orchestrator.apiserver.cache.WatchCache;
  */
 public final class BackupMetrics {
   private static final String CONFIG_MAP = "kube-system/kontiki-backups";
-  private static final String LAST_GOOD_COPY = "backup.kontiki.io/last-good-copy";
 
   private final WatchCache configMaps;
   private final WatchCache claims;
@@ -51,13 +51,33 @@ public final class BackupMetrics {
         writeClaims(out);
       }
     }
+    writeClaimsWithoutCopy(out);
+  }
+
+  private void writeClaimsWithoutCopy(MetricsWriter out) {
+    MetricsWriter.Family missing = null;
+    for (CachedObject claim : claims.all()) {
+      JsonObject pvc = claim.tree();
+      String copied = pvc.stringOrEmpty("metadata", "annotations", BackupCoverage.LAST_GOOD_COPY);
+      if (BackupCoverage.needsCopy(pvc) && Timestamps.parse(copied) == null) {
+        if (missing == null) {
+          missing =
+              out.gauge(
+                  "kontiki_backup_volume_without_copy",
+                  "1 for a writable PVC that no backup has, and that is not excluded from"
+                      + " backups.");
+        }
+        missing.sample(1, "namespace", claim.namespace(), "persistentvolumeclaim", claim.name());
+      }
+    }
   }
 
   private void writeClaims(MetricsWriter out) {
     MetricsWriter.Family copies = null;
     for (CachedObject claim : claims.all()) {
       JsonObject metadata = claim.tree().objectOrEmpty("metadata");
-      Instant copied = Timestamps.parse(metadata.stringOrEmpty("annotations", LAST_GOOD_COPY));
+      Instant copied =
+          Timestamps.parse(metadata.stringOrEmpty("annotations", BackupCoverage.LAST_GOOD_COPY));
       if (copies == null) {
         copies =
             out.gauge(

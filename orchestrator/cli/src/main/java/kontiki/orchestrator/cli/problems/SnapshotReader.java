@@ -14,11 +14,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.cli.client.CtlApiConnection;
 import kontiki.orchestrator.cli.client.PagedList;
 import kontiki.orchestrator.cli.client.ResourceDiscovery;
+import kontiki.orchestrator.cli.problems.checks.BackupChecks;
 import kontiki.orchestrator.cli.problems.checks.ClusterSnapshot;
 import kontiki.orchestrator.cli.problems.checks.Needs;
 import kontiki.orchestrator.cli.problems.checks.ObjectName;
@@ -100,6 +102,11 @@ public final class SnapshotReader {
             .anyMatch(pvc -> "Pending".equals(pvc.stringAt("status", "phase")))) {
       readAll(List.of(SnapshotSource.VOLUMES), LIST_TIMEOUT, _ -> false);
     }
+    if (!withCluster
+        && !namespace.equals("kube-system")
+        && ofKind("PersistentVolumeClaim").anyMatch(BackupCoverage::needsCopy)) {
+      readAll(List.of(SnapshotSource.BACKUP_STATUS), LIST_TIMEOUT, _ -> false);
+    }
     if (ofKind("Event").findAny().isPresent()) {
       // These only explain failures, so a cluster without warnings does not need them.
       readAll(List.of(SnapshotSource.LIMIT_RANGES.in(namespace)), LIST_TIMEOUT, _ -> false);
@@ -179,6 +186,8 @@ public final class SnapshotReader {
         objects.addAll(items);
         if (source.fieldSelector().isEmpty()) {
           completeKinds.add(source.kind());
+        } else if (source.equals(SnapshotSource.BACKUP_STATUS)) {
+          completeKinds.add(BackupChecks.STATUS_IS_READ);
         }
       } else if (failure != null && source.kind().equals("Pod")) {
         throw failure;

@@ -76,6 +76,10 @@ record SnapshotSource(
 
   static final SnapshotSource LIMIT_RANGES = of("LimitRange", CORE, "limitranges");
   static final SnapshotSource VOLUMES = of("PersistentVolume", CORE, "persistentvolumes");
+  static final SnapshotSource BACKUP_STATUS =
+      of("ConfigMap", CORE, "configmaps")
+          .in("kube-system")
+          .select("metadata.name=kontiki-backups", "backups");
 
   static final List<SnapshotSource> CLUSTER =
       List.of(
@@ -89,9 +93,7 @@ record SnapshotSource(
           of("Lease", "/apis/coordination.k8s.io/v1", "leases")
               .in("kube-system")
               .select("", "leader leases"),
-          of("ConfigMap", CORE, "configmaps")
-              .in("kube-system")
-              .select("metadata.name=kontiki-backups", "backups"),
+          BACKUP_STATUS,
           CRDS,
           COMPONENTS);
 

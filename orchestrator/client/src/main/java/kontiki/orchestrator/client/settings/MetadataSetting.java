@@ -95,7 +95,11 @@ record MetadataSetting(
                 anyValue(
                     "volume.beta.kubernetes.io/storage-class",
                     "PersistentVolumeClaim PersistentVolume"),
-                flag("velero.io/exclude-from-backup", "PersistentVolumeClaim").asLabel(),
+                flag(
+                        "velero.io/exclude-from-backup",
+                        "PersistentVolumeClaim Pod Deployment StatefulSet DaemonSet Job CronJob"
+                            + " ReplicaSet ReplicationController")
+                    .asLabel(),
                 flag("resource.kubernetes.io/admin-access", "Namespace").asLabel(),
                 anyValue("pod-security.kubernetes.io/enforce", "Namespace").asLabel(),
                 anyValue("pod-security.kubernetes.io/audit", "Namespace").asLabel(),

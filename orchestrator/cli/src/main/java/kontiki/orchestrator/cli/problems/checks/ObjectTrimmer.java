@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.base.process.RuntimeStartErrors;
+import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -91,6 +92,7 @@ public final class ObjectTrimmer {
     }
     metadata.objects("managedFields").forEach(entry -> entry.remove("fieldsV1"));
     SettingChecks.addTo(view);
+    BackupChecks.addTo(view);
     String accepted = view.text("metadata", "annotations", "kontiki.io/accepted-problems");
     metadata.putUnlessNull(
         ACCEPTED,
@@ -98,7 +100,7 @@ public final class ObjectTrimmer {
             ? null
             : JsonArray.copyOf(List.of(accepted.strip().split("\\s*+,\\s*+", MAX_KEYS))));
     if (type.equals("PersistentVolumeClaim")) {
-      Set<String> kept = Set.of(VolumeChecks.LAST_GOOD_COPY, VolumeChecks.BACKUP_PROBLEM);
+      Set<String> kept = Set.of(BackupCoverage.LAST_GOOD_COPY, BackupChecks.PROBLEM);
       metadata.put("annotations", only(metadata.objectOrEmpty("annotations"), kept));
     } else if (!type.equals("Node")) {
       metadata.remove("annotations");

@@ -57,6 +57,7 @@ public final class ProblemFinder {
     new GenericChecks(index, found).run();
     new RunningPodChecks(index, found, dependencies).run();
     new SettingChecks(index, found).run();
+    new BackupChecks(index, found).run();
     return found.problems().stream().sorted(BY_OWNER).toList();
   }
 

@@ -80,8 +80,9 @@ public final class RootCauseResolver {
     for (int i = 0; i < problems.size(); i++) {
       Problem problem = problems.get(i);
       positions.putIfAbsent(new Diagnosis.Dependency(problem.object(), problem.name()), i);
-      // An object with a setting that has no effect still works.
+      // An object with a setting that has no effect, or without a backup, still works.
       if (!problem.name().equals(SettingChecks.NAME)
+          && !problem.name().equals(BackupChecks.NAME)
           && problem.severity() != Problem.Severity.INFO) {
         positions.putIfAbsent(new Diagnosis.Dependency(problem.object(), ""), i);
       }

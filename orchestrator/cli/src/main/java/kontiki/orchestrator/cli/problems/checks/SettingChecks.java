@@ -29,7 +29,7 @@ record SettingChecks(SnapshotIndex index, Findings found) {
   private static final String AUTH_SECRET = "auth-secret";
 
   /** Every API server of Kontiki creates it. */
-  private static final ObjectName KONTIKI_ROLE =
+  static final ObjectName KONTIKI_ROLE =
       new ObjectName("ClusterRole", "", "kontiki:network-policies");
 
   /** Checks the annotations and labels, which is not possible once the object is trimmed. */

@@ -317,6 +317,11 @@ final class SnapshotIndex {
     return objects.getOrDefault(reference, ObjectView.EMPTY);
   }
 
+  /** Like {@link #find}, but does not ask for the object's namespace to be read. */
+  ObjectView findWithoutReading(ObjectName reference) {
+    return objects.getOrDefault(reference, ObjectView.EMPTY);
+  }
+
   /** Returns the pods that an object owns, directly or not. */
   List<ObjectView> podsOf(ObjectView owner) {
     return pods.getOrDefault(owner.reference(), List.of());

@@ -1,7 +1,5 @@
 package kontiki.orchestrator.cli.problems.checks;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -12,7 +10,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import kontiki.orchestrator.api.selector.LabelSelector;
-import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Quantity;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** Checks PVCs and PVs. */
 record VolumeChecks(SnapshotIndex index, Findings found) {
   static final String PENDING = "KubePersistentVolumeClaimPending";
-  static final String LAST_GOOD_COPY = "backup.kontiki.io/last-good-copy";
-  static final String BACKUP_PROBLEM = "backup.kontiki.io/problem";
   private static final String ERRORS = "KubePersistentVolumeErrors";
   private static final int FREE_PERCENT_WARNING = 10;
   private static final int FREE_PERCENT_CRITICAL = 3;
@@ -53,7 +48,6 @@ record VolumeChecks(SnapshotIndex index, Findings found) {
                 pvc,
                 awaited.contains(pvc.reference()),
                 volumes.getOrDefault(pvc.text("spec", "storageClassName"), List.of())));
-    found.check("PersistentVolumeClaim", this::checkBackup);
     found.check("PersistentVolume", this::checkVolume);
     Set<ObjectName> seen = new HashSet<>();
     for (JsonObject entry : volumeStats) {
@@ -81,28 +75,6 @@ record VolumeChecks(SnapshotIndex index, Findings found) {
             stats.number("inodes"));
       }
     }
-  }
-
-  private void checkBackup(ObjectView pvc) {
-    String problem = pvc.text("metadata", "annotations", BACKUP_PROBLEM);
-    if (problem.isEmpty()) {
-      return;
-    }
-    Instant copied = pvc.time("metadata", "annotations", LAST_GOOD_COPY);
-    String age =
-        copied == null
-            ? "the volume has no good copy in a backup"
-            : "the volume's last good copy is from %s ago"
-                .formatted(HumanDuration.of(Duration.between(copied, index.now())));
-    Diagnosis diagnosis =
-        problem.equals("failed")
-            ? new Diagnosis(
-                age + ", because the last backup could not save it",
-                "'kontiki backup ls' on a control plane shows why")
-            : new Diagnosis(
-                age + ", because it is " + problem,
-                "back it up in another way, and label it velero.io/exclude-from-backup=true");
-    found.add(index.problem("KontikiVolumeNotBackedUp", pvc, diagnosis));
   }
 
   private void checkFree(

@@ -21,6 +21,7 @@ import kontiki.node.setup.maintenance.backup.BackupRepository.Entry;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.Destination;
+import kontiki.node.setup.maintenance.backup.DirectVolumes;
 import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.LocalSnapshots;
 import kontiki.node.setup.maintenance.backup.VolumeReport;
@@ -59,6 +60,7 @@ final class BackupListCommand extends HostCommand {
   @Override
   public Integer call() throws IOException {
     List<String> claims = List.of();
+    List<String> uncopied = new ArrayList<>();
     if (destination == null) {
       ClusterSpec cluster = dataDir.controlPlane();
       printSnapshots(cluster);
@@ -68,18 +70,23 @@ final class BackupListCommand extends HostCommand {
       }
       try (ApiClient client = KubeconfigGenerator.connectAsAdmin(cluster)) {
         ClusterApi api = new HttpClusterApi(client);
+        claims = VolumeReport.boundClaims(api);
+        uncopied.addAll(claims);
+        DirectVolumes.find(api).forEach((name, what) -> uncopied.add(name + ", which " + what));
         if (BackupSettings.read(api).destination() == null) {
+          printUncopied(uncopied);
           out().printf("No full backups: see '%s backup configure --help'.%n", ProgramName.NAME);
           return 0;
         }
-        claims = VolumeReport.boundClaims(api);
       }
     }
     try (WorkDirectory work = WorkDirectory.temporary()) {
       BackupRepository repository =
           access.repository(destination, dataDir, work.path(), err()::println);
       List<Entry> entries = repository.list();
-      if (!entries.isEmpty()) {
+      if (entries.isEmpty()) {
+        printUncopied(uncopied);
+      } else {
         printVolumes(repository, entries.getLast(), claims);
       }
       printBackups(repository.destination(), entries);
@@ -112,6 +119,14 @@ final class BackupListCommand extends HostCommand {
     }
     if (rows.size() > 1) {
       print(out(), "Snapshots from before upgrades", rows);
+      out().println();
+    }
+  }
+
+  private void printUncopied(List<String> volumes) {
+    if (!volumes.isEmpty()) {
+      out().println("Volumes without a copy:");
+      volumes.forEach(out()::println);
       out().println();
     }
   }

@@ -67,6 +67,21 @@ groups:
     annotations:
       summary: No backup has succeeded for two days.
       description: The last backup is {{ $value | humanizeDuration }} old. Check the timer that runs 'kontiki backup create'.
+  - alert: KontikiVolumeNotBackedUp
+    expr: |
+      count by (cluster) (
+        max by (cluster, namespace, persistentvolumeclaim) (kontiki_backup_volume_without_copy)
+        unless on (cluster, namespace, persistentvolumeclaim) (
+          (kontiki_backup_volume_without_copy and on (cluster) kontiki_backup_overdue_at_timestamp_seconds)
+          unless on (cluster, namespace, persistentvolumeclaim) kontiki_backup_volume_without_copy offset 2d
+        )
+      )
+    for: 1h
+    labels:
+      severity: warning
+    annotations:
+      summary: Volumes have no copy in any backup.
+      description: "{{ $value }} PVCs have no copy. 'kontiki ctl problems -A' lists them, and says what to do."
   - alert: KontikiDatastoreNoSpace
     expr: max by (cluster) (kontiki_datastore_alarm_active{type="NOSPACE"}) == 1
     labels:

@@ -86,6 +86,7 @@ public final class BackupCreator {
     Map<String, NodeChannel.Outcome> outcomes = runTasks(repository, tasks, id);
 
     ManifestBuilder builder = new ManifestBuilder(id, now, plan, deletedSince(plan, pvcs));
+    DirectVolumes.find(api).forEach(builder::omit);
     tasks.refusals().forEach(builder::failVolume);
     for (BackupPlan.Planned volume : plan.volumes().values()) {
       outcomes.putIfAbsent(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
@@ -16,7 +17,7 @@ import kontiki.orchestrator.client.volume.NodeDisk;
  * @param omitted why a volume is left out, by its PVC
  */
 public record BackupPlan(SortedMap<String, Planned> volumes, SortedMap<String, String> omitted) {
-  public static final String EXCLUDE = "velero.io/exclude-from-backup";
+  public static final String EXCLUDE = BackupCoverage.EXCLUDE;
 
   /**
    * A volume to copy.
@@ -93,12 +94,11 @@ public record BackupPlan(SortedMap<String, Planned> volumes, SortedMap<String, S
   }
 
   public static boolean isExcluded(JsonObject pvc) {
-    return pvc.stringOrEmpty("metadata", "labels", EXCLUDE).equals("true");
+    return BackupCoverage.isExcluded(pvc);
   }
 
   public static boolean isEphemeral(JsonObject pvc) {
-    return pvc.objectOrEmpty("metadata").objects("ownerReferences").stream()
-        .anyMatch(owner -> "Pod".equals(owner.string("kind")));
+    return BackupCoverage.isEphemeral(pvc);
   }
 
   /** Returns NAMESPACE/NAME. */

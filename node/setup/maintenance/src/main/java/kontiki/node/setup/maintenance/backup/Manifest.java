@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * @param omitted what the backup leaves out by design
  * @param failures what it should have saved but could not
  * @param retained other copies that must not expire: see {@link CopyHistory}
- * @param unsaved why the backup made no good copy of a PVC, by NAMESPACE/NAME
+ * @param unsaved why the backup made no good copy of a PVC, by NAMESPACE/NAME; or of the volumes of
+ *     a workload, by NAMESPACE/KIND/NAME
  */
 public record Manifest(
     int format,

@@ -48,7 +48,8 @@ final class ManifestBuilder {
     plan.omitted().forEach(this::omit);
   }
 
-  private void omit(String claim, String reason) {
+  /** Names something that the backup leaves out by design. */
+  void omit(String claim, String reason) {
     omitted.add("the data of " + claim + ", which " + reason);
     unsaved.put(claim, "left out: it " + reason);
   }

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import kontiki.base.text.Units;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.maintenance.backup.Manifest.VolumeCopy;
+import kontiki.orchestrator.api.backup.BackupCoverage;
 import kontiki.orchestrator.api.table.HumanDuration;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.Timestamps;
@@ -22,7 +23,7 @@ import kontiki.orchestrator.client.ApiException;
 /** Shows how well each PVC is protected: in the annotations of the PVC, and as a table. */
 public final class VolumeReport {
   /** The time of a PVC's last good copy, in RFC 3339. */
-  public static final String LAST_GOOD_COPY = "backup.kontiki.io/last-good-copy";
+  public static final String LAST_GOOD_COPY = BackupCoverage.LAST_GOOD_COPY;
 
   /** Why the last backup made no good copy of a PVC. The namespace's users can read it. */
   public static final String PROBLEM = "backup.kontiki.io/problem";

@@ -1,0 +1,128 @@
+package kontiki.orchestrator.api.backup;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import kontiki.orchestrator.api.tree.JsonObject;
+
+/**
+ * Decides which volumes should have a copy in a backup, so that backups, {@code ctl problems} and
+ * the metrics agree. Pure.
+ */
+public final class BackupCoverage {
+  /** The label of a PVC, a workload or a pod whose data needs no copy. */
+  public static final String EXCLUDE = "velero.io/exclude-from-backup";
+
+  /** The annotation with the time of a PVC's last good copy, in RFC 3339. */
+  public static final String LAST_GOOD_COPY = "backup.kontiki.io/last-good-copy";
+
+  /** The paths of the operating system and of the node's own programs, which are not data. */
+  private static final Pattern SYSTEM_PATH =
+      Pattern.compile(
+          "/|/etc/?|.*\\.(sock|socket|lock)|/(boot|dev|lib|proc|run|sys|opt/cni|usr/(s?bin|lib|libexec|src)"
+              + "|etc/(cni|kubernetes|localtime|machine-id|os-release|pki|ssl|timezone)"
+              + "|var/(log|run|lib/(cni|containerd|docker|kubelet)))(/.*)?",
+          Pattern.DOTALL);
+
+  private static final Set<String> DEVICE_TYPES = Set.of("Socket", "CharDevice", "BlockDevice");
+  private static final List<String> NETWORK_VOLUMES = List.of("nfs", "iscsi", "fc");
+
+  /** An object with such an owner has the volumes of that owner's template. */
+  private static final Set<String> WORKLOADS =
+      Set.of(
+          "CronJob",
+          "DaemonSet",
+          "Deployment",
+          "Job",
+          "ReplicaSet",
+          "ReplicationController",
+          "StatefulSet");
+
+  private BackupCoverage() {}
+
+  /** Takes a PVC, a workload or a pod. */
+  public static boolean isExcluded(JsonObject object) {
+    return Stream.of(object, template(object))
+        .anyMatch(each -> each.stringOrEmpty("metadata", "labels", EXCLUDE).equals("true"));
+  }
+
+  /** Returns whether a PVC belongs to a pod, and is meant to be deleted with it. */
+  public static boolean isEphemeral(JsonObject pvc) {
+    return ownerKinds(pvc).anyMatch("Pod"::equals);
+  }
+
+  /** Returns whether a PVC has a writable volume whose data should outlast its disk. */
+  public static boolean needsCopy(JsonObject pvc) {
+    return pvc.stringOrEmpty("status", "phase").equals("Bound")
+        && !pvc.objectOrEmpty("spec").strings("accessModes").equals(List.of("ReadOnlyMany"))
+        && !isEphemeral(pvc)
+        && !isExcluded(pvc);
+  }
+
+  /**
+   * Describes the volumes without a PVC in which a workload or a pod keeps data, such as "the
+   * hostPath volume /srv/db". No backup copies those. They are reported for a workload, and not
+   * again for its pods.
+   */
+  public static List<String> directVolumes(String kind, JsonObject object) {
+    JsonObject pod = template(object).objectOrEmpty("spec");
+    if (pod.objects("volumes").isEmpty()
+        || object.stringOrEmpty("metadata", "namespace").equals("kube-system")
+        || ownerKinds(object).anyMatch(WORKLOADS::contains)
+        || (kind.equals("DaemonSet") && isNodeAgent(pod))) {
+      return List.of();
+    }
+    Set<String> written = new HashSet<>();
+    containers(pod)
+        .flatMap(container -> container.objects("volumeMounts").stream())
+        .filter(mount -> !mount.bool("readOnly"))
+        .forEach(mount -> written.add(mount.stringOrEmpty("name")));
+    return pod.objects("volumes").stream()
+        .filter(volume -> written.contains(volume.stringOrEmpty("name")))
+        .flatMap(volume -> describe(volume).stream())
+        .distinct()
+        .toList();
+  }
+
+  private static Optional<String> describe(JsonObject volume) {
+    String path = volume.stringOrEmpty("hostPath", "path");
+    if (!path.isEmpty()) {
+      return SYSTEM_PATH.matcher(path).matches()
+              || DEVICE_TYPES.contains(volume.stringOrEmpty("hostPath", "type"))
+          ? Optional.empty()
+          : Optional.of("the hostPath volume " + path);
+    }
+    return NETWORK_VOLUMES.stream()
+        .filter(type -> volume.has(type) && !volume.objectOrEmpty(type).bool("readOnly"))
+        .map(type -> "the %s volume %s".formatted(type, volume.stringOrEmpty("name")))
+        .findFirst();
+  }
+
+  /** Network plugins, storage drivers and monitoring agents keep only the state of their node. */
+  private static boolean isNodeAgent(JsonObject pod) {
+    return pod.bool("hostNetwork")
+        || pod.bool("hostPID")
+        || pod.stringOrEmpty("priorityClassName").startsWith("system-")
+        || containers(pod)
+            .anyMatch(each -> each.objectOrEmpty("securityContext").bool("privileged"));
+  }
+
+  private static Stream<JsonObject> containers(JsonObject pod) {
+    return Stream.concat(
+        pod.objects("initContainers").stream(), pod.objects("containers").stream());
+  }
+
+  private static Stream<String> ownerKinds(JsonObject object) {
+    return object.objectOrEmpty("metadata").objects("ownerReferences").stream()
+        .map(owner -> owner.stringOrEmpty("kind"));
+  }
+
+  private static JsonObject template(JsonObject object) {
+    JsonObject job = Objects.requireNonNullElse(object.objectAt("spec", "jobTemplate"), object);
+    return Objects.requireNonNullElse(job.objectAt("spec", "template"), object);
+  }
+}

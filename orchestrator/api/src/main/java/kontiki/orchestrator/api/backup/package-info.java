@@ -1,0 +1,2 @@
+/** Which volumes backups should copy. */
+package kontiki.orchestrator.api.backup;
