@@ -25,7 +25,8 @@ part_ordinary_user() {
     'sudo ./kontiki up --isolated --name east & sudo ./kontiki up --isolated --name west && wait $!'
   check 'down fails if it cannot stop the pods gracefully' fails 'could not be stopped gracefully' down_without_native_libraries
   check 'the named clusters are deleted' as_user 'sudo ./kontiki down --yes --name east && sudo ./kontiki down --yes --name west'
-  check "the README's last command" says 'The cluster is removed' quick_start_as_user 2
+  check "the README's last command" fails 'use --yes' quick_start_as_user 2
+  check 'the same with --yes' says 'The cluster is removed' as_user 'sudo ./kontiki down --yes'
   check 'the user can still build' says 'Built in' as_user .ci/build
   check 'the other cluster is not selected again, and its entries are unchanged' other_cluster_is_untouched
   kill "$(cat "$work/registry.pid")" "$(cat "$work/hub.pid")"

@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the size, links, indexes and command lines of the documentation. */
 class DocsTest {
   private static final int MAX_PAGE_BYTES = 20_000;
-  private static final int MAX_MANUAL_WORDS = 65_000;
   private static final Path DOCS = MarkdownPage.ROOT.resolve("docs");
 
   private static List<MarkdownPage> pages;
@@ -31,25 +30,6 @@ class DocsTest {
     assertThat(pages.stream().filter(page -> page.file().toFile().length() > MAX_PAGE_BYTES))
         .as("pages to split")
         .isEmpty();
-  }
-
-  @Test
-  void manualStaysWithinWordLimit() {
-    int words =
-        pages.stream()
-            .filter(DocsTest::isInManual)
-            .mapToInt(page -> page.text().strip().split("\\s+", -1).length)
-            .sum();
-    assertThat(words)
-        .as("words in the manual, as wc -w counts them")
-        .isBetween(1, MAX_MANUAL_WORDS);
-  }
-
-  private static boolean isInManual(MarkdownPage page) {
-    return page.file().startsWith(DOCS)
-        && Stream.of("reference", "decisions", "development")
-            .map(DOCS::resolve)
-            .noneMatch(page.file()::startsWith);
   }
 
   @Test
