@@ -201,9 +201,8 @@ class BackupFailureTest {
     String snapshot = host.shell(files).output();
     assertThat(snapshot).hasLineCount(1);
     cluster.kubectl("delete secret before").succeeds();
-    host.kontiki("backup restore " + snapshot).fails("the cluster is running");
-    host.kontiki("down --keep-data --grace-period 0").succeeds();
-    host.kontiki("backup restore " + snapshot)
+    host.kontiki("backup restore " + snapshot).fails("confirm the prompt, or use --yes");
+    host.kontiki("backup restore --yes " + snapshot)
         .succeeds("restored the datastore", "Backups are suspended");
     cluster.kubectl("get secret before").succeeds();
     within(120, () -> cluster.kubectl("exec hooked -- cat /data/dump").succeeds("^hooked$"));
@@ -228,10 +227,7 @@ class BackupFailureTest {
     for (int kills = 0; kills < KILLS; ) {
       cluster.down();
       kills += killWithin(restoreTime, RESTORE);
-      if (host.exists(Host.DATA_DIR + "/restore-in-progress")
-          || !host.exists(Host.DATA_DIR + "/cluster.json")) {
-        host.kontiki(RESTORE).succeeds();
-      }
+      host.kontiki(RESTORE).succeeds();
       assertVolumesAreComplete();
     }
   }

@@ -107,7 +107,7 @@ class BackupRestoreTest {
     cluster.kubectl("create configmap precious --from-literal=a=b").succeeds();
     host.kontiki("backup create " + BACKUP + PASSPHRASE).succeeds("is saved in");
     host.run("grep", "-ac", "precious", BACKUP).fails("^0$");
-    host.kontiki("backup restore " + BACKUP + PASSPHRASE).fails("there is a cluster in");
+    host.kontiki("backup restore " + BACKUP + PASSPHRASE).fails("confirm the prompt, or use --yes");
 
     host.shell("mkdir /run/small; mount -t tmpfs -o size=16k small /run/small").succeeds();
     host.kontiki("backup create /run/small/backup" + PASSPHRASE)

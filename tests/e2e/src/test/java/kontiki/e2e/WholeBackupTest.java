@@ -86,6 +86,7 @@ class WholeBackupTest {
     alpha
         .kontiki("backup restore -n shop --as copy --to-node alpha=beta --to-node beta=alpha")
         .succeeds("Namespace copy is restored");
+    alpha.kontiki("backup start copy").succeeds();
     assertRestored("copy", id, committed);
     assertThat(nodeOf("copy", "db-0")).isNotEqualTo(nodeOf("shop", "db-0"));
 

@@ -28,7 +28,7 @@ import kontiki.kvstore.server.EtcdVersion;
  * 3.4 and 3.5 ignore the storage version. Buckets and key formats follow etcd's
  * server/storage/schema.
  */
-final class EtcdSnapshotWriter {
+public final class EtcdSnapshotWriter {
   private static final byte[] EMPTY = new byte[0];
 
   private final BoltWriter out;
@@ -43,7 +43,7 @@ final class EtcdSnapshotWriter {
    * @param file must be empty
    * @param beforeWrite gets the size of each key's version, and may throw to stop the writer
    */
-  static void write(
+  public static void write(
       StoreView view, List<Member> members, FileChannel file, LongConsumer beforeWrite)
       throws IOException {
     EtcdSnapshotWriter database = new EtcdSnapshotWriter(file, beforeWrite);

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import kontiki.base.cli.ConfirmationPrompt;
 import kontiki.base.cli.Step;
+import kontiki.kvstore.server.StoppedMemberSnapshot;
 import kontiki.node.setup.bootstrap.start.ClusterReconfigurer;
 import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
 import kontiki.node.setup.bootstrap.start.ClusterUpSequence.NotReadyHandler;
@@ -20,6 +22,10 @@ import kontiki.node.setup.host.preflight.PreflightChecks;
 import kontiki.node.setup.host.processes.ClusterProcessFinder;
 import kontiki.node.setup.host.systemd.SystemdServiceControl;
 import kontiki.node.setup.host.systemd.SystemdUnit;
+import kontiki.node.setup.maintenance.backup.restore.OtherMembers;
+import kontiki.node.setup.maintenance.backup.restore.RestoreMarker;
+import kontiki.node.setup.spec.ClusterDataDirLayout;
+import kontiki.node.setup.spec.ClusterNetworkDefaults;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.HostClusters;
 import kontiki.node.setup.spec.KubeletConfigDirectory;
@@ -140,12 +146,27 @@ public record ClusterStarter(
                 cluster.dataDirectory(), setting, cluster.slot().command("down --keep-data")));
   }
 
+  /** Returns the step of {@link #checkHost}, which then also checks that the data may be served. */
+  public Step preflight(ClusterSpec cluster, boolean exists) {
+    return checkHost(cluster, exists).andThen(() -> requireCurrentData(cluster));
+  }
+
+  private static void requireCurrentData(ClusterSpec cluster) throws IOException {
+    ClusterDataDirLayout layout = cluster.layout();
+    new RestoreMarker(layout).requireFinished();
+    OptionalLong clusterId =
+        StoppedMemberSnapshot.clusterId(layout.store(ClusterNetworkDefaults.memberName(1)));
+    if (clusterId.isPresent() && !isRunning(cluster)) {
+      OtherMembers.requireNotReplaced(cluster, clusterId.getAsLong());
+    }
+  }
+
   /**
    * Returns the step that installs missing packages and checks the host.
    *
    * @param exists whether the cluster already exists, so that resources on the host may be its own
    */
-  public Step preflight(ClusterSpec cluster, boolean exists) {
+  public Step checkHost(ClusterSpec cluster, boolean exists) {
     if (!runsPreflight) {
       return new Step(
           "check-other-clusters",

@@ -49,7 +49,8 @@ public final class EncryptionKeySync {
         .orElse(local);
   }
 
-  private Optional<SecretEncryptionKeys> fetchPublished() throws IOException {
+  /** Returns the published keys, even if the local ones are newer. */
+  public Optional<SecretEncryptionKeys> fetchPublished() throws IOException {
     // Use a list, because most clusters do not have this Secret and a 404 would be logged.
     lastSeen =
         secrets.list(ListOptions.fields("metadata.name=" + NAME)).items().stream().findFirst();

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -150,6 +151,15 @@ public final class EtcdMembership implements AutoCloseable {
       return askAny(member.getClientURLsList(), pki, REQUEST_TIMEOUT).getMembersCount() > 0;
     } catch (IOException unreachable) {
       return false;
+    }
+  }
+
+  /** Returns the ID of a member's etcd cluster, or empty if the member does not respond. */
+  public static OptionalLong clusterId(String url, PkiDirectory pki) {
+    try {
+      return OptionalLong.of(askAny(List.of(url), pki, REQUEST_TIMEOUT).getHeader().getClusterId());
+    } catch (IOException unreachable) {
+      return OptionalLong.empty();
     }
   }
 

@@ -24,6 +24,7 @@ import kontiki.node.setup.maintenance.backup.Destination;
 import kontiki.node.setup.maintenance.backup.DirectVolumes;
 import kontiki.node.setup.maintenance.backup.HttpClusterApi;
 import kontiki.node.setup.maintenance.backup.LocalSnapshots;
+import kontiki.node.setup.maintenance.backup.ReplacedState;
 import kontiki.node.setup.maintenance.backup.VolumeReport;
 import kontiki.node.setup.maintenance.backup.WorkDirectory;
 import kontiki.node.setup.maintenance.backup.restore.BackupSource;
@@ -64,6 +65,7 @@ final class BackupListCommand extends HostCommand {
     if (destination == null) {
       ClusterSpec cluster = dataDir.controlPlane();
       printSnapshots(cluster);
+      printReplaced(cluster);
       if (!ClusterStarter.isRunning(cluster)) {
         out().println("The cluster is stopped: name the destination to list its backups.");
         return 0;
@@ -127,6 +129,24 @@ final class BackupListCommand extends HostCommand {
     if (!volumes.isEmpty()) {
       out().println("Volumes without a copy:");
       volumes.forEach(out()::println);
+      out().println();
+    }
+  }
+
+  private void printReplaced(ClusterSpec cluster) throws IOException {
+    List<List<String>> rows =
+        new ArrayList<>(List.of(List.of("DIRECTORY", "AGE", "SIZE", "EXPIRES IN")));
+    for (ReplacedState state : ReplacedState.list(cluster.layout())) {
+      Duration left = Duration.between(Instant.now(), state.expires());
+      rows.add(
+          List.of(
+              state.directory().toString(),
+              age(state.id()),
+              Units.formatSize(state.bytes()),
+              HumanDuration.of(left.isNegative() ? Duration.ZERO : left)));
+    }
+    if (rows.size() > 1) {
+      print(out(), "Replaced by a restore ('backup restore DIRECTORY' undoes it)", rows);
       out().println();
     }
   }

@@ -3,25 +3,29 @@ package kontiki.node.setup.cli.backup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
+import kontiki.node.setup.cli.ClusterStarter;
 import kontiki.node.setup.cli.HostCommand;
 import kontiki.node.setup.cli.options.ClusterFlags;
 import kontiki.node.setup.host.preflight.PreflightChecks;
 import kontiki.node.setup.host.system.LocalHost;
 import kontiki.node.setup.maintenance.backup.BackupSuspension;
-import kontiki.node.setup.maintenance.backup.ClusterBackup;
+import kontiki.node.setup.maintenance.backup.ReplacedState;
 import kontiki.node.setup.maintenance.backup.WorkDirectory;
 import kontiki.node.setup.maintenance.backup.restore.BackupSource;
-import kontiki.node.setup.maintenance.backup.restore.DatastoreRollback;
 import kontiki.node.setup.maintenance.backup.restore.HostCommands;
 import kontiki.node.setup.maintenance.backup.restore.HostRestorer;
+import kontiki.node.setup.maintenance.backup.restore.NodeRestorer;
 import kontiki.node.setup.maintenance.backup.restore.RestoreMarker;
+import kontiki.node.setup.maintenance.backup.restore.RestoreTarget;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ProgramName;
+import kontiki.node.setup.spec.SavedApiServerAddresses;
 import kontiki.node.setup.supervisor.ClusterLocator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,9 +37,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = {
-      "Restore a cluster on a host that has none of the same name, and start it. Existing nodes"
-          + " reconnect if the API server keeps its address. A local snapshot also replaces the"
-          + " datastore of a stopped cluster.",
+      "Restore a cluster and start it, on an empty host or in place. In place, it replaces the API"
+          + " objects, and asks first. Intact volumes keep their data, and only missing ones come"
+          + " from the backup. The replaced datastore is kept for 7 days: see 'backup ls'.",
+      "SOURCE can also be a replaced datastore, which undoes a restore, or the data directory of"
+          + " this stopped control plane, which recovers from a lost quorum.",
       "Requires root. If it is interrupted, run it again. If something cannot be restored, it"
           + " restores the rest and exits with code 1."
     },
@@ -44,6 +50,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  sudo " + ProgramName.IN_HELP + " backup restore /mnt/backups",
       "  sudo " + ProgramName.IN_HELP + " backup restore /mnt/backups --node worker-1",
+      "  sudo " + ProgramName.IN_HELP + " backup restore --node cp2   rejoin a restored cluster",
       "  sudo " + ProgramName.IN_HELP + " backup restore --namespace shop --as shop-copy",
       "  sudo " + ProgramName.IN_HELP + " backup restore -n shop --pvc data --id 20260131-030000"
     })
@@ -57,17 +64,26 @@ final class BackupRestoreCommand extends HostCommand {
   @Option(
       names = "--node",
       paramLabel = "NAME",
-      description = "Restore this node on an empty host, and join it to the running cluster.")
+      description =
+          "Restore this node, in place or on an empty host, and join it to the running cluster. A"
+              + " control plane needs SOURCE only for missing volumes.")
   private @Nullable String node;
 
   @Option(
       names = "--server",
       paramLabel = "HOST:PORT",
-      description = "With --node: the API server (default: the address in the backup).")
+      description =
+          "With --node: the API server (default: those that the host knows, or the one in the"
+              + " backup).")
   private @Nullable String server;
 
   @Option(names = "--no-join", description = "With --node: only restore the files.")
   private boolean noJoin;
+
+  @Option(
+      names = "--partial",
+      description = "For a cluster or a node: leave out the volumes that do not fit on the disk.")
+  private boolean partial;
 
   @Mixin private NamespaceRestoreFlags namespace = new NamespaceRestoreFlags();
 
@@ -75,10 +91,15 @@ final class BackupRestoreCommand extends HostCommand {
       names = "--apiserver-advertise-address",
       paramLabel = "ADDRESS",
       description =
-          "The address at which other nodes reach this host (default: the address in the backup).")
+          "The address at which other nodes reach this host (default: the one that it has, or the"
+              + " one in the backup).")
   private @Nullable String address;
 
-  @Option(names = "--yes", description = "Install missing packages without asking.")
+  @Option(
+      names = {"-y", "--yes"},
+      description =
+          "Do not ask before data is replaced or packages are installed. Without a terminal,"
+              + " replacing data requires this.")
   private boolean yes;
 
   @Mixin private BackupAccessFlags access = new BackupAccessFlags();
@@ -103,24 +124,32 @@ final class BackupRestoreCommand extends HostCommand {
     RestoreMarker marker = new RestoreMarker(layout);
     // A node takes the host's lock while it joins.
     try (HostLock _ = node == null ? HostLock.await(printer::step) : null) {
-      Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(dataDir.name(), directory);
-      Optional<String> interrupted = marker.backup();
-      if (interrupted.isEmpty() && existing.isPresent()) {
-        return rollBack(existing.get(), printer);
-      }
-      if (interrupted.isEmpty() && Files.exists(layout.pki())) {
-        throw new IOException(
-            layout.pki() + " already exists: move it away, because the backup has its own CAs");
-      }
-      interrupted.ifPresent(earlier -> printer.step("resuming the restore of " + earlier));
-      marker.create();
-      try (WorkDirectory work = lock(layout)) {
-        BackupSource backup = open(id == null ? interrupted.orElse(null) : id, work, printer);
-        return restoreHost(backup, layout, work.path(), printer);
+      try {
+        if (RestoreTarget.hasSurvivingData(layout)) {
+          marker.create();
+        }
+        Optional<ClusterSpec> existing = ClusterLocator.checkAndFind(dataDir.name(), directory);
+        if (existing.isEmpty()
+            && Files.exists(layout.pki())
+            && Files.notExists(layout.restoreMarker())) {
+          throw new IOException(
+              layout.pki() + " already exists: move it away, because the backup has its own CAs");
+        }
+        marker.create();
+        try (WorkDirectory work = lock(layout)) {
+          return restoreHost(
+              new RestoreTarget(commands(printer), layout, existing, work.path(), partial),
+              work,
+              printer);
+        }
       } finally {
-        marker.removeIfUnused();
+        marker.release();
       }
     }
+  }
+
+  private HostCommands commands(StepPrinter printer) {
+    return new RestoreHostCommands(this, printer, yes);
   }
 
   private static WorkDirectory lock(ClusterDataDirLayout layout) throws IOException {
@@ -128,19 +157,24 @@ final class BackupRestoreCommand extends HostCommand {
         .orElseThrow(() -> new IOException("another restore is running on this host: wait for it"));
   }
 
-  private int restoreHost(
-      BackupSource backup, ClusterDataDirLayout layout, Path work, StepPrinter printer)
+  private int restoreHost(RestoreTarget target, WorkDirectory work, StepPrinter printer)
       throws IOException, InterruptedException {
-    var restorer =
-        new HostRestorer(
-            new RestoreHostCommands(this, printer, yes), printer, backup, layout, work);
-    var flags = new HostRestorer.Flags(dataDir.name(), address, server, !noJoin, yes);
+    Optional<BackupSource> backup =
+        source == null
+            ? Optional.empty()
+            : Optional.of(openOrResume(target, source, work, printer));
+    List<String> failures;
     if (node != null) {
-      restorer.restoreNode(node, flags);
+      var restorer =
+          new NodeRestorer(target, new NodeRestorer.Flags(node, address, server, !noJoin, yes));
+      restorer.restore(backup);
+      failures = restorer.failures();
     } else {
-      reportSuspension(restorer.restoreControlPlane(flags), backup);
+      var restorer = new HostRestorer(target, backup.orElseThrow());
+      reportSuspension(restorer.restore(dataDir.name(), address), backup.orElseThrow());
+      failures = restorer.failures();
     }
-    if (reportProblems(restorer.failures())) {
+    if (reportProblems(failures)) {
       throw new IOException(
           "all the rest is restored. The pods of a missing volume wait for it: try another backup with '%s backup restore -n NAMESPACE --pvc NAME --id ID'"
               .formatted(ProgramName.NAME));
@@ -175,7 +209,25 @@ final class BackupRestoreCommand extends HostCommand {
       throw usageError(
           "--namespace restores into a running cluster: use --to-node for its volumes");
     }
-    if (!namespace.isGiven() && source == null) {
+    if (Stream.of(source, id, node, address).anyMatch(value -> value != null && value.isBlank())) {
+      throw usageError("an argument is empty: give it a value, or omit it");
+    }
+    if (server != null && !server.matches(SavedApiServerAddresses.HOST_PATTERN + ":[0-9]{1,5}")) {
+      throw usageError("--server takes HOST:PORT, such as 10.0.0.5:6443");
+    }
+    if (partial && namespace.isGiven()) {
+      throw usageError("--partial is for a cluster or a node: omit it with --namespace");
+    }
+    if (noJoin && (server != null || address != null)) {
+      throw usageError("--no-join restores only files: omit the addresses");
+    }
+    if (node != null && source == null && (id != null || noJoin || access.isAnyGiven())) {
+      throw usageError("name the SOURCE that these flags are for");
+    }
+    if (id != null && source != null && isDatastore(source)) {
+      throw usageError("a datastore is one backup: omit --id");
+    }
+    if (!namespace.isGiven() && source == null && node == null) {
       throw usageError("name the SOURCE to restore, or a --namespace of the running cluster");
     }
     if (id != null && source != null && BackupAccessFlags.isFile(source)) {
@@ -183,27 +235,42 @@ final class BackupRestoreCommand extends HostCommand {
     }
   }
 
-  private BackupSource open(@Nullable String wanted, WorkDirectory work, StepPrinter printer)
-      throws IOException {
-    return access.open(source, wanted, dataDir, work.path().resolve("cache"), printer::step);
+  private static boolean isDatastore(String source) {
+    return BackupSource.Datastore.isIn(Path.of(source));
   }
 
-  private int rollBack(ClusterSpec cluster, StepPrinter printer)
-      throws IOException, InterruptedException {
-    Path file = Path.of(Objects.requireNonNull(source));
-    if (node != null || !Files.isRegularFile(file) || !ClusterBackup.isPlain(file)) {
-      throw HostRestorer.clusterExists(cluster);
+  private BackupSource open(@Nullable String wanted, WorkDirectory work, StepPrinter printer)
+      throws IOException {
+    return source != null && isDatastore(source)
+        ? new BackupSource.Datastore(
+            new ClusterDataDirLayout(Path.of(source).toAbsolutePath().normalize()),
+            commands(printer))
+        : access.open(source, wanted, dataDir, work.path().resolve("cache"), printer::step);
+  }
+
+  /** After an interruption, this is the backup that the restore began with, not the newest. */
+  private BackupSource openOrResume(
+      RestoreTarget target, String given, WorkDirectory work, StepPrinter printer)
+      throws IOException {
+    ClusterDataDirLayout layout = target.layout();
+    Optional<RestoreMarker.Unfinished> unfinished = new RestoreMarker(layout).unfinished();
+    unfinished.ifPresent(_ -> printer.step("resuming the interrupted restore"));
+    if (isDatastore(given) && Files.isSameFile(Path.of(given), layout.root())) {
+      Optional<ClusterSpec> running = target.existing().filter(ClusterStarter::isRunning);
+      if (running.isPresent()) {
+        throw ClusterStarter.mustStop(
+            running.get(), "and writing to the datastore that you want to restore");
+      }
+      // The interrupted restore may have moved the datastore already.
+      Optional<ReplacedState> moved =
+          unfinished
+              .map(restore -> new ReplacedState(layout, restore.replaced()))
+              .filter(ReplacedState::isComplete);
+      if (moved.isPresent()) {
+        return new BackupSource.Datastore(moved.get().layout(), target.command());
+      }
     }
-    HostCommands commands = new RestoreHostCommands(this, printer, yes);
-    BackupSource snapshot = new BackupSource.FromFile(file, "");
-    ClusterSpec restored;
-    try (WorkDirectory work = lock(cluster.layout())) {
-      restored = DatastoreRollback.run(commands, cluster, snapshot, work.path());
-    }
-    printer.step("restored the datastore");
-    commands.check(restored, true);
-    commands.start(restored);
-    reportSuspension(restored, snapshot);
-    return 0;
+    String begun = unfinished.map(RestoreMarker.Unfinished::backup).orElse("");
+    return open(id == null && !begun.isEmpty() ? begun : id, work, printer);
   }
 }

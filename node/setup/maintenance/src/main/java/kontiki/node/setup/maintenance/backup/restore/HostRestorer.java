@@ -2,90 +2,80 @@ package kontiki.node.setup.maintenance.backup.restore;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.InstantSource;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
-import kontiki.node.setup.bootstrap.start.StepPrinter;
+import java.util.UUID;
+import java.util.stream.Stream;
+import kontiki.base.Release;
+import kontiki.base.cli.DataLoss;
+import kontiki.base.text.Units;
+import kontiki.node.setup.bootstrap.controlplane.EncryptionKeySync;
+import kontiki.node.setup.bootstrap.start.ClusterUpSequence;
 import kontiki.node.setup.host.network.NodeAddressDetector;
+import kontiki.node.setup.host.registry.PrivateFiles;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.host.system.ErrorText;
-import kontiki.node.setup.host.system.Host;
 import kontiki.node.setup.host.system.LocalHost;
+import kontiki.node.setup.maintenance.backup.BackupIds;
 import kontiki.node.setup.maintenance.backup.BackupSuspension;
+import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
-import kontiki.node.setup.maintenance.backup.HostFiles;
-import kontiki.node.setup.maintenance.backup.Manifest;
-import kontiki.node.setup.maintenance.backup.VolumeRestorer;
-import kontiki.node.setup.spec.CertificatePlanner;
+import kontiki.node.setup.maintenance.backup.EtcdSnapshot;
+import kontiki.node.setup.maintenance.backup.HttpClusterApi;
+import kontiki.node.setup.maintenance.backup.ReplacedState;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
+import kontiki.node.setup.spec.ClusterNetworkDefaults;
 import kontiki.node.setup.spec.ClusterSlot;
 import kontiki.node.setup.spec.ClusterSpec;
-import kontiki.node.setup.spec.ComponentArguments;
+import kontiki.node.setup.spec.HostClusters;
 import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.LocalNode;
 import kontiki.node.setup.spec.NetworkSpec;
 import kontiki.node.setup.spec.ProgramName;
-import kontiki.node.setup.supervisor.ClusterLocator;
-import kontiki.node.setup.supervisor.JvmRole;
+import kontiki.node.setup.spec.ProgressMarker;
+import kontiki.node.setup.spec.SavedApiServerAddresses;
+import kontiki.node.setup.spec.SecretEncryptionKeys;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.value.IpAddresses;
+import kontiki.orchestrator.client.ApiClient;
+import kontiki.orchestrator.client.ApiException;
 import kontiki.pki.ca.PkiDirectory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a control plane or a worker on an empty host. The spec is written last, so no component
- * starts before each volume is complete or has failed. Running it again resumes. Used once.
+ * Restores a cluster on an empty host, or in place on one of its control planes, and starts it. In
+ * place, only the datastore and its encryption keys are replaced: the host keeps its identity,
+ * settings, certificates and volumes. Everything is checked before the first change, and running it
+ * again resumes. Used once.
  */
 public final class HostRestorer {
-  private final Host host = new LocalHost();
-  private final List<String> failures = new ArrayList<>();
+  /** The datastore rejects writes when its disk has less than half of this free. */
+  private static final long RESERVE_BYTES = 128L << 20;
+
+  private static final long MIN_REVISION_BUMP = 1_000_000_000;
+  private static final long REVISIONS_PER_MILLISECOND = 10;
+
+  /** A worker needs a moment to reconnect before its kubelet can authorize requests. */
+  private static final Duration NODE_TIMEOUT = Duration.ofSeconds(20);
+
+  private final RestoreTarget target;
   private final HostCommands command;
-  private final StepPrinter printer;
-  private final BackupSource backup;
   private final ClusterDataDirLayout layout;
-  private final Path work;
-  private final RestoreMarker marker;
+  private final BackupSource backup;
+  private final List<String> failures = new ArrayList<>();
 
-  /**
-   * The flags of {@code backup restore}.
-   *
-   * @param address this host's address; null for that in the backup, or a worker's default
-   * @param server where a worker finds the API server; null for the address in the backup
-   */
-  public record Flags(
-      @Nullable String name,
-      @Nullable String address,
-      @Nullable String server,
-      boolean joins,
-      boolean yes) {}
-
-  /**
-   * @param work an empty directory in the data directory
-   */
-  public HostRestorer(
-      HostCommands command,
-      StepPrinter printer,
-      BackupSource backup,
-      ClusterDataDirLayout layout,
-      Path work) {
-    this.command = command;
-    this.printer = printer;
+  public HostRestorer(RestoreTarget target, BackupSource backup) {
+    this.target = target;
+    this.command = target.command();
+    this.layout = target.layout();
     this.backup = backup;
-    this.layout = layout;
-    this.work = work;
-    this.marker = new RestoreMarker(layout);
-  }
-
-  public static IOException clusterExists(ClusterSpec cluster) {
-    return new IOException(
-        "there is a cluster in %s, so nothing was changed: %s"
-            .formatted(cluster.dataDirectory(), cluster.teardownAdvice()));
   }
 
   /** Returns what could not be restored. The rest is running. */
@@ -93,211 +83,291 @@ public final class HostRestorer {
     return failures;
   }
 
-  /** Restores the host that took the backup, and starts it. */
-  public ClusterSpec restoreControlPlane(Flags flags) throws IOException, InterruptedException {
-    ClusterBackup.Content content = extract();
-    ClusterSpec cluster = relocate(content.spec(), flags);
-    Optional<ClusterSpec> existing = ClusterSpec.read(layout.spec());
-    if (existing.isPresent() && !existing.get().id().equals(cluster.id())) {
-      throw clusterExists(existing.get());
+  /**
+   * Returns the spec of the running cluster.
+   *
+   * @param name the cluster's name; null for the default cluster
+   * @param address this host's address; null for the one that it has, or else that in the backup
+   */
+  public ClusterSpec restore(@Nullable String name, @Nullable String address)
+      throws IOException, InterruptedException {
+    ClusterBackup.Content content = target.extract(backup);
+    target.requireSameCluster(backup, content, List.of(content.spec()));
+    ClusterSpec cluster = plan(content.spec(), name, address);
+    OtherMembers.requireStopped(otherControlPlanes(content, cluster));
+    requireSpace(content, cluster);
+    Optional<ReplacedState> replaced = target.planReplacement();
+    command.check(cluster, target.existing().isPresent());
+    Optional<BackupSource.Whole> whole =
+        backup instanceof BackupSource.Whole full ? Optional.of(full) : Optional.empty();
+    HostData data =
+        new HostData(target, whole, cluster.localNodes().stream().map(LocalNode::name).toList());
+    var _ = data.extractFiles();
+    var _ = data.plan(volumesIn(content));
+    if (replaced.isPresent()) {
+      target.confirm(
+          replaced.get(),
+          "the API objects, which return to their state in " + backup.id(),
+          lastBackup());
     }
-    boolean isUnpacked = existing.isPresent();
-    command.check(cluster, isUnpacked);
-    marker.begin(backup);
-    if (!isUnpacked) {
-      BackupSuspension.begin(host, layout, backup.id());
-      DirectoryTrees.delete(layout.pki());
-      DirectoryTrees.delete(layout.root().resolve("store"));
-      ClusterBackup.unpack(content, cluster, command::restoreStore);
-      printer.step("restored the datastore, CAs and settings to " + layout.root());
-    }
-    List<String> nodes = cluster.localNodes().stream().map(LocalNode::name).toList();
-    Optional<HostFiles> files = restoreFiles(nodes);
-    if (!isUnpacked) {
-      cluster.write(layout.spec());
-    }
-    command.start(existing.orElse(cluster));
-    loadImages(files);
-    marker.finish();
-    command.out().printf("The cluster is restored from backup %s.%n", backup.id());
-    if (backup instanceof BackupSource.Whole whole) {
-      whole.manifest().nodes().stream()
-          .filter(node -> !nodes.contains(node))
-          .forEach(node ->
-              command
-                  .out()
-                  .printf(
-                      "If node %1$s is lost too, run this command on its new host with '--id %2$s"
-                          + " --node %1$s'.%n",
-                      node, whole.id()));
-    }
+
+    cluster = withNewClusterId(cluster);
+    ClusterDataDirLayout staged = stage(content, cluster);
+    target.clearDatastore(whole.map(BackupSource.Whole::id).orElse(""), replaced);
+    install(staged, cluster);
+    data.restore();
+    cluster.write(layout.spec());
+    target.marker().finish();
+
+    command.start(cluster);
+    data.loadImages();
+    failures.addAll(data.failures());
+    List<String> unseen = reconcile(cluster, replaced);
+    printSummary(cluster, replaced, unseen);
     return cluster;
   }
 
-  /** Restores another node's files, and joins it to the running cluster. */
-  public void restoreNode(String node, Flags flags) throws IOException {
-    if (!(backup instanceof BackupSource.Whole whole) || !whole.manifest().nodes().contains(node)) {
-      throw new IOException("backup " + backup.id() + " has nothing of a node named " + node);
-    }
-    ClusterBackup.Content content = extract();
-    if (!content.spec().network().isHostNode()) {
-      throw new IOException("all nodes of this backup are on one host: omit --node");
-    }
-    marker.begin(backup);
-    Optional<HostFiles> files = restoreFiles(List.of(node));
-    Optional<ClusterSpec> old =
-        files.isEmpty() ? Optional.empty() : Optional.of(files.get().spec());
-    boolean wasControlPlane = old.filter(ClusterSpec::hasControlPlane).isPresent();
-    if (Files.notExists(layout.spec()) && (wasControlPlane || !flags.joins())) {
-      command
-          .out()
-          .printf(
-              "The files are restored. Now run '%s join%s --node-name %s', and then this command"
-                  + " again.%n",
-              ProgramName.NAME, wasControlPlane ? " --control-plane" : "", node);
-      return;
-    }
-    List<String> join = new ArrayList<>(List.of("join", "--data-dir=" + layout.root()));
-    if (ClusterSpec.read(layout.spec()).filter(ClusterLocator::hasJoined).isEmpty()) {
-      join.addAll(joinArguments(content, flags));
-      old.ifPresent(spec -> join.addAll(savedFlags(spec)));
-    }
-    join.add("--node-name=" + node);
-    if (flags.address() != null) {
-      join.add("--apiserver-advertise-address=" + flags.address());
-    }
-    if (flags.yes()) {
-      join.add("--yes");
-    }
-    run(command.out(), join, "the volumes are restored, but the node has not joined");
-    loadImages(files);
-    marker.finish();
-  }
-
-  /** Returns the flags of {@code join} that give a worker the settings that it had. */
-  private static List<String> savedFlags(ClusterSpec worker) {
-    List<String> flags = new ArrayList<>(List.of("--proxy-mode=" + worker.proxyMode().flagValue()));
-    if (worker.arguments().isHardened()) {
-      flags.add("--hardened");
-    }
-    for (var saved : worker.arguments().withHardened(false).byComponent().entrySet()) {
-      String name = saved.getKey();
-      String flag = name.equals(JvmRole.ARGUMENTS_KEY) ? "--jvm-options=" : "--" + name + "-arg=";
-      // A worker inherits the cloud provider from its cluster.
-      saved.getValue().stream()
-          .filter(value -> !value.equals(ComponentArguments.EXTERNAL_CLOUD_PROVIDER))
-          .forEach(value -> flags.add(flag + value));
-    }
-    return flags;
-  }
-
-  private ClusterBackup.Content extract() throws IOException {
-    ClusterBackup.Content content = backup.extract(Files.createDirectory(work.resolve("cluster")));
-    printer.step(
-        "verified the backup" + (backup instanceof BackupSource.Whole ? " " + backup.id() : ""));
-    return content;
-  }
-
-  private Optional<HostFiles> restoreFiles(List<String> nodes) throws IOException {
-    if (!(backup instanceof BackupSource.Whole whole) || nodes.isEmpty()) {
-      return Optional.empty();
-    }
-    Manifest manifest = whole.manifest();
-    manifest.failures().forEach(failure -> command.warn("the backup is incomplete: " + failure));
-    manifest.omitted().forEach(omitted -> command.warn("the backup lacks " + omitted));
-    Optional<HostFiles> files = Optional.empty();
-    try {
-      Path directory = work.resolve("host");
-      if (whole.repository().extractHost(manifest, nodes.getFirst(), directory)) {
-        files = Optional.of(new HostFiles(directory));
-        files.get().restore(layout).forEach(kept -> command.warn(kept + " exists, and was kept"));
-      }
-    } catch (IOException failed) {
-      failures.add("the host's settings and images are not restored: " + ErrorText.of(failed));
-    }
-    for (String node : nodes) {
-      VolumeRestorer volumes = whole.repository().restorer(manifest, node, layout.volumes(node));
-      failures.addAll(volumes.restoreAll(manifest, node, printer::step));
-    }
-    return files;
-  }
-
-  /** Creates a short-lived token, as an administrator with a certificate from the backup's CA. */
-  private List<String> joinArguments(ClusterBackup.Content content, Flags flags)
+  private ClusterSpec plan(ClusterSpec saved, @Nullable String name, @Nullable String address)
       throws IOException {
-    NetworkSpec old = content.spec().network();
-    NetworkSpec network =
-        new NetworkSpec(
-            old.node(),
-            old.address(),
-            old.server(),
-            old.extraSans(),
-            old.podCidr(),
-            old.serviceCidr(),
-            old.domain(),
-            Objects.requireNonNullElse(flags.server(), old.endpoint()),
-            old.secondaryAddress());
-    ClusterSpec staged = content.spec().movedTo("", work.resolve("admin"), network);
-    ControlPlaneCertBundle.write(content.caFiles(), PkiDirectory.empty(staged.layout().pki()));
-    PkiDirectory pki = CertificatePlanner.issue(staged, InstantSource.system());
-    Path kubeconfig = staged.layout().adminKubeconfig();
-    new KubeconfigGenerator(pki, network).admin().write(kubeconfig);
-    StringWriter line = new StringWriter();
-    run(
-        new PrintWriter(line, true),
-        List.of(
-            "token", "create", "--ttl=30m", "--print-join-command", "--kubeconfig=" + kubeconfig),
-        "cannot get a token from %s: restore the control plane first, or use --server or --no-join"
-            .formatted(network.publicEndpoint()));
-    return Arrays.stream(line.toString().strip().split("[\\s\\\\]+"))
-        .dropWhile(word -> !word.equals("join"))
-        .skip(1)
-        .toList();
-  }
-
-  private void loadImages(Optional<HostFiles> files) throws IOException {
-    Optional<Path> archive = files.flatMap(HostFiles::images);
-    if (archive.isPresent()) {
-      run(
-          command.out(),
-          List.of("image", "load", "--data-dir=" + layout.root(), archive.get().toString()),
-          "the images are not loaded");
-    }
-  }
-
-  private void run(PrintWriter out, List<String> arguments, String failure) throws IOException {
-    if (command.run(out, arguments) != 0) {
-      throw new IOException(failure + "; run this again to resume");
-    }
-  }
-
-  /** Returns the restored cluster's spec for this host, which bootstraps a new etcd cluster. */
-  private ClusterSpec relocate(ClusterSpec original, Flags flags) throws IOException {
-    ClusterSlot slot = original.slot();
-    if (!slot.name().equals(Objects.requireNonNullElse(flags.name(), ""))) {
+    ClusterSpec own = target.existing().orElse(saved);
+    ClusterSlot slot = own.slot();
+    if (target.existing().isEmpty() && !slot.name().equals(Objects.requireNonNullElse(name, ""))) {
       throw new IOException(
           "this is a backup of %s, which cannot be renamed: use '%s'"
               .formatted(slot.description(), slot.command("backup restore " + backup)));
     }
-    NetworkSpec network = original.network();
-    if (network.isHostNode()) {
-      // The backup's secondary address may belong to another host, so it is detected again.
-      List<String> addresses =
-          NodeAddressDetector.nodeAddresses(
-              network.families(),
-              List.of(Objects.requireNonNullElse(flags.address(), network.address())));
-      network =
-          new NetworkSpec(
-              network.node(),
-              addresses.getFirst(),
-              IpAddresses.withPort(addresses.getFirst(), network.serverPort()),
-              network.extraSans(),
-              network.podCidr(),
-              network.serviceCidr(),
-              network.domain(),
-              network.endpoint(),
-              NetworkSpec.secondaryAddress(addresses));
+    if (!own.hasControlPlane()) {
+      throw new IOException(
+          "this host is a worker, so nothing was changed: restore the cluster on a control plane,"
+              + " or this node with --node "
+              + own.network().node());
     }
-    return original.movedTo(ClusterSpec.localMachineId(), layout.root(), network);
+    if (address != null && !own.network().isHostNode()) {
+      throw new IOException(
+          "a single-host cluster has no address to change: omit --apiserver-advertise-address");
+    }
+    boolean keepsNetwork = target.existing().isPresent() && address == null;
+    ClusterSpec moved =
+        own.movedTo(
+                ClusterSpec.localMachineId(),
+                layout.root(),
+                keepsNetwork ? own.network() : relocate(own.network(), address))
+            .withNodes(
+                own.network().isHostNode() ? own.nodes() : Math.max(own.nodes(), saved.nodes()));
+    return target
+        .existing()
+        .flatMap(ClusterSpec::kubeconfig)
+        .map(moved::withKubeconfig)
+        .orElse(moved);
+  }
+
+  private static NetworkSpec relocate(NetworkSpec network, @Nullable String address)
+      throws IOException {
+    if (!network.isHostNode()) {
+      return network;
+    }
+    // The backup's secondary address may belong to another host, so it is detected again.
+    List<String> addresses =
+        NodeAddressDetector.nodeAddresses(
+            network.families(), List.of(Objects.requireNonNullElse(address, network.address())));
+    return new NetworkSpec(
+        network.node(),
+        addresses.getFirst(),
+        IpAddresses.withPort(addresses.getFirst(), network.serverPort()),
+        network.extraSans(),
+        network.podCidr(),
+        network.serviceCidr(),
+        network.domain(),
+        network.endpoint(),
+        NetworkSpec.secondaryAddress(addresses));
+  }
+
+  /**
+   * Returns the control planes that share their workers with this host. No worker knows an empty
+   * host at a new address, so a restore can be rehearsed there.
+   */
+  private List<String> otherControlPlanes(ClusterBackup.Content content, ClusterSpec cluster)
+      throws IOException {
+    if (target.existing().isPresent()) {
+      return OtherMembers.addresses(target.existing().get());
+    }
+    String own = cluster.network().address();
+    List<String> addresses = new ArrayList<>();
+    if (cluster.network().isHostNode() && own.equals(content.spec().network().address())) {
+      read(content, "endpoints", "default").orElse(List.of()).stream()
+          .filter(endpoints -> endpoints.stringOrEmpty("metadata", "name").equals("kubernetes"))
+          .flatMap(endpoints -> endpoints.objects("subsets").stream())
+          .flatMap(subset -> subset.objects("addresses").stream())
+          .forEach(one -> addresses.add(one.stringOrEmpty("ip")));
+      addresses.remove(own);
+    }
+    return addresses;
+  }
+
+  private Optional<List<JsonObject>> volumesIn(ClusterBackup.Content content) {
+    return read(content, "persistentvolumes", "");
+  }
+
+  /** An unreadable object, or a key file that is not back yet, must not prevent the restore. */
+  private Optional<List<JsonObject>> read(
+      ClusterBackup.Content content, String resource, String namespace) {
+    try {
+      return Optional.of(RestoreTarget.read(content, resource, namespace));
+    } catch (IOException unreadable) {
+      command.warn("cannot list the backup's %s: %s".formatted(resource, ErrorText.of(unreadable)));
+      return Optional.empty();
+    }
+  }
+
+  private void requireSpace(ClusterBackup.Content content, ClusterSpec cluster) throws IOException {
+    long needed = Files.size(content.store()) * cluster.members() + RESERVE_BYTES;
+    long free = Files.getFileStore(layout.root()).getUsableSpace();
+    if (free < needed) {
+      throw new IOException(
+          "the restored datastore needs %s in %s, which has %s free, so nothing was changed: free some space"
+              .formatted(Units.formatSize(needed), layout.root(), Units.formatSize(free)));
+    }
+  }
+
+  private DataLoss.LastBackup lastBackup() throws IOException {
+    return switch (backup) {
+      case BackupSource.Whole whole -> new DataLoss.LastBackup.Taken(BackupIds.time(whole.id()));
+      case BackupSource.FromFile file ->
+          new DataLoss.LastBackup.Taken(Files.getLastModifiedTime(file.file()).toInstant());
+      case BackupSource.Datastore store ->
+          new DataLoss.LastBackup.Absent("the datastore in " + store);
+    };
+  }
+
+  /**
+   * The spec's ID is the token from which etcd derives its cluster ID. With a new one, no member
+   * from before the restore can exchange entries with the restored one.
+   */
+  private static ClusterSpec withNewClusterId(ClusterSpec spec) {
+    return !spec.network().isHostNode()
+        ? spec
+        : new ClusterSpec(
+            UUID.randomUUID().toString(),
+            spec.machineId(),
+            spec.dataDirectory(),
+            spec.members(),
+            spec.nodes(),
+            spec.processes(),
+            spec.kubeconfig(),
+            spec.network(),
+            spec.ingress(),
+            spec.joined(),
+            spec.proxyMode(),
+            spec.outbound(),
+            spec.arguments());
+  }
+
+  /** Builds the new datastore and keys in the work directory, while the old cluster still runs. */
+  private ClusterDataDirLayout stage(ClusterBackup.Content content, ClusterSpec cluster)
+      throws IOException {
+    Path directory = Files.createDirectory(target.work().resolve("staged"));
+    ClusterSpec staged = cluster.movedTo(cluster.machineId(), directory, cluster.network());
+    String bump = "--bump-revision=" + revisionBump(content.store());
+    ClusterBackup.unpack(
+        content,
+        staged,
+        arguments ->
+            command.restoreStore(Stream.concat(arguments.stream(), Stream.of(bump)).toList()));
+    return staged.layout();
+  }
+
+  /**
+   * Running workers relist only if the revision is above all that they have seen, also after an
+   * earlier restore. So the new revision follows the clock, faster than a cluster can write.
+   */
+  private static long revisionBump(Path snapshot) throws IOException {
+    try (FileChannel file = FileChannel.open(snapshot)) {
+      long wanted = Instant.now().toEpochMilli() * REVISIONS_PER_MILLISECOND;
+      return Math.max(MIN_REVISION_BUMP, wanted - new EtcdSnapshot(file, snapshot).revision());
+    }
+  }
+
+  /** The host's own CAs and revocations are newer than the backup's, and its workers trust them. */
+  private void install(ClusterDataDirLayout staged, ClusterSpec cluster) throws IOException {
+    BackupSuspension.begin(new LocalHost(), layout, backup.id());
+    if (ClusterIdentity.isIntact(layout)) {
+      PrivateFiles.write(
+          SecretEncryptionKeys.path(layout.pki()),
+          PrivateFiles.read(SecretEncryptionKeys.path(staged.pki())));
+      command.step("kept this host's CAs and certificates");
+    } else {
+      DirectoryTrees.delete(layout.pki());
+      Files.move(staged.pki(), layout.pki());
+      command.step("restored the CAs");
+    }
+    if (Files.exists(staged.userResolvConf()) && Files.notExists(layout.userResolvConf())) {
+      Files.move(staged.userResolvConf(), layout.userResolvConf());
+    }
+    if (cluster.network().isHostNode()) {
+      SavedApiServerAddresses.write(layout, List.of(cluster.network().server()));
+    }
+    ProgressMarker.JOIN.clear(layout);
+    // After a rollback, the record names a format that the new datastore no longer has.
+    ClusterUpSequence.lastRelease(layout).write(Release.current());
+    Files.move(ReplacedState.datastore(staged), target.datastore());
+    command.step("restored the datastore to " + layout.root());
+  }
+
+  /** Returns the nodes that did not respond. */
+  private List<String> reconcile(ClusterSpec cluster, Optional<ReplacedState> replaced)
+      throws IOException, InterruptedException {
+    try (ApiClient client = KubeconfigGenerator.connectAsAdmin(cluster)) {
+      if (cluster.network().isHostNode()) {
+        publishKeys(client);
+      }
+      ClusterApi api = new HttpClusterApi(client);
+      List<String> nodes =
+          api.list(ClusterApi.NODES).stream()
+              .map(node -> node.stringOrEmpty("metadata", "name"))
+              .toList();
+      command.step("comparing the PVs with the volumes on the nodes");
+      var reconciler = new VolumeReconciler(api, command, target::allReplacedVolumes);
+      List<String> unseen = reconciler.reconcile(nodes, NODE_TIMEOUT);
+      if (replaced.isPresent() && cluster.network().isHostNode()) {
+        reconciler.adoptUnseen(
+            target.replacedVolumes(replaced.get()),
+            node -> unseen.contains(node) || !nodes.contains(node));
+      }
+      failures.addAll(reconciler.failures());
+      return unseen;
+    }
+  }
+
+  /** A control plane that rejoins may have later keys, which this datastore does not know. */
+  private void publishKeys(ApiClient client) {
+    try {
+      var keys = new EncryptionKeySync(client, PkiDirectory.open(layout.pki()));
+      keys.publish(keys.current());
+    } catch (IOException | ApiException failed) {
+      command.warn(
+          "other control planes keep their own encryption keys when they rejoin: "
+              + failed.getMessage());
+    }
+  }
+
+  private void printSummary(
+      ClusterSpec cluster, Optional<ReplacedState> replaced, List<String> unseen) {
+    PrintWriter out = command.out();
+    out.printf("The cluster is restored from backup %s.%n", backup.id());
+    replaced
+        .filter(state -> Files.exists(state.layout().store(ClusterNetworkDefaults.memberName(1))))
+        .ifPresent(state ->
+            out.printf(
+                "To undo this, run '%s'.%n",
+                cluster.slot().command("backup restore " + state.directory())
+                    + HostClusters.LOCAL.dataDirFlag(cluster)));
+    String source =
+        backup instanceof BackupSource.Whole ? " %s --id %s".formatted(backup, backup.id()) : "";
+    for (String node : cluster.network().isHostNode() ? unseen : List.<String>of()) {
+      out.printf(
+          "Node %s does not respond. On its host, or on a new one, run '%s backup restore%s --node"
+              + " %1$s'.%n",
+          node, ProgramName.NAME, source);
+    }
   }
 }

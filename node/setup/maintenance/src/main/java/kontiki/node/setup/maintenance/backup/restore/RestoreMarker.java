@@ -2,20 +2,51 @@ package kontiki.node.setup.maintenance.backup.restore;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
+import kontiki.base.files.DurableFiles;
 import kontiki.node.setup.host.registry.PrivateFiles;
 import kontiki.node.setup.host.system.DirectoryTrees;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
+import kontiki.node.setup.spec.ProgramName;
+import kontiki.orchestrator.api.tree.Json;
+import kontiki.orchestrator.api.tree.JsonObject;
 
 /**
- * The file that marks a data directory as the target of an unfinished restore. It names the backup
- * once any of its data is in place, so that a repeat does not mix two backups.
+ * The files that mark a data directory as the target of a restore. One says that the directory is
+ * Kontiki's although it has no spec yet. The other exists while the datastore, keys and spec may
+ * not belong together, and keeps the cluster from starting.
  */
 public record RestoreMarker(ClusterDataDirLayout layout) {
 
-  /** Returns the ID of the backup whose restore was interrupted. */
-  public Optional<String> backup() throws IOException {
-    return Optional.of(PrivateFiles.readText(layout.restoreMarker())).filter(id -> !id.isEmpty());
+  /**
+   * A restore that has begun to change the data directory.
+   *
+   * @param backup the ID of the full backup; empty for any other source
+   * @param replaced the ID of the {@link ReplacedState}; empty if the host had no data
+   */
+  public record Unfinished(String backup, String replaced) {}
+
+  private Path unfinishedFile() {
+    return layout.root().resolve("restore-unfinished");
+  }
+
+  public Optional<Unfinished> unfinished() throws IOException {
+    if (Files.notExists(unfinishedFile())) {
+      return Optional.empty();
+    }
+    JsonObject json = Json.parseObject(Files.readAllBytes(unfinishedFile()));
+    return Optional.of(
+        new Unfinished(json.stringOrEmpty("backup"), json.stringOrEmpty("replaced")));
+  }
+
+  /** Throws if the cluster could start with an empty datastore, or with the wrong keys. */
+  public void requireFinished() throws IOException {
+    if (unfinished().isPresent()) {
+      throw new IOException(
+          "a restore into %s was interrupted, so its data is incomplete: run the same '%s backup restore' again"
+              .formatted(layout.root(), ProgramName.NAME));
+    }
   }
 
   /** Marks the directory before any temporary file is written to it. */
@@ -26,26 +57,28 @@ public record RestoreMarker(ClusterDataDirLayout layout) {
     }
   }
 
-  void begin(BackupSource source) throws IOException {
-    Optional<String> other = backup().filter(id -> !id.equals(source.id()));
-    if (other.isPresent()) {
-      throw new IOException(
-          "%s has a partial restore of %s: restore that backup, or delete the directory"
-              .formatted(layout.root(), other.get()));
-    }
-    PrivateFiles.write(layout.restoreMarker(), source.id());
+  /** Call this before the first change. */
+  void begin(Unfinished restore) throws IOException {
+    DurableFiles.write(
+        unfinishedFile(),
+        Json.write(JsonObject.of("backup", restore.backup(), "replaced", restore.replaced())));
+    PrivateFiles.write(layout.restoreMarker(), "begun");
   }
 
-  /** Removes what {@link #create} added, if the restore failed before it began. */
-  public void removeIfUnused() throws IOException {
-    if (backup().isEmpty() && Files.deleteIfExists(layout.restoreMarker())) {
-      if (Files.notExists(layout.spec())) {
-        DirectoryTrees.delete(layout.backups());
-      }
-    }
-  }
-
+  /** Lets the cluster start. */
   void finish() throws IOException {
-    Files.deleteIfExists(layout.restoreMarker());
+    Files.deleteIfExists(unfinishedFile());
+    DurableFiles.sync(layout.root());
+  }
+
+  /** Undoes {@link #create}, unless the directory has restored files but no spec yet. */
+  public void release() throws IOException {
+    if (Files.exists(layout.spec())) {
+      Files.deleteIfExists(layout.restoreMarker());
+    } else if (unfinished().isEmpty() && PrivateFiles.readText(layout.restoreMarker()).isEmpty()) {
+      Files.deleteIfExists(layout.backups().resolve("restore.lock"));
+      DirectoryTrees.deleteIfEmpty(layout.backups());
+      Files.deleteIfExists(layout.restoreMarker());
+    }
   }
 }
