@@ -1,5 +1,6 @@
 package kontiki.node.kubelet.volume;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -43,6 +44,7 @@ public final class VolumeMigration {
   private final Path inside;
   private final Path outside;
   private final Mounter mounts;
+  private final Path fstab;
   private final List<String> problems = new ArrayList<>();
   private boolean mustStayInside;
 
@@ -50,6 +52,11 @@ public final class VolumeMigration {
   record Step(String name, IoAction action) {}
 
   public VolumeMigration(VolumeLocation location, Mounter mounts) {
+    this(location, mounts, Path.of("/etc/fstab"));
+  }
+
+  VolumeMigration(VolumeLocation location, Mounter mounts, Path fstab) {
+    this.fstab = fstab;
     this.location = location;
     this.inside = location.inside();
     this.outside = location.outside();
@@ -95,6 +102,11 @@ public final class VolumeMigration {
       return Files.exists(outside)
           ? step("link", () -> Files.createSymbolicLink(inside, linkTarget()))
           : step("create", () -> Files.createDirectory(inside));
+    }
+    if (isInsideInFstab()) {
+      throw new IOException(
+          "the disk with this node's volumes is not mounted: mount it on %s, or remove it from %s"
+              .formatted(inside, fstab));
     }
     if (Files.notExists(outside)) {
       return step("rename", this::rename);
@@ -265,6 +277,25 @@ public final class VolumeMigration {
     return new IOException(
         "both %s and %s are in use for volumes: move the volumes into the second, and remove the first"
             .formatted(inside, outside));
+  }
+
+  /** Other mount points are not accessed, because they may belong to an unresponsive server. */
+  private boolean isInsideInFstab() throws IOException {
+    if (Files.notExists(fstab)) {
+      return false;
+    }
+    String table = new String(Files.readAllBytes(fstab), StandardCharsets.UTF_8);
+    for (String line : table.lines().toList()) {
+      String[] fields = line.strip().split("\\s+", -1);
+      if (fields.length > 1 && !fields[0].startsWith("#") && fields[1].matches(".*/disks/*")) {
+        // Unlike Path, File accepts a name that the locale cannot encode.
+        File point = new File(fields[1].replace("\\040", " "));
+        if (point.exists() && Files.isSameFile(point.toPath(), inside)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private boolean hasMountsBelow() throws IOException {

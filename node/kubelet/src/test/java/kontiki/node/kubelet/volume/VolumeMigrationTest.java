@@ -160,6 +160,19 @@ class VolumeMigrationTest {
   }
 
   @Test
+  void leavesMountPointOfFstabUntilItsDiskIsMounted() throws Exception {
+    createNode("mkdir kubelet/disks; ln -s kubelet link");
+    String entry = "/dev/sdb\t" + node.resolve("link/disks") + "/ ext4 nofail 0 2\n";
+    Path fstab = Files.writeString(node.resolve("fstab"), "\n" + entry);
+    assertThatThrownBy(new VolumeMigration(location, mounts, fstab)::run)
+        .hasMessageContaining("is not mounted: mount it on " + location.inside());
+    assertThat(location.outside()).doesNotExist();
+
+    Files.writeString(fstab, "#" + entry);
+    assertThat(new VolumeMigration(location, mounts, fstab).run()).isEmpty();
+  }
+
+  @Test
   void refusesToStartWithoutTheTargetOfItsLink() throws Exception {
     createNode("ln -s \"$PWD/disk\" kubelet/disks");
     assertThatThrownBy(this::migrate).hasMessageContaining("volumes are missing");
