@@ -149,6 +149,12 @@ class VolumeRestoreTest {
     host.kontiki("ctl claims --deleted -n default").succeeds("No deleted PVCs");
     host.kontiki("ctl undo pvc/data-db-0 -n shop").succeeds();
     assertHas("db-0", "sunday");
+
+    testbed.step("data from before the PVC existed is listed only for administrators");
+    host.shell("cd %s/nodes/*/volumes; mkdir .replaced-%s-1000".formatted(Host.DATA_DIR, volume))
+        .succeeds();
+    host.kontiki("ctl claims --deleted -A").succeeds("^<unknown> .* 1970-");
+    assertThat(host.kontiki("ctl claims --deleted -n shop").output()).doesNotContain("1970-");
   }
 
   private String replacedVolume() {

@@ -22,7 +22,6 @@ import kontiki.node.kubelet.files.TreeDeleter;
 import kontiki.node.kubelet.volume.KeptVolume.Deleted;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
-import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.client.volume.VolumeOwner;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +49,6 @@ public final class DeletedVolumeStore {
   /** The default of the eviction threshold {@code nodefs.available}. */
   static final int MIN_FREE_PERCENT = 10;
 
-  private static final String DISCARDED_PREFIX = ".gone-replaced-";
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
   /** A restore adds replaced data without notifying the kubelet. */
@@ -252,29 +250,10 @@ public final class DeletedVolumeStore {
     for (KeptVolume each : current()) {
       boolean hasNoOwner = each instanceof ReplacedVolume && each.owner().namespaceUid().isEmpty();
       if (namespaceUid.isEmpty() || each.belongsTo(namespaceUid) || hasNoOwner) {
-        items.add(describe(each));
+        items.add(each.describe(maxAge));
       }
     }
     return items;
-  }
-
-  private JsonObject describe(KeptVolume entry) throws IOException {
-    JsonObject item =
-        entry
-            .owner()
-            .toJson()
-            .put("volume", entry.handle())
-            .put("deleted", Timestamps.format(entry.time()))
-            .put("expires", Timestamps.format(entry.time().plus(maxAge)));
-    if (entry instanceof ReplacedVolume replaced) {
-      item.put("replaces", replaced.replaces())
-          .put("byUndo", replaced.cause().isUndo())
-          .put("inUse", replaced.isMounted());
-      if (!replaced.cause().expires()) {
-        item.put("expires", "");
-      }
-    }
-    return item;
   }
 
   /** Discards a volume of a namespace, or of any if the UID is empty. False if there is none. */
@@ -360,21 +339,12 @@ public final class DeletedVolumeStore {
 
   private boolean isExpired(KeptVolume entry) throws IOException {
     return (!maxAge.isPositive() || !clock.instant().isBefore(entry.time().plus(maxAge)))
-        && !needsPurge(entry);
-  }
-
-  /**
-   * Returns whether neither age nor disk pressure may delete an entry. After an interrupted
-   * restore, replaced data can be all that the volume has, or its pods can still write to it.
-   */
-  private static boolean needsPurge(KeptVolume entry) throws IOException {
-    return entry instanceof ReplacedVolume replaced
-        && (!replaced.cause().expires() || replaced.isVolumeMissing() || replaced.isMounted());
+        && !entry.needsPurge();
   }
 
   private synchronized boolean discardOldest() throws IOException {
     for (KeptVolume each : all()) {
-      if (!needsPurge(each)) {
+      if (!each.needsPurge()) {
         discard(each, "disk-pressure");
         return true;
       }
@@ -395,13 +365,7 @@ public final class DeletedVolumeStore {
           DurableFiles.sync(deleted.directory());
         }
       }
-      case ReplacedVolume replaced -> {
-        // A rename within the directory works on a full disk.
-        Path discarded = disks.resolve(DISCARDED_PREFIX + replaced.handle());
-        Files.move(replaced.data(), discarded, StandardCopyOption.ATOMIC_MOVE);
-        DurableFiles.sync(disks);
-        Files.deleteIfExists(replaced.recordFile());
-      }
+      case ReplacedVolume replaced -> replaced.discard();
     }
     changes.release();
     LOG.info("volume={} event=deleted-volume-discarded reason={}", entry.handle(), reason);
@@ -413,7 +377,7 @@ public final class DeletedVolumeStore {
     synchronized (this) {
       discarded = DirectoryListing.of(disks.resolve(DIRECTORY));
       discarded.removeAll(oldestFirst.stream().map(Deleted::directory).collect(Collectors.toSet()));
-      discarded.addAll(DirectoryListing.of(disks, DISCARDED_PREFIX + "*"));
+      discarded.addAll(ReplacedVolume.listDiscarded(disks));
     }
     boolean deleted = false;
     for (Path each : discarded) {

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import kontiki.base.files.DurableFiles;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.api.tree.JsonObject;
+import kontiki.orchestrator.client.Timestamps;
 import kontiki.orchestrator.client.volume.VolumeOwner;
 
 /** Data that a node keeps although no PV has it any longer. Immutable. */
@@ -28,6 +30,20 @@ sealed interface KeptVolume permits KeptVolume.Deleted, ReplacedVolume {
 
   default boolean belongsTo(String namespaceUid) {
     return !namespaceUid.isEmpty() && owner().namespaceUid().equals(namespaceUid);
+  }
+
+  /** Returns whether neither age nor disk pressure may delete it. */
+  default boolean needsPurge() throws IOException {
+    return false;
+  }
+
+  /** Returns it as the kubelet lists it. */
+  default JsonObject describe(Duration maxAge) throws IOException {
+    return owner()
+        .toJson()
+        .put("volume", handle())
+        .put("deleted", Timestamps.format(time()))
+        .put("expires", Timestamps.format(time().plus(maxAge)));
   }
 
   /** Returns whether a pod still uses the data. The source of a bind mount follows a rename. */

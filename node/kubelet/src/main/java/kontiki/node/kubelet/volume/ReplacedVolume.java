@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,6 +37,7 @@ public record ReplacedVolume(Path volume, Instant time, VolumeOwner owner, Cause
     implements KeptVolume {
   private static final String PREFIX = ".replaced-";
   private static final String RECORD_PREFIX = ".record";
+  private static final String DISCARDED_PREFIX = ".gone-replaced-";
   private static final Pattern NAME = Pattern.compile(Pattern.quote(PREFIX) + "(.+)-(\\d{1,18})");
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedVolume.class);
 
@@ -120,6 +122,35 @@ public record ReplacedVolume(Path volume, Instant time, VolumeOwner owner, Cause
     return volume.resolveSibling(PREFIX + replaces() + "-" + time.toEpochMilli());
   }
 
+  /** After an interrupted restore, it can be all that the volume has, or pods can still use it. */
+  @Override
+  public boolean needsPurge() throws IOException {
+    return !cause.expires() || isVolumeMissing() || isMounted();
+  }
+
+  @Override
+  public JsonObject describe(Duration maxAge) throws IOException {
+    JsonObject item =
+        KeptVolume.super
+            .describe(maxAge)
+            .put("replaces", replaces())
+            .put("byUndo", cause.isUndo())
+            .put("inUse", isMounted());
+    return cause.expires() ? item : item.put("expires", "");
+  }
+
+  /** Gives the data a name that marks it for deletion. This works on a full disk. */
+  void discard() throws IOException {
+    Path discarded = volume.resolveSibling(DISCARDED_PREFIX + handle());
+    Files.move(data(), discarded, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.sync(volume.resolveSibling(""));
+    Files.deleteIfExists(recordFile());
+  }
+
+  static List<Path> listDiscarded(Path disks) throws IOException {
+    return DirectoryListing.of(disks, DISCARDED_PREFIX + "*");
+  }
+
   public Path recordFile() {
     return recordOf(data());
   }
@@ -129,7 +160,7 @@ public record ReplacedVolume(Path volume, Instant time, VolumeOwner owner, Cause
   }
 
   /** Returns whether a replacement was interrupted after it had moved the volume's data away. */
-  boolean isVolumeMissing() {
+  private boolean isVolumeMissing() {
     return Files.notExists(volume) && Files.exists(NodeDiskDriver.missingMarker(volume));
   }
 

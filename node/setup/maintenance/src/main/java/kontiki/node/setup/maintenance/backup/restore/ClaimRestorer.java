@@ -89,7 +89,7 @@ public final class ClaimRestorer {
       targets.add(ClaimVolumes.nodeOf(pv.get()), copy);
       targets.check("--as and --to-node");
       if (hasData) {
-        checkReplacement(pv.get(), prompt);
+        checkReplacement(pv.get(), copy, prompt);
       }
       fill(pv.get(), copy, false);
     }
@@ -212,21 +212,23 @@ public final class ClaimRestorer {
         .findFirst();
   }
 
-  private void checkReplacement(JsonObject pv, LossPrompt prompt) throws IOException {
+  private void checkReplacement(JsonObject pv, VolumeCopy copy, LossPrompt prompt)
+      throws IOException {
     List<String> bare = podsWithoutController();
     if (!bare.isEmpty()) {
       throw notRecreated(bare);
     }
     String node = ClaimVolumes.nodeOf(pv);
-    if (targets.disk(node).filter(disk -> !disk.keepsDataFor().isPositive()).isPresent()) {
+    Optional<String> reason = targets.whyReplacedDataIsLost(node, copy);
+    if (reason.isPresent()) {
       prompt.confirm(
           new DataLoss.Item(
-              "the current data of the PVC %s/%s (capacity %s); node %s keeps no replaced data"
+              "the current data of the PVC %s/%s (capacity %s), because %s"
                   .formatted(
                       request.namespace(),
                       request.target(),
                       pv.stringOrEmpty("spec", "capacity", "storage"),
-                      node)));
+                      reason.get())));
     }
   }
 
@@ -253,7 +255,7 @@ public final class ClaimRestorer {
                 .max(Comparator.comparing(VolumeCopy::backup)))
         .orElseThrow(() ->
             new IOException(
-                "backup %s has no copy of %s: '%s backup show' lists what a backup has"
+                "backup %s has no copy of %s: '%s backup show' lists what a backup has, and '%3$s ctl claims --deleted' what the nodes still keep"
                     .formatted(backup.id(), claim, ProgramName.NAME)));
   }
 

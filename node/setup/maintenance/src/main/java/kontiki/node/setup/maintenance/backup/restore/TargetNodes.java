@@ -86,6 +86,17 @@ final class TargetNodes {
         .isPresent();
   }
 
+  /** Returns why a node would not keep the data that a copy replaces, or empty if it would. */
+  Optional<String> whyReplacedDataIsLost(String node, VolumeCopy copy) throws IOException {
+    return disk(node)
+        .flatMap(disk ->
+            disk.keepsDataFor().isPositive()
+                ? VolumeSize.of(copy)
+                    .shortage(disk.bytes(), disk.inodes())
+                    .map(_ -> "disk pressure on node " + node + " may delete it at once")
+                : Optional.of("node " + node + " keeps no replaced data"));
+  }
+
   /** Returns empty for a node whose kubelet is not upgraded yet. */
   Optional<VolumeDisk> disk(String node) throws IOException {
     if (!disks.containsKey(node)) {

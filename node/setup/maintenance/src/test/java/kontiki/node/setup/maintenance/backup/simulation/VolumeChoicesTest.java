@@ -324,8 +324,11 @@ class VolumeChoicesTest {
 
     assertThat(restore("copy", toNode("n1", "n2"))).isEmpty();
     assertThat(read("copy/db")).isEqualTo("saved");
-    restoreClaim("db", new VolumeOptions(Map.of(), Choice.NEWEST, Set.of(), false));
-    assertThat(read("shop/db")).isEqualTo("saved");
+    var unchecked = new VolumeOptions(Map.of(), Choice.NEWEST, Set.of(), false);
+    restoreClaim("old", unchecked);
+    assertThat(read("shop/old")).isEqualTo("saved");
+    assertRefused(() -> restoreClaim("db", unchecked), "declined");
+    assertThat(prompts).singleElement().matches(loss -> loss.description().contains("pressure"));
   }
 
   @Test
