@@ -3,55 +3,28 @@ package kontiki.integration.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
-import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import kontiki.base.time.Poller;
-import kontiki.kvstore.api.KvClient;
-import kontiki.kvstore.cli.snapshot.SnapshotDownloader;
-import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
-import kontiki.node.setup.host.system.LocalHost;
-import kontiki.node.setup.maintenance.backup.BackupContext;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
-import kontiki.node.setup.maintenance.backup.HttpClusterApi;
-import kontiki.node.setup.maintenance.backup.NodeTaskChannel;
 import kontiki.node.setup.maintenance.backup.restore.BackupSource;
 import kontiki.node.setup.maintenance.backup.restore.CopyStarter;
 import kontiki.node.setup.maintenance.backup.restore.NamespaceContent;
 import kontiki.node.setup.maintenance.backup.restore.NamespaceRestorer;
-import kontiki.node.setup.maintenance.backup.restore.VolumeOptions;
-import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.orchestrator.api.tree.JsonObject;
-import kontiki.orchestrator.api.value.IpFamily;
-import kontiki.orchestrator.client.ListOptions;
-import kontiki.orchestrator.client.network.PolicyDirection;
-import kontiki.orchestrator.client.network.PolicyEvaluator;
-import kontiki.orchestrator.client.network.PolicyPod;
-import kontiki.orchestrator.client.network.Protocol;
-import kontiki.pki.ca.CertificateSet;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import kontiki.orchestrator.client.ApiException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -61,68 +34,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * set {@code -Dnamespaces=50}; {@code -Dseed} chooses the first.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-class NamespaceRoundTripTest {
+class NamespaceRoundTripTest extends NamespaceRestoreFixture {
   /** A kubelet requests it for a pod's key, and that pod is not restored. The manual lists it. */
   private static final String NOT_GENERATED = "PodCertificateRequest";
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final String NODE = ClusterApi.NODES + "/n1";
-  private static final String SCOPE =
-      "{metadata: {annotations: {kontiki.io/network-policies: %s}}}";
-
-  /** The node has no kubelet that could be asked for newer data. */
-  private static final VolumeOptions FROM_BACKUP =
-      new VolumeOptions(Map.of(), VolumeOptions.Choice.BACKUP, Set.of(), true);
-
-  @TempDir private static Path directory;
-  private static LoopbackControlPlane plane;
-  private static ClusterSpec spec;
-  private static ClusterApi api;
-  private static NamespaceReader cluster;
-
-  private final List<String> output = new ArrayList<>();
-  private Random random = new Random(1);
-
-  /** Stands for the end of the process that runs a command. */
-  private static final class Killed extends Error {
-    private static final long serialVersionUID = 1;
-  }
-
-  private interface Command {
-    List<String> run(BackupContext context) throws IOException;
-  }
-
-  @BeforeAll
-  static void start() throws Exception {
-    plane = new LoopbackControlPlane(directory, Optional.empty());
-    spec = BackupTest.machine(directory, 1);
-    plane.startApiServer();
-    var _ =
-        plane.startControllers(
-            List.of(
-                "--kube-api-qps=1000",
-                "--kube-api-burst=1000",
-                "--node-monitor-grace-period=1h",
-                "--root-ca-file=" + plane.pki.caCertificate(CertificateSet.API_SERVER),
-                "--service-account-private-key-file=" + plane.pki.serviceAccountKey()));
-    api = new HttpClusterApi(plane.client);
-    NamespaceGenerator.install(api);
-    plane.node("n1", "");
-    api.merge(NODE, NamespaceGenerator.yaml(SCOPE.formatted("enforced")));
-    FederationCluster.await(
-        "the CRDs",
-        () ->
-            NamespaceReader.discover(api)
-                .resources()
-                .keySet()
-                .containsAll(Set.of("Database", "Queue")));
-    cluster = NamespaceReader.discover(api);
-  }
-
-  @AfterAll
-  static void stop() {
-    plane.close();
-  }
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   static LongStream seeds() {
     long first = Long.getLong("seed", 1);
@@ -233,28 +149,6 @@ class NamespaceRoundTripTest {
         .noneMatch(name -> name.startsWith("finished"));
   }
 
-  /** Evaluates the copy's policies as a node does. An empty peer is outside the cluster. */
-  private static boolean reaches(String copy, String peerNamespace, String address) {
-    var policies = plane.client.resource(NetworkPolicy.class).inNamespace(copy);
-    var peer =
-        new PolicyEvaluator.Peer(
-            address,
-            peerNamespace.isEmpty() ? Optional.empty() : Optional.of(pod(peerNamespace, address)),
-            Map.of(peerNamespace, Map.of("kubernetes.io/metadata.name", peerNamespace)),
-            Optional.empty());
-    List<PolicyEvaluator.Match> matches =
-        new PolicyEvaluator(policies.listAll(ListOptions.ALL).items())
-            .evaluate(PolicyDirection.EGRESS, pod(copy, "10.244.0.1"), peer, Protocol.TCP, 80);
-    return matches.isEmpty() || matches.stream().anyMatch(PolicyEvaluator.Match::allows);
-  }
-
-  private static PolicyPod pod(String namespace, String address) {
-    String yaml =
-        "{metadata: {name: a, namespace: %1$s}, spec: {nodeName: n1}, status: {podIP: %2$s, podIPs: [{ip: %2$s}]}}"
-            .formatted(namespace, address);
-    return PolicyPod.of(LoopbackControlPlane.parse(Pod.class, yaml), IpFamily.IPV4).orElseThrow();
-  }
-
   /** Returns a namespace's comparable objects, once its controllers have done their work. */
   private static SortedMap<String, JsonObject> settled(String namespace) throws Exception {
     List<SortedMap<String, JsonObject>> reads = new ArrayList<>(List.of(new TreeMap<>()));
@@ -286,110 +180,8 @@ class NamespaceRoundTripTest {
       throws Exception {
     var _ =
         Poller.until(
-            TIMEOUT.dividedBy(6),
-            () -> RestoreChecks.differences(expected, settled(namespace)).isEmpty());
+            TIMEOUT, () -> RestoreChecks.differences(expected, settled(namespace)).isEmpty());
     assertThat(RestoreChecks.differences(expected, settled(namespace))).as(what).isEmpty();
-  }
-
-  private static ClusterBackup.Content save() throws Exception {
-    Path snapshot = Files.createTempDirectory(directory, "backup").resolve("store");
-    try (KvClient store = EtcdMembership.client(List.of(plane.storeUrl()), plane.pki)) {
-      SnapshotDownloader.download(store.channel(), snapshot, (_, _) -> {});
-    }
-    return new ClusterBackup.Content(spec, Map.of(), new byte[0], snapshot);
-  }
-
-  private static void delete(String... namespaces) throws InterruptedException {
-    JsonObject noFinalizers = NamespaceGenerator.yaml("{metadata: {finalizers: null}}");
-    for (String namespace : namespaces) {
-      String path = ClusterApi.NAMESPACES + "/" + namespace;
-      cluster
-          .read(namespace)
-          .forEach((key, object) -> {
-            if (object
-                .objectOrEmpty("metadata")
-                .strings("finalizers")
-                .contains(NamespaceGenerator.FINALIZER)) {
-              api.merge(
-                  key.equals("Namespace")
-                      ? path
-                      : cluster.collection(namespace, object) + "/" + NamespaceReader.name(object),
-                  noFinalizers);
-            }
-          });
-      api.delete(path, api.get(path).stringOrEmpty("metadata", "uid"));
-    }
-    for (String namespace : namespaces) {
-      FederationCluster.await(
-          "the deletion of " + namespace,
-          () -> api.find(ClusterApi.NAMESPACES, namespace).isEmpty());
-    }
-  }
-
-  private static Command restoring(ClusterBackup.Content backup, String source, String target) {
-    return context ->
-        new NamespaceRestorer(
-                context,
-                new BackupSource.FromFile(backup.store(), ""),
-                NamespaceContent.read(backup, source),
-                new NamespaceRestorer.Request(source, target, FROM_BACKUP))
-            .run();
-  }
-
-  private void restore(ClusterBackup.Content backup, String source, String target)
-      throws IOException {
-    runInterrupted(80, restoring(backup, source, target));
-  }
-
-  /** Kills a command before one of its first requests, and runs it again. It must succeed. */
-  private void runInterrupted(int requests, Command command) throws IOException {
-    AtomicInteger remaining = new AtomicInteger(1 + random.nextInt(requests));
-    ClusterApi interrupted =
-        (ClusterApi)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {ClusterApi.class},
-                (_, method, arguments) -> {
-                  if (remaining.decrementAndGet() == 0) {
-                    throw new Killed();
-                  }
-                  try {
-                    return method.invoke(api, arguments);
-                  } catch (InvocationTargetException failed) {
-                    throw failed.getCause();
-                  }
-                });
-    List<String> failures;
-    try {
-      failures = command.run(context(interrupted));
-    } catch (Killed expected) {
-      failures = command.run(context(api));
-    }
-    assertThat(failures).as("the failures of the command").isEmpty();
-    assertThat(output).noneMatch(line -> line.startsWith("warning"));
-  }
-
-  private BackupContext context(ClusterApi server) {
-    return new BackupContext(
-        new LocalHost(),
-        server,
-        new NodeTaskChannel(spec, plane.client),
-        spec.layout(),
-        output::add);
-  }
-
-  private static void create(String namespace, String... objects) {
-    api.create(
-        ClusterApi.NAMESPACES,
-        NamespaceGenerator.yaml("{metadata: {name: %s}}".formatted(namespace)));
-    for (String text : objects) {
-      JsonObject object = NamespaceGenerator.yaml(text);
-      api.create(cluster.collection(namespace, object), object);
-    }
-  }
-
-  private List<String> startCopy(String copy, String... permissions) throws IOException {
-    return new CopyStarter(context(api), copy).run(List.of(permissions));
   }
 
   @Test
@@ -436,12 +228,6 @@ class NamespaceRoundTripTest {
     assertThatThrownBy(() -> startCopy("draft", "all")).hasMessageContaining("changed or deleted");
   }
 
-  private static void deleteObject(String namespace, JsonObject object) {
-    api.delete(
-        cluster.collection(namespace, object) + "/" + NamespaceReader.name(object),
-        object.stringOrEmpty("metadata", "uid"));
-  }
-
   @Test
   void aRestoreReportsTakenPortsAndDroppedFieldsAndKeepsLaterEdits() throws Exception {
     String service =
@@ -476,5 +262,37 @@ class NamespaceRoundTripTest {
 
     assertThat(api.get(settings).at("data", "a")).isEqualTo("new");
     assertThat(output).anyMatch(line -> line.contains("services/web has new values in spec.ports"));
+  }
+
+  @Test
+  void aDefaultObjectWhoseRequestFailedIsReplacedByTheNextRun() throws Exception {
+    create("news");
+    String accounts = ClusterApi.in("news", "serviceaccounts");
+    api.apply(
+        accounts,
+        NamespaceGenerator.yaml(
+            "{apiVersion: v1, kind: ServiceAccount, metadata: {name: default},"
+                + " automountServiceAccountToken: false}"));
+    Command command = restoring(save(), "news", "preview");
+    ClusterApi failing =
+        intercepted(path -> {
+          if (path.contains("/serviceaccounts")) {
+            throw new ApiException(503, ApiException.UNREACHABLE, "unreachable");
+          }
+        });
+
+    assertThat(command.run(context(failing))).contains("serviceaccounts/default: unreachable");
+    assertThatThrownBy(() -> startCopy("preview")).hasMessageContaining("is not finished");
+    FederationCluster.await(
+        "the controller's ServiceAccount",
+        () -> cluster.read("preview").containsKey("ServiceAccount/default"));
+    assertThat(command.run(context(api))).isEmpty();
+
+    assertThat(
+            cluster
+                .read("preview")
+                .get("ServiceAccount/default")
+                .get("automountServiceAccountToken"))
+        .isEqualTo(false);
   }
 }

@@ -25,10 +25,12 @@ public final class NamespaceRestorer {
 
   /**
    * The annotation of a namespace whose restore has run to its end, with failures. Users may work
-   * in it since, so another run replaces only the objects that this lists.
+   * in it since, so another run replaces only the objects that have failed, which this lists.
    */
   static final String TO_REPLACE = "backup.kontiki.io/to-replace";
 
+  private static final String EVERY_OBJECT = "*";
+  private static final int MAX_ANNOTATION_LENGTH = 100_000;
   private static final Duration QUOTA_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration QUOTA_POLL = Duration.ofMillis(100);
   private static final int OBJECTS_PER_PROGRESS_LINE = 500;
@@ -141,6 +143,7 @@ public final class NamespaceRestorer {
     }
     toReplace =
         Optional.ofNullable(created.stringAt("metadata", "annotations", TO_REPLACE))
+            .filter(names -> !names.equals(EVERY_OBJECT))
             .map(names -> Set.copyOf(names.lines().toList()));
     return created.stringOrEmpty("metadata", "uid");
   }
@@ -235,7 +238,8 @@ public final class NamespaceRestorer {
     if (isComplete) {
       annotations.put(IN_PROGRESS, null).put(TO_REPLACE, null);
     } else {
-      annotations.put(TO_REPLACE, String.join("\n", creator.incomplete()));
+      String names = String.join("\n", creator.failedObjects());
+      annotations.put(TO_REPLACE, names.length() > MAX_ANNOTATION_LENGTH ? EVERY_OBJECT : names);
     }
     creator.merge(namespace, JsonObject.of("metadata", JsonObject.of("annotations", annotations)));
   }

@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import kontiki.node.setup.host.system.ErrorText;
 import kontiki.node.setup.maintenance.backup.BackupContext;
@@ -34,7 +36,7 @@ final class ObjectCreator {
   private final String namespace;
   private final Map<String, List<JsonObject>> resourcesByVersion = new HashMap<>();
   private final List<String> failures = new ArrayList<>();
-  private final List<String> incomplete = new ArrayList<>();
+  private final Set<String> failed = new TreeSet<>();
 
   /** A write that can fail. */
   interface Step {
@@ -52,9 +54,9 @@ final class ObjectCreator {
     return List.copyOf(failures);
   }
 
-  /** Returns the objects that exist, but could not be given their saved content. */
-  List<String> incomplete() {
-    return List.copyOf(incomplete);
+  /** Returns the objects whose steps have failed, as RESOURCE/NAME. */
+  List<String> failedObjects() {
+    return List.copyOf(failed);
   }
 
   /** Returns whether the step has succeeded. */
@@ -62,8 +64,9 @@ final class ObjectCreator {
     try {
       step.run();
       return true;
-    } catch (IOException | ApiException failed) {
-      failures.add(ErrorText.oneLine(subject.toString()) + ": " + ErrorText.of(failed));
+    } catch (IOException | ApiException error) {
+      failures.add(ErrorText.oneLine(subject.toString()) + ": " + ErrorText.of(error));
+      failed.add(subject.toString());
       return false;
     }
   }
@@ -150,13 +153,8 @@ final class ObjectCreator {
     if (patch.isEmpty()) {
       return existing;
     }
-    try {
-      merge(saved, patch);
-      return api.get(path(saved));
-    } catch (ApiException refused) {
-      incomplete.add(saved.toString());
-      throw refused;
-    }
+    merge(saved, patch);
+    return api.get(path(saved));
   }
 
   private static JsonObject writableFields(JsonObject object) {
@@ -189,7 +187,6 @@ final class ObjectCreator {
     expected.ensureObject("metadata").remove("managedFields");
     ObjectDiff diff = ObjectDiff.of(expected, stored);
     if (!diff.dropped().isEmpty()) {
-      incomplete.add(saved.toString());
       throw new IOException(
           "the API server dropped %s: install the CRD and the webhooks that the backup's cluster had"
               .formatted(ErrorText.oneLine(String.join(", ", diff.dropped()))));
