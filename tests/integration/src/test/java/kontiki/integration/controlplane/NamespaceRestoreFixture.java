@@ -190,7 +190,7 @@ abstract class NamespaceRestoreFixture {
       failures = command.run(context(api));
     }
     assertThat(failures).as("the failures of the command").isEmpty();
-    assertThat(output).noneMatch(line -> line.startsWith("warning"));
+    assertThat(output).filteredOn(line -> line.startsWith("warning")).isEmpty();
   }
 
   /** Returns a client that first passes the path of each request to an action. */

@@ -185,6 +185,9 @@ final class ObjectCreator {
   private void compare(Stored saved, JsonObject sent, JsonObject stored) throws IOException {
     JsonObject expected = writableFields(sent);
     expected.ensureObject("metadata").remove("managedFields");
+    if (saved.resource().equals("pods")) {
+      ObjectRewriter.removeGeneratedRequirements(stored.get("spec"));
+    }
     ObjectDiff diff = ObjectDiff.of(expected, stored);
     if (!diff.dropped().isEmpty()) {
       throw new IOException(

@@ -150,7 +150,7 @@ final class ObjectRewriter {
   }
 
   /** The API server adds a requirement for each of {@code matchLabelKeys}, and refuses a second. */
-  private static void removeGeneratedRequirements(@Nullable Object value) {
+  static void removeGeneratedRequirements(@Nullable Object value) {
     if (value instanceof JsonArray items) {
       items.forEach(ObjectRewriter::removeGeneratedRequirements);
     } else if (value instanceof JsonObject term) {
