@@ -247,6 +247,7 @@ class BackupFailureTest {
     host.kontiki("backup verify").fails("verifying .* failed");
     host.kontiki("status").succeeds("the stored backups are damaged");
     host.kontiki("backup restore -n default --as copy").fails("persistentvolumeclaims/counter");
+    host.kontiki("backup start copy").succeeds();
     within(
         120, () -> cluster.kubectl("-n copy exec hooked -- cat /data/dump").succeeds("^hooked$"));
     within(

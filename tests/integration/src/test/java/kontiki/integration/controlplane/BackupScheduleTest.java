@@ -156,6 +156,19 @@ class BackupScheduleTest {
   }
 
   @Test
+  void aLeaseFromBeforeTheClockWasSetBackBlocksNoBackup(TestControlPlane cluster) throws Exception {
+    InstantSource tomorrow = InstantSource.offset(InstantSource.system(), Duration.ofDays(1));
+    try (ApiClient client = cluster.admin()) {
+      ClusterApi api = new HttpClusterApi(client);
+      try (var crashed = BackupLease.acquireWithoutRenewals(api, "alpha", tomorrow, _ -> {})) {
+        BackupLease.acquire(api, "beta", _ -> {}).close();
+
+        assertThatThrownBy(crashed::confirm).hasMessageContaining("was lost");
+      }
+    }
+  }
+
+  @Test
   void aLostLeaseIsNotTakenAgainWhenItIsFree(TestControlPlane cluster) throws Exception {
     InstantSource anHourAgo = InstantSource.offset(InstantSource.system(), Duration.ofHours(-1));
     try (ApiClient client = cluster.admin()) {

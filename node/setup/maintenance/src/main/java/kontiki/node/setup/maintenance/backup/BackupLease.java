@@ -62,10 +62,11 @@ public final class BackupLease implements AutoCloseable {
     JsonObject found = api.get(LEASES + "/" + NAME);
     String holder = holderOf(found);
     Instant renewed = HumanDuration.parse(found.stringAt("spec", "renewTime"));
+    // A time far in the future was written before the clock was set back.
     if (!holder.isEmpty()
         && !holder.equals(host)
         && renewed != null
-        && renewed.plus(DURATION).isAfter(clock.instant())) {
+        && Duration.between(renewed, clock.instant()).abs().compareTo(DURATION) < 0) {
       throw new BackupRunningException(holder);
     }
     BackupLease lease = new BackupLease(api, host, clock, progress);

@@ -1,5 +1,7 @@
 package kontiki.node.setup.maintenance.backup.simulation;
 
+import kontiki.orchestrator.api.tree.JsonObject;
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -59,6 +61,7 @@ final class ControlPlanes {
 
   /** Runs a command on the first control plane, and does what the Lease's timer does. */
   List<String> runExclusively(ExclusiveWork work) throws IOException, InterruptedException {
+    waitForRestoredLease();
     try (BackupLease lease = acquire("n1")) {
       hold = Hold.HELD;
       renewedNanos = cluster.clock.nanos();
@@ -69,6 +72,18 @@ final class ControlPlanes {
       } finally {
         cluster.observer = _ -> {};
         hold = Hold.HELD;
+      }
+    }
+  }
+
+  /** A restored datastore can have the Lease of the second control plane, until that expires. */
+  private void waitForRestoredLease() {
+    for (JsonObject lease : cluster.api.ofKind("Lease")) {
+      if ("second".equals(lease.at("spec", "holderIdentity"))) {
+        Instant renewed = Instant.parse(lease.stringAt("spec", "renewTime"));
+        if (Duration.between(renewed, cluster.clock.now()).abs().toSeconds() <= 60) {
+          cluster.clock.advance(Duration.ofMinutes(3));
+        }
       }
     }
   }
@@ -130,7 +145,7 @@ final class ControlPlanes {
         lease.close();
       }
       return "the second control plane takes a backup, with the errors " + errors;
-    } catch (BackupRunningException clockWasSetBack) {
+    } catch (BackupRunningException refused) {
       return "the second control plane is refused";
     } catch (InterruptedException impossible) {
       throw new AssertionError(impossible);
