@@ -1,13 +1,12 @@
 package kontiki.node.setup.maintenance.backup.simulation;
 
-import kontiki.orchestrator.api.tree.JsonObject;
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,8 @@ import kontiki.node.setup.maintenance.backup.BackupCreator;
 import kontiki.node.setup.maintenance.backup.BackupLease;
 import kontiki.node.setup.maintenance.backup.BackupRunningException;
 import kontiki.node.setup.maintenance.backup.BackupSettings;
+import kontiki.node.setup.maintenance.backup.BackupSuspension;
+import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
 
 /**
@@ -134,6 +135,8 @@ final class ControlPlanes {
     cluster.clock.advance(BackupLease.RENEWAL_PERIOD.multipliedBy(5));
     var context = new BackupContext(second, cluster.api, cluster, SimulatedNode.LAYOUT, _ -> {});
     try {
+      // A restore publishes the suspension before another control plane can join.
+      BackupSuspension.publish(cluster.context().host(), SimulatedNode.LAYOUT, cluster.api);
       BackupLease lease = acquire("second");
       hold = hold == Hold.HELD ? Hold.LOST : hold;
       Map<String, BackupModel.VolumeState> before = tenants.volumes(pauseSeconds);
@@ -147,7 +150,7 @@ final class ControlPlanes {
       return "the second control plane takes a backup, with the errors " + errors;
     } catch (BackupRunningException refused) {
       return "the second control plane is refused";
-    } catch (InterruptedException impossible) {
+    } catch (IOException | InterruptedException impossible) {
       throw new AssertionError(impossible);
     } finally {
       timeCutOff = timeCutOff.plusNanos(cluster.clock.nanos() - start);
