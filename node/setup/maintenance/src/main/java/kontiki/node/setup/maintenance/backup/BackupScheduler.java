@@ -90,6 +90,7 @@ public final class BackupScheduler {
         start("--scheduled");
       }
       new LastBackupFile(spec.layout()).update(api);
+      ReplacedState.deleteExpired(spec.layout(), now);
       return "";
     } catch (IOException | ApiException | UncheckedIOException failed) {
       return String.valueOf(failed.getMessage());
