@@ -228,6 +228,14 @@ class NodeProxyTest {
         Files.createFile(programs.resolve(type));
         Files.writeString(theirs, "{\"plugins\": [{\"type\": \"" + type + "\"}]}");
         running.await(() -> Files.readString(engines).contains(type));
+        String scope = type.equals("calico") ? "enforced" : "partial";
+        running.await(() ->
+            scope.equals(
+                api.resource(Node.class)
+                    .get("n1")
+                    .getMetadata()
+                    .getAnnotations()
+                    .get("kontiki.io/network-policies")));
         assertThat(NetworkLab.run("ip -n " + lab.node + " route")).doesNotContain("10.244.3.0/24");
         assertThat(lab.tcp(lab.podA, "10.244.1.3", 80, ReachabilityMatrix.ALLOWED_MILLIS))
             .startsWith("b ");
