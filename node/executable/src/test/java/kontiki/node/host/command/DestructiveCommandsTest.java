@@ -88,7 +88,7 @@ class DestructiveCommandsTest {
       reset --yes --data-dir /var/lib/node phase ~     | unknown phase
       reset --yes --data-dir /var/lib/node --skip-phases= | --skip-phases
       backup restore /none --data-dir=                 | --data-dir is empty
-      backup restore /none --name a                    | /none
+      backup restore /none --name a                    | there is no file /none
       backup restore /none --name d --data-dir ../b    | belongs to the cluster b
       backup restore /none --data-dir /var/lib/other   | not a Kontiki data directory
       backup restore /none --data-dir /var/lib/imported --passphrase-file /var/lib/other/file | move it away

@@ -2,6 +2,7 @@ package kontiki.node.setup.cli.backup;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -134,6 +135,11 @@ final class BackupRestoreCommand extends HostCommand {
             && Files.notExists(layout.restoreMarker())) {
           throw new IOException(
               layout.pki() + " already exists: move it away, because the backup has its own CAs");
+        }
+        if (source != null
+            && BackupAccessFlags.isFile(source)
+            && Files.notExists(Path.of(source))) {
+          throw new NoSuchFileException(source);
         }
         marker.create();
         try (WorkDirectory work = lock(layout)) {
