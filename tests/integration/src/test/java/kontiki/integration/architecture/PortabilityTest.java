@@ -53,6 +53,8 @@ class PortabilityTest {
           "PkiDirectory Files.createSymbolicLink",
           // Only for --wal-dir.
           "RaftLogDirectory Files.createSymbolicLink",
+          // It copies the file where a link fails.
+          "StoppedMemberCopy Files.createLink",
           // Names that are only printed or compared.
           "EtcdVersion os.name",
           "ProjectFiles /dev/std",
