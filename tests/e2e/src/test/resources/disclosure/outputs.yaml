@@ -58,7 +58,7 @@ commands:
 skipped:
   they change something: [up, down, init, join, reset, migrate, simulate, upgrade apply, upgrade cluster, image load, image rm,
     registry set, registry remove, secrets rotate, token create, token delete, backup configure, backup create, backup restore, backup rm,
-    ctl apply, ctl bench, ctl create, ctl delete, ctl expose, ctl run, ctl scale, ctl undo,
+    backup start, ctl apply, ctl bench, ctl create, ctl delete, ctl expose, ctl run, ctl scale, ctl undo,
     ctl rollout pause, ctl rollout restart, ctl rollout resume, ctl rollout undo]
   they are servers: [apiserver, controllers, dashboard, etcd, gateway, kubelet, proxy, scheduler, together]
   their user can read every Secret or the pod's: [kv, backup show, backup verify, ctl exec, ctl port-forward]
