@@ -38,13 +38,14 @@ record NodeResourceReclaimer(
   }
 
   @Override
-  public void removeUnusedImages() {
-    // Deleted volumes would go next, and a download is cheaper than their loss.
+  public boolean removeUnusedImages() {
     if (deletedVolumes.isEmpty()) {
       images.removeUnused();
-    } else {
-      images.removeUnusedOfAnyAge();
+      return false;
     }
+    // Deleted volumes would go next, and a download or a short wait is cheaper than their loss.
+    images.removeUnusedOfAnyAge();
+    return images.isReleasingSpace();
   }
 
   @Override

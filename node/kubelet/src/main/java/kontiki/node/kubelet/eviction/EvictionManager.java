@@ -118,7 +118,8 @@ public final class EvictionManager implements PodAdmitHandler {
     /** Removes containers of finished pods and archives their logs. False if none is left. */
     boolean freeFinishedPods();
 
-    void removeUnusedImages();
+    /** Returns whether to wait for the space of removed images before anything else is freed. */
+    boolean removeUnusedImages();
 
     void evict(Pod pod, PodKillRequest termination);
   }
@@ -244,8 +245,8 @@ public final class EvictionManager implements PodAdmitHandler {
     if (reclaimer.freeFinishedPods()) {
       return true;
     }
-    if (content.contains(DiskContent.IMAGES)) {
-      reclaimer.removeUnusedImages();
+    if (content.contains(DiskContent.IMAGES) && reclaimer.removeUnusedImages()) {
+      return true;
     }
     while (!breach.isResolved(stats.observations())) {
       if (!content.contains(DiskContent.LOGS_AND_VOLUMES) || !reclaimer.shrinkLogArchive()) {

@@ -46,6 +46,9 @@ public final class ImageGarbageCollector {
 
   static final Duration PERIOD = Duration.ofMinutes(5);
 
+  /** containerd deletes the files of a removed image later, in its own garbage collection. */
+  static final Duration RELEASE_TIME = Duration.ofSeconds(30);
+
   private static final Logger LOG = LoggerFactory.getLogger(ImageGarbageCollector.class);
 
   private final CriRuntime runtime;
@@ -56,6 +59,8 @@ public final class ImageGarbageCollector {
 
   /** When each image was last used, or else first seen, by image ID. */
   private Map<String, Instant> lastUsed = Map.of();
+
+  private Instant lastRemoval = Instant.MIN;
 
   /**
    * Creates the collector.
@@ -107,6 +112,11 @@ public final class ImageGarbageCollector {
     remove(selectForRemoval(images, Long.MAX_VALUE, Instant.MAX));
   }
 
+  /** Returns whether an image was removed so recently that its space may not be free yet. */
+  public synchronized boolean isReleasingSpace() {
+    return clock.instant().isBefore(lastRemoval.plus(RELEASE_TIME));
+  }
+
   private synchronized void collect() throws IOException {
     List<Image> images = new ArrayList<>(runtime.listImages());
     Instant now = clock.instant();
@@ -142,6 +152,7 @@ public final class ImageGarbageCollector {
     for (Image image : images) {
       LOG.info("image={} bytes={} event=removed", image.getRepoTagsList(), image.getSize());
       runtime.removeImage(ImageSpec.newBuilder().setImage(image.getId()).build());
+      lastRemoval = clock.instant();
     }
   }
 

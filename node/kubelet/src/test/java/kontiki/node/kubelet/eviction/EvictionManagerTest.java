@@ -37,6 +37,7 @@ class EvictionManagerTest {
   private Runnable duringDeletion = () -> {};
   private boolean hasUnusedImages = true;
   private long unusedImageBytes;
+  private boolean isReleasingSpace;
   private Set<DiskContent> content = EnumSet.allOf(DiskContent.class);
 
   private final class FakeNode
@@ -97,9 +98,10 @@ class EvictionManagerTest {
     }
 
     @Override
-    public void removeUnusedImages() {
+    public boolean removeUnusedImages() {
       freeDisk += hasUnusedImages ? unusedImageBytes : 0;
       hasUnusedImages = false;
+      return isReleasingSpace;
     }
 
     @Override
@@ -147,6 +149,21 @@ class EvictionManagerTest {
     evictor.synchronize();
     assertThat(hasUnusedImages).isFalse();
     assertThat(List.of(deletedVolumes, archiveParts)).containsExactly(4, 0);
+    assertThat(evicted).isEmpty();
+  }
+
+  @Test
+  void deletedVolumesStayUntilTheSpaceOfRemovedImagesIsFree() {
+    counting = false;
+    deletedVolumes = 5;
+    isReleasingSpace = true;
+    EvictionManager evictor = evictorUnderPressure(EvictionSignal.NODE_DISK);
+    assertThat(deletedVolumes).isEqualTo(5);
+
+    freeDisk += 6;
+    isReleasingSpace = false;
+    evictor.synchronize();
+    assertThat(deletedVolumes).isEqualTo(4);
     assertThat(evicted).isEmpty();
   }
 

@@ -134,6 +134,9 @@ class ImageGarbageCollectorTest {
 
     collector.removeUnusedOfAnyAge();
     assertThat(runtime.listImages()).extracting(Image::getId).containsExactly("pulled");
+    assertThat(collector.isReleasingSpace()).isTrue();
+    clock.advance(ImageGarbageCollector.RELEASE_TIME);
+    assertThat(collector.isReleasingSpace()).isFalse();
   }
 
   @Test
