@@ -19,10 +19,13 @@ import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import org.junit.jupiter.api.Test;
 
 class AdmissionOrderTest {
-  /** Checks that Kubernetes performs in the registry, after admission. */
+  /**
+   * The check of restores, and checks that Kubernetes performs in the registry, after admission.
+   */
   private static final List<String> KONTIKI_ONLY =
       List.of(
           "CreateOnUpdateAdmission",
+          "RestoreAdmission",
           "DeviceAdminAccessAdmission",
           "ResourceClaimStatusAdmission",
           "RbacEscalationAdmission");
