@@ -8,6 +8,7 @@
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-cli</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-cli</artifactId></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-compose</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-federation</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-embedded</artifactId><scope>runtime</scope></dependency>
