@@ -69,7 +69,7 @@ class DataLossRuleTest {
   private Host host;
   private Cluster cluster;
 
-  /** A command, its arguments with one or two words each, and its standard input. */
+  /** A command, its arguments as groups of words, and its standard input. */
   private record Use(List<String> command, List<List<String>> arguments, String input) {
     static Use parse(String line) {
       String[] halves = line.split(" < ", 2);
