@@ -51,8 +51,8 @@ class KubectlDifferentialTest {
   private static final Pattern NOT_GENERATED =
       Pattern.compile(
           "(problems|timeline|tree|claims|history|undo|why|bench) .*|.*"
-              + " --(help|version|kubeconfig|context|contexts|connect-timeout|kustomize|history)|logs"
-              + " --(search|all-namespaces|field|until|node|join-stack-traces|output|purge|yes)|(logs|events)"
+              + " --(help|version|kubeconfig|context|contexts|cluster-name|connect-timeout|kustomize|history)|logs"
+              + " --(search|all-namespaces|field|until|node|join-stack-traces|output|purge|all|yes)|(logs|events)"
               + " --(grep|fixed-strings|ignore-case)|events --(since|watch)|top node --namespace");
 
   @TempDir static Path directory;

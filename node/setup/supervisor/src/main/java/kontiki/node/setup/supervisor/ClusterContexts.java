@@ -14,6 +14,7 @@ import kontiki.node.setup.host.system.CreatedDirectories;
 import kontiki.node.setup.spec.ClusterDataDirLayout;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.HostClusters;
+import kontiki.node.setup.spec.KubeconfigGenerator;
 import kontiki.node.setup.spec.ProgramName;
 import kontiki.node.setup.spec.UserKubeconfig;
 import kontiki.node.setup.spec.UserKubeconfigLocator;
@@ -120,9 +121,12 @@ public record ClusterContexts(ClusterSpec spec) {
     }
   }
 
-  /** Replaces the context's certificates. Tries every file before it throws. */
-  public void renew(KubeConfig admin) throws IOException {
-    forEach("update", file -> file.renew(admin));
+  /**
+   * Replaces the context's certificates. Tries every file before it throws. A worker has no such
+   * file, so its missing administrator certificate is never read.
+   */
+  public void renew(KubeconfigGenerator kubeconfigs) throws IOException {
+    forEach("update", file -> file.renew(kubeconfigs.admin()));
   }
 
   /** Removes the context. Tries every file before it throws. */

@@ -147,7 +147,7 @@ public final class LocalCertificateRenewer implements CertificateRenewer {
     KubeconfigGenerator kubeconfigs = new KubeconfigGenerator(pki, spec.network());
     kubeconfigs.write(spec);
     if (spec.kubeconfig().isPresent()) {
-      new ClusterContexts(spec).renew(kubeconfigs.admin());
+      new ClusterContexts(spec).renew(kubeconfigs);
     }
   }
 }

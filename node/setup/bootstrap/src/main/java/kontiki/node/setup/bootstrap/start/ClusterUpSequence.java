@@ -252,7 +252,7 @@ public final class ClusterUpSequence {
     PkiDirectory pki = prepareCredentials();
     if (certificateTimes().equals(before)) {
       // 'kontiki pki' may have reissued the kubeconfig's client certificate.
-      new ClusterContexts(spec).renew(new KubeconfigGenerator(pki, spec.network()).admin());
+      new ClusterContexts(spec).renew(new KubeconfigGenerator(pki, spec.network()));
       return false;
     }
     printer.step("reissued certificates in " + layout.pki());
