@@ -26,7 +26,10 @@ final class ClusterIdentity {
    */
   static boolean matches(ClusterBackup.Content backup, ClusterDataDirLayout host)
       throws IOException {
-    PkiDirectory pki = PkiDirectory.empty(host.pki());
+    if (!Files.isDirectory(host.pki())) {
+      return true;
+    }
+    PkiDirectory pki = PkiDirectory.open(host.pki());
     byte[] signingKey = PrivateFiles.read(pki.serviceAccountPublicKey());
     if (signingKey.length > 0) {
       return Arrays.equals(signingKey, backup.caFiles().get(SIGNING_PUBLIC_KEY));
