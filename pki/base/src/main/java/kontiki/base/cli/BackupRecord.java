@@ -36,7 +36,7 @@ public record BackupRecord(long epochSecond, boolean isFull) {
         : Optional.empty();
   }
 
-  /** Returns what the record in a data directory tells the user. */
+  /** Returns the last backup according to the record in a data directory. */
   public static LastBackup lastBackup(Path dataDirectory) throws IOException {
     return read(dataDirectory)
         .map(BackupRecord::toLastBackup)

@@ -44,7 +44,7 @@ public record DataLoss(String cluster, List<Item> items, LastBackup lastBackup) 
     /** A backup was taken at this time. */
     record Taken(Instant time) implements LastBackup {}
 
-    /** There is no such backup, or the command cannot find out. The text tells the user which. */
+    /** There is no such backup, or the command cannot find out. The text says which. */
     record Absent(String explanation) implements LastBackup {}
   }
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import kontiki.base.Internal;
 import kontiki.base.ReleaseRecord;
 
-/** Tells which release has last opened a member's data directory. Stateless. */
+/** Records which release has last opened a member's data directory. Stateless. */
 @Internal
 public record MemberRelease(Path dataDirectory) {
   /** The name of the record, in the directory of the snapshots that are being sent to clients. */

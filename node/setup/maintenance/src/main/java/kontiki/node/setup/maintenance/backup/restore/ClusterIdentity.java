@@ -14,7 +14,7 @@ import kontiki.pki.ca.Pem;
 import kontiki.pki.ca.PkiDirectory;
 import kontiki.pki.ca.PkiException;
 
-/** Tells whether a backup is of the cluster that a host belongs to. Stateless. */
+/** Checks whether a backup is of the cluster that a host belongs to. Stateless. */
 final class ClusterIdentity {
   private static final String SIGNING_PUBLIC_KEY = "sa.pub";
 

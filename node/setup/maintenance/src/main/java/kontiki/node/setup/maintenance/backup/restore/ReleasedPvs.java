@@ -27,7 +27,7 @@ record ReleasedPvs(BackupContext context, String namespace, Predicate<String> is
   }
 
   /**
-   * A node lists a deleted volume only once it is told to delete it, just before its PV is gone.
+   * A node lists a deleted volume only after the request to delete it, just before its PV is gone.
    */
   void awaitDeletions() throws IOException {
     Deadline deadline = Deadline.after(context.host(), TIMEOUT);
