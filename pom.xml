@@ -24,11 +24,17 @@
     <!-- The repository root, which tests read as a system property. -->
     <kontiki.root>${maven.multiModuleProjectDirectory}</kontiki.root>
     <test.heap>1g</test.heap>
-    <!-- The JaCoCo agent, set by .ci/testing/coverage. -->
+    <!-- The JaCoCo agent, set by tests/tools/checks/coverage. -->
     <test.agent/>
-    <!-- JUnit tags that do not run. "long" tests run with .ci/test all, or by name with -Dtest.
-         "cluster" tests need a running cluster: .ci/testing/conformance and .ci/testing/ports run them. -->
-    <tests.excluded>long,cluster</tests.excluded>
+    <!-- The JUnit tags that run and that do not. The profiles "cluster" and "long" choose the other two tiers. -->
+    <tests.included/>
+    <tests.excluded>cluster,long</tests.excluded>
+    <!-- Those tiers start clusters, so node/distribution records the AOT caches for them. -->
+    <record.skip>true</record.skip>
+    <!-- What a test prints goes to a file beside its report. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- Set to true to regenerate golden files and transcripts. -->
+    <golden.rewrite>false</golden.rewrite>
 
     <netty.version>4.2.21.Final</netty.version>
     <grpc.version>1.85.1</grpc.version>
@@ -42,16 +48,26 @@
     <kubernetes-java.version>27.0.0</kubernetes-java.version>
     <junit.version>5.14.5</junit.version>
     <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.4</nullaway.version>
-    <google-java-format.version>2.0.0</google-java-format.version>
-    <golden.rewrite>false</golden.rewrite>
-    <!-- The java command that build steps run: the toolchain's, or Maven's own if there is no toolchain. -->
-    <build.java>java</build.java>
-    <kontiki.commit>unknown</kontiki.commit>
+
     <!-- The lint warnings of javac. Modules with generated sources turn them off. -->
     <lint>all,-processing,-requires-automatic,-classfile,-path,-serial,-this-escape,-overloads,-restricted</lint>
-    <errorprone.checks>-XepExcludedPaths:.*/target/.* -XepDisableAllWarnings -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:InterruptedExceptionSwallowed:OFF -Xep:MissingOverride:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedNestedClass:ERROR -Xep:Finally:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:ThreadLocalUsage:ERROR</errorprone.checks>
-    <nullaway.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=kontiki -XepOpt:NullAway:UnannotatedSubPackages=kontiki\.kvstore\.api\.pb.*,kontiki\.node\.cri\.pb.*,kontiki\.node\.csi\.pb.*,kontiki\.node\.deviceplugin\.pb.*</nullaway.checks>
+    <errorprone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/.* -XepDisableAllWarnings
+      -Xep:CatchAndPrintStackTrace:ERROR
+      -Xep:DefaultCharset:ERROR
+      -Xep:Finally:ERROR
+      -Xep:FutureReturnValueIgnored:ERROR
+      -Xep:InterruptedExceptionSwallowed:OFF
+      -Xep:MissingOverride:ERROR
+      -Xep:NonAtomicVolatileUpdate:ERROR
+      -Xep:StaticAssignmentInConstructor:ERROR
+      -Xep:ThreadLocalUsage:ERROR
+      -Xep:UnusedMethod:ERROR
+      -Xep:UnusedNestedClass:ERROR
+      -Xep:UnusedVariable:ERROR</errorprone>
+    <!-- NullAway checks main code, except the generated protobuf classes. -->
+    <nullaway>-Xep:NullAway:ERROR
+      -XepOpt:NullAway:AnnotatedPackages=kontiki
+      -XepOpt:NullAway:UnannotatedSubPackages=kontiki\.(kvstore|node)\.[a-z]+\.pb</nullaway>
   </properties>
 
   <dependencyManagement>
@@ -94,9 +110,18 @@
       <dependency><groupId>kontiki</groupId><artifactId>node-setup-doctor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-setup-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>kontiki</groupId><artifactId>node-reach</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>kontiki</groupId><artifactId>node-host</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>kontiki</groupId><artifactId>bench</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>kontiki</groupId><artifactId>chaos</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-executable</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-distribution</artifactId><version>${project.version}</version><type>pom</type></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>tests-bench</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>tests-chaos</artifactId><version>${project.version}</version></dependency>
+
+      <!-- The fixtures, fakes and contract suites that the tests of other modules use. -->
+      <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>kvstore-cli</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>kontiki</groupId><artifactId>node-setup-host</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
 
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
@@ -142,12 +167,40 @@
   <build>
     <pluginManagement>
       <plugins>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
+        <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin>
+        <plugin><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version></plugin>
+        <plugin>
+          <artifactId>maven-compiler-plugin</artifactId>
+          <version>3.16.0</version>
+          <configuration><parameters>true</parameters><showWarnings>false</showWarnings></configuration>
+        </plugin>
+        <plugin>
+          <artifactId>maven-surefire-plugin</artifactId>
+          <version>3.6.1</version>
+          <configuration>
+            <argLine>${test.agent} -Xmx${test.heap} "@${kontiki.root}/.mvn/test-jvm.options"</argLine>
+            <systemPropertyVariables>
+              <kontiki.root>${kontiki.root}</kontiki.root>
+              <golden.rewrite>${golden.rewrite}</golden.rewrite>
+              <!-- Replaying the known inputs of fuzz tests needs no instrumentation. -->
+              <jazzer.hooks>false</jazzer.hooks>
+            </systemPropertyVariables>
+            <groups>${tests.included}</groups>
+            <excludedGroups>${tests.excluded}</excludedGroups>
+            <trimStackTrace>true</trimStackTrace>
+            <properties>
+              <!-- A test that hangs fails, and reports where it was waiting. -->
+              <configurationParameters>junit.jupiter.execution.timeout.default = 5 m</configurationParameters>
+            </properties>
+          </configuration>
+        </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
@@ -163,25 +216,12 @@
             <ignoreProjectDependencies>true</ignoreProjectDependencies>
             <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
           </configuration>
-          <executions>
-            <execution><goals><goal>generate</goal></goals></execution>
-          </executions>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.11.0</version>
-        </plugin>
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <executions><execution><goals><goal>generate</goal></goals></execution></executions>
         </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>3.7.0</version>
         <inherited>false</inherited>
@@ -190,303 +230,176 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Kontiki needs JDK 25 or later. Set JAVA_HOME to one.</message>
+                </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.10,)</version>
-                  <message>Kontiki needs Maven 3.10 or later. .ci/installing/maven downloads it, and prints the directory to add to PATH.</message>
+                  <message>Kontiki needs Maven 3.10 or later. node/distribution/launcher/get-maven downloads it, and prints the directory to add to PATH.</message>
                 </requireMavenVersion>
               </rules>
             </configuration>
           </execution>
         </executions>
       </plugin>
-      <!-- Finds a JDK 25 on the machine even where Maven runs on an older one. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals><goal>select-jdk-toolchain</goal></goals>
-            <configuration><version>[25,)</version></configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.16.0</version>
-        <configuration>
-          <fork>true</fork>
-          <maxmem>1024m</maxmem>
-          <showWarnings>true</showWarnings>
-          <parameters>true</parameters>
-          <compilerArgs>
-            <arg>-Xlint:${lint}</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-Xplugin:ErrorProne ${errorprone.checks} ${nullaway.checks}</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
-        </configuration>
-        <executions>
-          <!-- Tests are checked by Error Prone, but not by NullAway. -->
-          <execution>
-            <id>default-testCompile</id>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- The static checks. -Dunchecked leaves them out, for the first build and for experiments. -->
+    <profile>
+      <id>checks</id>
+      <activation><property><name>!unchecked</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <compilerArgs combine.self="override">
+              <showWarnings>true</showWarnings>
+              <!-- Error Prone runs in Maven's process. .mvn/jvm.config opens the javac packages that it needs. -->
+              <compilerArgs>
                 <arg>-Xlint:${lint}</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-Xplugin:ErrorProne ${errorprone.checks}</arg>
               </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
-        <configuration>
-          <!-- Tests run most code only a few times, so profiling it and compiling it with C2 costs more CPU time
-               than it saves. Only cryptography reaches C2 early, because it is slow without C2's intrinsics. -->
-          <argLine>${test.agent} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx${test.heap} -XX:+UseSerialGC -Djdk.virtualThreadScheduler.parallelism=32
-            -XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls
-            -XX:-C1ProfileBranches -XX:-C1ProfileCheckcasts -XX:TypeProfileLevel=0
-            -XX:Tier4InvocationThreshold=5000000 -XX:Tier4MinInvocationThreshold=600000 -XX:Tier4CompileThreshold=15000000 -XX:Tier4BackEdgeThreshold=40000000
-            -XX:CompileCommand=quiet
-            -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.*::*,0.00002
-            -XX:CompileCommand=CompileThresholdScaling,java.math.BigInteger::montgomery*,0.0002
-            -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.SHA*::*,0.001
-            -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.DigestBase::*,0.001
-            -XX:CompileCommand=CompileThresholdScaling,sun.security.util.math.intpoly.*::*,0.005</argLine>
-          <systemPropertyVariables>
-            <kontiki.root>${kontiki.root}</kontiki.root>
-            <!-- Replaying the known inputs of fuzz tests needs no instrumentation. -->
-            <jazzer.hooks>false</jazzer.hooks>
-            <!-- Set to true to regenerate golden files and transcripts. -->
-            <golden.rewrite>${golden.rewrite}</golden.rewrite>
-          </systemPropertyVariables>
-          <excludedGroups>${tests.excluded}</excludedGroups>
-          <trimStackTrace>true</trimStackTrace>
-          <properties>
-            <!-- A test that hangs fails, and reports where it was waiting. -->
-            <configurationParameters>junit.jupiter.execution.timeout.default = 5 m</configurationParameters>
-          </properties>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <!-- Fails on a dependency that a module uses without declaring it, or declares without using it. -->
-          <execution>
-            <id>analyze</id>
-            <goals><goal>analyze-only</goal></goals>
-            <configuration>
-              <failOnWarning>true</failOnWarning>
-              <ignoreUnusedRuntime>true</ignoreUnusedRuntime>
-              <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
-              <!-- The parts of libraries that come as several jars. -->
-              <ignoredUsedUndeclaredDependencies>
-                <it>io.fabric8:kubernetes-model-*</it><it>org.junit.*:*</it><it>org.opentest4j:*</it>
-                <it>io.netty:netty-buffer</it><it>io.netty:netty-common</it><it>io.netty:netty-codec-base</it>
-                <it>io.netty:netty-transport*</it><it>io.netty:netty-tcnative-classes</it><it>io.grpc:grpc-api</it>
-                <it>org.apache.ratis:*</it><it>ch.qos.logback:logback-core</it><it>io.prometheus:prometheus-metrics-model</it>
-                <it>dev.cel:*</it><it>com.github.docker-java:*</it><it>org.rnorth.duct-tape:*</it>
-              </ignoredUsedUndeclaredDependencies>
-              <!-- What every module gets, and what is used without a reference from a class. -->
-              <ignoredUnusedDeclaredDependencies>
-                <it>org.jspecify:*</it><it>com.google.errorprone:*</it><it>org.junit.*:*</it><it>org.assertj:*</it>
-                <it>org.awaitility:*</it><it>io.fabric8:*</it><it>ch.qos.logback:logback-classic</it>
-                <it>io.kubernetes:client-java-api</it><it>kontiki:node-host</it><it>kontiki:kvstore-server</it>
-                <!-- Optional dependencies of pki-base, and one that shaded jars leave out. -->
-                <it>io.prometheus:*</it><it>org.snakeyaml:*</it><it>org.slf4j:*</it>
-              </ignoredUnusedDeclaredDependencies>
-            </configuration>
-          </execution>
-          <!-- The format of every source file is checked once, from the root. `.ci/format` fixes it. -->
-          <execution>
-            <id>formatter</id>
-            <inherited>false</inherited>
-            <phase>validate</phase>
-            <goals><goal>copy</goal></goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem><groupId>com.google.googlejavaformat</groupId><artifactId>google-java-format</artifactId><version>${google-java-format.version}</version></artifactItem>
-                <artifactItem><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></artifactItem>
-                <artifactItem><groupId>com.google.guava</groupId><artifactId>failureaccess</artifactId><version>1.0.3</version></artifactItem>
-                <artifactItem><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>0.29.0</version></artifactItem>
-                <artifactItem><groupId>org.commonmark</groupId><artifactId>commonmark-ext-gfm-tables</artifactId><version>0.29.0</version></artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/tools</outputDirectory>
-              <stripVersion>true</stripVersion>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <inherited>false</inherited>
-        <executions>
-          <execution>
-            <id>format</id>
-            <phase>verify</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>${kontiki.root}/.ci/format</executable>
-              <arguments><argument>--check</argument></arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <version>3.5.1</version>
-      </plugin>
-    </plugins>
-  </build>
-
-  <profiles>
-    <!-- Modules that hold only tests. The quick build leaves them out. -->
-    <profile>
-      <id>test-modules</id>
-      <activation><property><name>!quick</name></property></activation>
-      <modules>
-        <module>tests/ci</module>
-        <module>tests/conformance</module>
-        <module>tests/integration</module>
-        <module>tests/e2e</module>
-      </modules>
-    </profile>
-    <!-- If Maven runs on JDK 25 or later, javac runs in its process, which halves the CPU time.
-         .mvn/jvm.config opens the javac packages that Error Prone needs. -->
-    <profile>
-      <id>in-process</id>
-      <activation><jdk>[25,)</jdk></activation>
-      <properties><build.java>${java.home}/bin/java</build.java></properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-toolchains-plugin</artifactId>
-            <executions><execution><id>default</id><phase>none</phase></execution></executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration><fork>false</fork></configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- The format check is a bash script. -->
-    <profile>
-      <id>windows</id>
-      <activation><os><family>windows</family></os></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <inherited>false</inherited>
-            <executions><execution><id>format</id><phase>none</phase></execution></executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>named-test</id>
-      <activation><property><name>test</name></property></activation>
-      <properties><tests.excluded>cluster</tests.excluded></properties>
-    </profile>
-    <!-- Compiles without static checks, for the first build and for experiments. -->
-    <profile>
-      <id>unchecked</id>
-      <activation><property><name>unchecked</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override"><arg>-proc:none</arg></compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>0.14.4</version></path>
+              </annotationProcessorPaths>
             </configuration>
             <executions>
               <execution>
+                <id>default-compile</id>
+                <configuration><compilerArgs combine.children="append"><arg>${errorprone} ${nullaway}</arg></compilerArgs></configuration>
+              </execution>
+              <execution>
                 <id>default-testCompile</id>
-                <configuration><compilerArgs combine.self="override"><arg>-proc:none</arg></compilerArgs></configuration>
+                <configuration><compilerArgs combine.children="append"><arg>${errorprone}</arg></compilerArgs></configuration>
               </execution>
             </executions>
           </plugin>
+          <!-- `mvn spotless:apply` formats the code. -->
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <version>3.11.0</version>
+            <configuration>
+              <lineEndings>UNIX</lineEndings>
+              <java>
+                <googleJavaFormat>
+                  <version>2.0.0</version>
+                  <reflowLongStrings>true</reflowLongStrings>
+                  <reorderImports>true</reorderImports>
+                </googleJavaFormat>
+              </java>
+            </configuration>
+            <executions><execution><goals><goal>check</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
-            <executions><execution><id>formatter</id><inherited>false</inherited><phase>none</phase></execution></executions>
+            <executions>
+              <!-- Fails on a dependency that a module uses without declaring it, or declares without using it. -->
+              <execution>
+                <id>analyze</id>
+                <goals><goal>analyze-only</goal></goals>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <ignoreUnusedRuntime>true</ignoreUnusedRuntime>
+                  <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
+                  <!-- The parts of libraries that come as several jars. -->
+                  <ignoredUsedUndeclaredDependencies>
+                    <it>io.fabric8:kubernetes-model-*</it><it>org.junit.*:*</it><it>org.opentest4j:*</it>
+                    <it>io.netty:netty-buffer</it><it>io.netty:netty-common</it><it>io.netty:netty-codec-base</it>
+                    <it>io.netty:netty-transport*</it><it>io.netty:netty-tcnative-classes</it><it>io.grpc:grpc-api</it>
+                    <it>org.apache.ratis:*</it><it>ch.qos.logback:logback-core</it><it>io.prometheus:prometheus-metrics-model</it>
+                    <it>dev.cel:*</it><it>com.github.docker-java:*</it><it>org.rnorth.duct-tape:*</it>
+                  </ignoredUsedUndeclaredDependencies>
+                  <!-- What every module gets, and what is used without a reference from a class. -->
+                  <ignoredUnusedDeclaredDependencies>
+                    <it>org.jspecify:*</it><it>com.google.errorprone:*</it><it>org.junit.*:*</it><it>org.assertj:*</it>
+                    <it>org.awaitility:*</it><it>io.fabric8:*</it><it>ch.qos.logback:logback-classic</it>
+                    <it>io.kubernetes:client-java-api</it><it>kontiki:kvstore-server</it>
+                    <it>kontiki:node-executable</it><it>kontiki:node-distribution</it><it>kontiki:tests-conformance</it>
+                    <!-- Optional dependencies of pki-base, and one that shaded jars leave out. -->
+                    <it>io.prometheus:*</it><it>org.snakeyaml:*</it><it>org.slf4j:*</it>
+                  </ignoredUnusedDeclaredDependencies>
+                </configuration>
+              </execution>
+              <!-- For tests/tools/checks/new-files. -->
+              <execution>
+                <id>classpath</id>
+                <phase>verify</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration><outputFile>${project.build.directory}/classpath</outputFile></configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- Builds only the executable (.ci/build), without tests or their dependencies. -->
+
+    <!-- The tiers of tests: see docs/development/testing.md. -->
+    <profile>
+      <id>cluster</id>
+      <properties>
+        <tests.included>cluster</tests.included>
+        <tests.excluded>long</tests.excluded>
+        <record.skip>false</record.skip>
+      </properties>
+    </profile>
+    <profile>
+      <id>long</id>
+      <properties>
+        <tests.included>long</tests.included>
+        <tests.excluded/>
+        <record.skip>false</record.skip>
+      </properties>
+    </profile>
+    <!-- A test that is named with -Dtest runs whatever its tags are. -->
+    <profile>
+      <id>named-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <tests.included/>
+        <tests.excluded/>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+
+    <!-- -Dquick builds only the program. It neither compiles tests nor downloads their dependencies. -->
     <profile>
       <id>quick</id>
       <activation><property><name>quick</name></property></activation>
       <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-resources-plugin</artifactId>
-            <executions><execution><id>default-testResources</id><phase>none</phase></execution></executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
-          </plugin>
-        </plugins>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-resources-plugin</artifactId>
+              <executions><execution><id>default-testResources</id><phase>none</phase></execution></executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions><execution><id>default-testCompile</id><phase>none</phase></execution></executions>
+            </plugin>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <id>test-modules</id>
+      <activation><property><name>!quick</name></property></activation>
+      <modules>
+        <module>tests/integration</module>
+        <module>tests/conformance</module>
+        <module>tests/e2e</module>
+      </modules>
     </profile>
   </profiles>
 </project>

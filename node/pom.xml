@@ -21,6 +21,7 @@
     <module>setup/doctor</module>
     <module>setup/cli</module>
     <module>executable</module>
+    <module>distribution</module>
   </modules>
   <profiles>
     <!-- The Testcontainers modules are not part of the executable, so the quick build skips them. -->

@@ -1,4 +1,4 @@
-# nginx in front of PostgreSQL and Redis, each with a volume. The images are made by .ci/installing/image.
+# nginx in front of PostgreSQL and Redis, each with a volume. The images are made by tests/tools/installing/image.
 apiVersion: v1
 kind: Namespace
 metadata: {name: app}

@@ -1,4 +1,4 @@
-# A blog that stores its posts in a database and its pictures on a volume. .ci/installing/image builds its image.
+# A blog that stores its posts in a database and its pictures on a volume. tests/tools/installing/image builds its image.
 apiVersion: v1
 kind: Service
 metadata: {name: db}

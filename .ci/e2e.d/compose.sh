@@ -65,11 +65,11 @@ guestbook_keeps_data() {
 }
 
 buildah_setup() {
-  "$root/.ci/installing/packages" buildah=buildah || return 1
+  "$root/tests/tools/installing/packages" buildah=buildah || return 1
   printf '[storage]\ndriver = "vfs"\ngraphroot = "%s/graph"\nrunroot = "%s/run"\n' "$work/buildah" "$work/buildah" >"$work/storage.conf"
 }
 compose_image() {
-  buildah_setup && "$root/.ci/installing/image" docker.io/kontiki/compose-test:latest "$work/compose.tar" postgresql-15 php-cli php-pgsql nginx redis-server &&
+  buildah_setup && "$root/tests/tools/installing/image" docker.io/kontiki/compose-test:latest "$work/compose.tar" postgresql-15 php-cli php-pgsql nginx redis-server &&
     CONTAINERS_STORAGE_CONF=$work/storage.conf skopeo copy -q "oci-archive:$work/compose.tar" containers-storage:localhost/compose-test
 }
 counter_up() { CONTAINERS_STORAGE_CONF=$work/storage.conf compose counter up --builder buildah --data-dir "$data"; }

@@ -14,7 +14,7 @@ browser_tests() { # one of them kills the API server
   timeout 180 "$kubectl" --namespace shop rollout status deployment/storefront || return 1
   # npm needs the user's own settings and cache, which are not in the temporary home directory.
   HOME=$(getent passwd "$(id -u)" | cut -d : -f 6) KUBECONFIG=$data/admin.kubeconfig KUBECTL=$kubectl \
-    API_SERVER_PID=$(pid_of apiserver) "$root/.ci/building/npm" test --max-failures=5 >"$log" 2>&1 && ! grep -E '^ +[0-9]+ skipped' "$log" && return
+    API_SERVER_PID=$(pid_of apiserver) "$root/orchestrator/dashboard/scripts/npm" test --max-failures=5 >"$log" 2>&1 && ! grep -E '^ +[0-9]+ skipped' "$log" && return
   tail -n 12 "$log" | cut -c 1-200
   echo "full output: $log"
   return 1

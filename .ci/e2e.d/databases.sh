@@ -19,7 +19,7 @@ part_databases() {
 }
 
 blog_image() {
-  "$root/.ci/installing/image" docker.io/kontiki/blog:latest "$work/blog.tar" postgresql-15 php-cli php-pgsql && import_image
+  "$root/tests/tools/installing/image" docker.io/kontiki/blog:latest "$work/blog.tar" postgresql-15 php-cli php-pgsql && import_image
 }
 import_image() {
   local node

@@ -4,7 +4,7 @@ part_log_export() {
   local log_lines=$((${LOG_LINES:-50000} / 5 * 5)) opensearch_program opensearch_host
   local export_timeout=$((120 + log_lines / 2000))
   # The tests have their own HOME, but the download belongs in the user's cache.
-  opensearch_program=$(HOME=$(getent passwd "$(id -u)" | cut -d: -f6) "$root/.ci/installing/conda-program" opensearch opensearch)
+  opensearch_program=$(HOME=$(getent passwd "$(id -u)" | cut -d: -f6) "$root/tests/tools/installing/conda-program" opensearch opensearch)
   check 'kontiki up' "$kontiki" up --isolated --yes --nodes 1 --data-dir "$data" \
     --kubelet-arg container-log-max-size=100Ki --kubelet-arg container-log-max-files=100
   opensearch_host=$("$kubectl" --context kontiki get node kn1 -o 'jsonpath={.status.addresses[?(@.type=="InternalIP")].address}')

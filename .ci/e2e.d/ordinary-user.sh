@@ -4,7 +4,7 @@
 
 part_ordinary_user() {
   local home=/var/lib/home/ada
-  check 'sudo and a second user database are installed' "$root/.ci/installing/packages" sudo=sudo libnss-extrausers=/usr/share/doc/libnss-extrausers
+  check 'sudo and a second user database are installed' "$root/tests/tools/installing/packages" sudo=sudo libnss-extrausers=/usr/share/doc/libnss-extrausers
   check 'an image of nginx is built from Debian packages' nginx_image
   new_switch
   new_machine laptop 10.201.0.1
@@ -12,7 +12,7 @@ part_ordinary_user() {
   check 'the user has a checkout, a JDK, Maven and its settings' create_ordinary_user
   check 'on this machine, the test host is Docker Hub' test_host_is_docker_hub
   check "the user's KUBECONFIG selects another cluster" other_cluster_records_requests
-  check 'root finds no JDK 25' fails 'no JDK 25' on_laptop bash -c '. "$0"' $home/kontiki/.ci/building/jdk
+  check 'root finds no JDK 25' fails 'no JDK 25' on_laptop bash -c '. "$0"' $home/kontiki/node/distribution/launcher/jdk
   check "the README's quick start, word for word" says 'Welcome to nginx' quick_start_as_user 1
   check 'the background recording is stopped' stop_recording
   check 'the other cluster received no request' diff /dev/null "$work/other-cluster.log"
@@ -27,7 +27,7 @@ part_ordinary_user() {
   check 'the named clusters are deleted' as_user 'sudo ./kontiki down --yes --name east && sudo ./kontiki down --yes --name west'
   check "the README's last command" fails 'use --yes' quick_start_as_user 2
   check 'the same with --yes' says 'The cluster is removed' as_user 'sudo ./kontiki down --yes'
-  check 'the user can still build' says 'Built in' as_user .ci/build
+  check 'the user can still build' as_user 'mvn --quiet package -Dquick -Dunchecked'
   check 'the other cluster is not selected again, and its entries are unchanged' other_cluster_is_untouched
   kill "$(cat "$work/registry.pid")" "$(cat "$work/hub.pid")"
   stop_machines
@@ -42,7 +42,7 @@ quick_start_as_user() { readme_block "$1" && as_user '. /var/lib/quick-start'; }
 
 create_ordinary_user() {
   local files=$work/laptop/home/ada maven
-  . "$root/.ci/building/jdk"
+  . "$root/node/distribution/launcher/jdk"
   maven=$(dirname "$(dirname "$(realpath "$(command -v mvn)")")")
   mkdir -p "$files"/{kontiki,tools,.m2} "$work/laptop/extrausers" &&
     git -C "$root" ls-files -z --cached --others --exclude-standard | tar -C "$root" --null -T - -c | tar -C "$files/kontiki" -x &&
@@ -93,13 +93,13 @@ other_cluster_is_untouched() {
 stop_recording() { # it would take minutes. Its script leads a session, and exits when the rest of that is killed.
   local leader
   leader=$(on_laptop pgrep --oldest --full '^bash .*/record --after') ||
-    { on_laptop test -s "$home/kontiki/node/executable/target/run/kontiki.aot"; return; } # it has finished
+    { on_laptop test -s "$home/kontiki/node/distribution/target/kontiki/run/kontiki.aot"; return; } # it has finished
   within 60 on_laptop sh -c '! pgrep --session $0 || { kill -9 $(pgrep --session $0 | grep -vx $0); false; }' "$leader"
 }
 
 down_without_native_libraries() {
   as_user './kontiki ctl --context kontiki-east run web --image kontiki/kubia
     ./kontiki ctl --context kontiki-east wait --for condition=Ready pod/web --timeout 120s
-    mv node/executable/target/run/native{,.hidden}; trap "mv node/executable/target/run/native{.hidden,}" EXIT
+    mv node/distribution/target/kontiki/run/native{,.hidden}; trap "mv node/distribution/target/kontiki/run/native{.hidden,}" EXIT
     sudo ./kontiki down --keep-data --name east'
 }

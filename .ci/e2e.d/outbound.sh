@@ -42,11 +42,11 @@ host_restored() { unchanged "$work/laptop.before" laptop_settings; }
 nginx_image() {
   COMMAND="mkdir -p /run /var/log/nginx /var/lib/nginx /var/www/html; cp /usr/share/nginx/html/index.html /var/www/html;\
  echo 'user app; daemon off; events {} http { server { listen 80; root /var/www/html; } }' >/etc/nginx/nginx.conf; exec nginx" \
-    "$root/.ci/installing/image" nginx "$work/nginx.tar" nginx
+    "$root/tests/tools/installing/image" nginx "$work/nginx.tar" nginx
 }
 debian_images() {
-  nginx_image && "$root/.ci/installing/image" postgres "$work/postgres.tar" postgresql &&
-    "$root/.ci/installing/image" redis "$work/redis.tar" redis-server
+  nginx_image && "$root/tests/tools/installing/image" postgres "$work/postgres.tar" postgresql &&
+    "$root/tests/tools/installing/image" redis "$work/redis.tar" redis-server
 }
 
 laptop_and_test_host() { # laptop_and_test_host IMAGE...

@@ -47,7 +47,7 @@ part_systemd() {
 
 debian_13() {
   local rootfs=${ROOTFS:-$work/rootfs} name
-  "$root/.ci/installing/packages" debootstrap=debootstrap systemd-container=systemd-nspawn || return 1
+  "$root/tests/tools/installing/packages" debootstrap=debootstrap systemd-container=systemd-nspawn || return 1
   # debootstrap resolves no virtual packages, and firewalld needs one that libpam-systemd provides.
   [ -d "$rootfs" ] || debootstrap --variant=minbase \
     --include=systemd,systemd-sysv,libpam-systemd,dbus,containerd,runc,containernetworking-plugins,nftables,iptables,conntrack,busybox-static,iproute2,procps,ufw,firewalld \

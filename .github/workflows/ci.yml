@@ -24,32 +24,27 @@ jobs:
           distribution: temurin
           java-version: '25'
           cache: maven
-      - run: .ci/installing/maven >>"$GITHUB_PATH"
+      - run: node/distribution/launcher/get-maven >>"$GITHUB_PATH"
       - run: mvn --batch-mode verify
 
-  plan:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 5
-    outputs:
-      jobs: ${{ steps.list.outputs.jobs }}
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - id: list
-        run: |
-          jobs=$(.ci/selecting/jobs "$GITHUB_EVENT_NAME")
-          echo "jobs=$jobs" >>"$GITHUB_OUTPUT"
-
   test:
-    needs: plan
     name: ${{ matrix.command }}
     strategy:
       fail-fast: false
       matrix:
-        include: ${{ fromJSON(needs.plan.outputs.jobs) }}
+        command: >-
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '[".ci/run"]' || '[
+            ".ci/test long -pl !tests/e2e,!tests/conformance,!tests/integration",
+            ".ci/test long -Dsurefire.includes=kontiki/integration/**/*Test.java,kontiki/conformance/**/*Test.java",
+            ".ci/test long -Dsurefire.includes=%regex[kontiki/e2e/[A-H].*]",
+            ".ci/test long -Dsurefire.includes=%regex[kontiki/e2e/[I-R].*]",
+            ".ci/test long -Dsurefire.includes=%regex[kontiki/e2e/[S-Z].*]",
+            "tests/tools/checks/fuzz 2",
+            "tests/tools/checks/coverage",
+            "node/distribution/releasing/advisories"
+          ]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ matrix.timeout }}
+    timeout-minutes: 360
     # The tests need root and Debian 12's packages. They create namespaces, mounts and cgroups.
     container:
       image: debian:12
@@ -61,7 +56,7 @@ jobs:
         run: apt-get update && apt-get install -y --no-remove --no-install-recommends bzip2 ca-certificates curl git maven procps python3
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
-          fetch-depth: 0 # The API check and the upgrade test build earlier releases.
+          fetch-depth: 0 # The upgrade tests build earlier releases.
           persist-credentials: false
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
@@ -77,19 +72,19 @@ jobs:
       - name: Trust the checkout and install kubectl
         run: |
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-          kubectl=$(.ci/installing/conda-program kubernetes-client=1.33 kubectl)
+          kubectl=$(tests/tools/installing/conda-program kubernetes-client=1.33 kubectl)
           ln -s "$kubectl" /usr/local/bin/kubectl
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: |
             ~/.cache/kontiki
             ~/.m2/repository
-          key: ${{ hashFiles('pom.xml', '.ci/releasing/api', '.ci/guests/guest*') }}
-      - run: .ci/installing/maven >>"$GITHUB_PATH"
-      - run: .ci/${{ matrix.command }}
-        env:
-          BASE: ${{ github.event_name == 'push' && github.event.before || '' }}
-      - if: failure() || matrix.command == 'testing/coverage'
+          key: ${{ hashFiles('pom.xml', 'tests/tools/guests/guest*') }}
+      - run: node/distribution/launcher/get-maven >>"$GITHUB_PATH"
+      - if: matrix.command != '.ci/run'
+        run: .ci/install long
+      - run: ${{ matrix.command }}
+      - if: failure() || matrix.command == 'tests/tools/checks/coverage'
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: logs-${{ strategy.job-index }}

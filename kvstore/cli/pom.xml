@@ -29,7 +29,7 @@
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
         <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
       <build>
         <plugins>

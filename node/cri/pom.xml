@@ -24,7 +24,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- Shares the contract suite: it runs against the fake runtime here, and against containerd in node/kubelet. -->
+    <!-- Shares the fake runtime, and the contract suite, which runs against it here, and against containerd in node/kubelet. -->
     <profile>
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>

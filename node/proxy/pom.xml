@@ -26,6 +26,7 @@
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
         <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -32,7 +32,7 @@
             <phase>process-classes</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <executable>${build.java}</executable>
+              <executable>${java.home}/bin/java</executable>
               <classpathScope>compile</classpathScope>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>

@@ -27,8 +27,40 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
-      <!-- Written by .ci/building/page-libraries. Without it, the page has no terminal and only a plain editor. -->
+      <!-- Written by scripts/page-libraries. Without it, the page has no terminal and only a plain editor. -->
       <resource><directory>${project.build.directory}/page-libraries</directory></resource>
     </resources>
   </build>
+  <profiles>
+    <profile>
+      <id>page-libraries</id>
+      <activation><os><family>unix</family></os></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>page-libraries</id>
+                <phase>generate-resources</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${project.basedir}/scripts/page-libraries</executable>
+                  <arguments><argument>--optional</argument></arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

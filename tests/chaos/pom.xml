@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>kontiki</artifactId><version>1.1.0</version><relativePath>../../pom.xml</relativePath></parent>
-  <artifactId>chaos</artifactId>
+  <artifactId>tests-chaos</artifactId>
   <name>Chaos: faults, histories, checkers</name>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>
@@ -25,23 +25,6 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- Copies the libraries that run members in containers. They are optional, to keep them off the class path of other commands. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>containers</id>
-            <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
-            <configuration>
-              <includeGroupIds>org.testcontainers,com.github.docker-java,net.java.dev.jna,org.apache.commons,commons-io,commons-codec,org.rnorth.duct-tape</includeGroupIds>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/containers</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>kontiki</groupId><artifactId>kontiki</artifactId><version>1.1.0</version><relativePath>../../pom.xml</relativePath></parent>
-  <artifactId>integration</artifactId>
+  <artifactId>tests-integration</artifactId>
   <name>Tests: integration and architecture</name>
   <properties>
     <!-- This module has only tests, so there is no jar to install or deploy. -->
@@ -11,11 +11,11 @@
   </properties>
   <dependencies>
     <!-- The executable brings in every component and the logging configuration. -->
-    <dependency><groupId>kontiki</groupId><artifactId>node-host</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-executable</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>node-setup-spec</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-mvcc</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>kontiki</groupId><artifactId>chaos</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>tests-chaos</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-dashboard</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-logs</artifactId><scope>test</scope></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId><scope>test</scope></dependency>
@@ -45,6 +45,8 @@
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>orchestrator-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>kontiki</groupId><artifactId>node-cri</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -29,7 +29,7 @@
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
-        <dependency><groupId>kontiki</groupId><artifactId>node-setup-host</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>kontiki</groupId><artifactId>node-setup-host</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

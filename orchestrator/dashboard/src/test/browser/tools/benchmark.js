@@ -1,4 +1,4 @@
-// Measures the pod list of all namespaces. .ci/bench-dashboard describes the options.
+// Measures the pod list of all namespaces. tests/tools/benchmarks/dashboard describes the options.
 import { chromium } from "@playwright/test";
 import { execFile, execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";

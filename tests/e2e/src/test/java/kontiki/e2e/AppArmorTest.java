@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that the kernel enforces the AppArmor profiles of pods. */
-@Tag("cluster")
+@Tag("long")
 class AppArmorTest {
   private static final String PROFILE =
       """

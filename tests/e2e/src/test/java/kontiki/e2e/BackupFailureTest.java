@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A cluster of {@code up} is backed up to a directory and restored, while commands are killed, a
  * hook fails, and the destination is full or damaged.
  */
-@Tag("cluster")
+@Tag("long")
 class BackupFailureTest {
   private static final int KILLS = Integer.parseInt(System.getenv().getOrDefault("KILLS", "3"));
   private static final String DESTINATION = "/var/lib/destination";

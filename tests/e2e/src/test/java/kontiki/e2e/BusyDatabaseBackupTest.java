@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * PostgreSQL and LMDB are backed up while they write, and each copy is restored and checked. {@code
  * ROUNDS} repeats that, and {@code SCALE} is the size of pgbench's tables.
  */
-@Tag("cluster")
+@Tag("long")
 class BusyDatabaseBackupTest {
   private static final int ROUNDS = Integer.parseInt(System.getenv().getOrDefault("ROUNDS", "1"));
   private static final int SCALE = Integer.parseInt(System.getenv().getOrDefault("SCALE", "10"));
@@ -76,7 +76,7 @@ class BusyDatabaseBackupTest {
     String image = testbed.directory().resolve("postgres.tar").toString();
     String name = "docker.io/local/postgres:latest";
     LocalCommands.run(
-            LocalCommands.ROOT + "/.ci/installing/image",
+            LocalCommands.ROOT + "/tests/tools/installing/image",
             name,
             image,
             "postgresql-15",

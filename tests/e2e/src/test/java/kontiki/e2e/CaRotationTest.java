@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** On one host under load, certificates are valid for one minute, and every CA is rotated. */
-@Tag("cluster")
+@Tag("long")
 class CaRotationTest {
   private static final String FIRST_CERTIFICATE_OF_EACH_FILE =
       "awk 'FNR == 1 { on = 1 } on; /END CERTIFICATE/ { on = 0 }' "

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the cgroups of pods and components on a host with cgroup v2, systemd and swap. */
-@Tag("cluster")
+@Tag("long")
 class CgroupV2Test {
   private static final String RESERVED = "--kubelet-arg=system-reserved=memory=2200Mi";
 
@@ -109,7 +109,7 @@ class CgroupV2Test {
     assertThat(cgroupsOfProcesses())
         .allMatch(one -> one.matches("0::/system.slice/run-.*\\.scope"));
     host.shell(
-            "ln -s %s /usr/bin/kontiki; cp %s/node/packaging/kontiki.service /etc/systemd/system"
+            "ln -s %s /usr/bin/kontiki; cp %s/node/distribution/packaging/kontiki.service /etc/systemd/system"
                 .formatted(host.launcher(), LocalCommands.ROOT))
         .succeeds();
     host.run("systemctl", "start", "kontiki").succeeds();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Commands, kubectl and a boot use the cluster that the user has chosen, or fail. */
-@Tag("cluster")
+@Tag("long")
 class ChosenClusterTest {
   private static final String DATA = "/var/lib/kontiki-clusters/east";
   private static final String FIRST = "/var/lib/first.kubeconfig";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Puts the changes of DAYS days through a control plane with simulated nodes, without pauses. No
  * name is used twice. The heap and the native memory of the control plane must level off.
  */
-@Tag("cluster")
+@Tag("long")
 class ChurnTest {
   private static final int DAYS = Integer.parseInt(System.getenv().getOrDefault("DAYS", "30"));
   private static final int NAMESPACES_PER_DAY = 10;

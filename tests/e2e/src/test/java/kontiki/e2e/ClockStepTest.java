@@ -11,6 +11,7 @@ import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.GuestClock;
 import kontiki.e2e.fixture.GuestHost;
 import kontiki.e2e.fixture.Host;
+import kontiki.e2e.fixture.Packages;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Result;
 import kontiki.e2e.fixture.Testbed;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * A guest runs the Debian package while its clock is set forward and back, also while it is off.
  */
-@Tag("cluster")
+@Tag("long")
 class ClockStepTest {
   private static final int TIMEOUT_SECONDS = 240;
   private static final String PKI = Host.DATA_DIR + "/pki/";
@@ -128,7 +129,7 @@ class ClockStepTest {
 
   private void start() {
     testbed.step("init");
-    host.install(PowerCutTest.debianPackage());
+    host.install(Packages.debian());
     cluster = new Cluster(host);
     cluster.init();
     cluster.kubectl("create configmap round").succeeds();

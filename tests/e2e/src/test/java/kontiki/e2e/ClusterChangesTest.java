@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes, the gateway and users are added to running clusters, whose pods keep running. */
-@Tag("cluster")
+@Tag("long")
 class ClusterChangesTest {
   private static final String NAMED_DIR = "/var/lib/kontiki-clusters/east";
 

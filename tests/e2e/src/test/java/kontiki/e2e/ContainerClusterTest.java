@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.ContainerGuest;
 import kontiki.e2e.fixture.GuestHost;
+import kontiki.e2e.fixture.Packages;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Result;
 import kontiki.e2e.fixture.Testbed;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the cluster image with Podman and with Docker, in a guest with cgroup v2. */
-@Tag("cluster")
+@Tag("long")
 @Timeout(value = 90, unit = TimeUnit.MINUTES)
 class ContainerClusterTest {
   private static final int WAIT_SECONDS = 600;
@@ -83,7 +84,7 @@ class ContainerClusterTest {
 
   private void run(String program) throws IOException {
     guest = new ContainerGuest(testbed, program);
-    guest.host.install(ContainerGuest.debianPackage());
+    guest.host.install(Packages.debian());
     guest.shell("kontiki up --container").fails(program + " load -i");
     guest.shell("docker load -i " + guest.archive("kontiki")).succeeds();
     guest.shell("mkdir ~/.kube; echo '{apiVersion: v1, kind: Config}' >~/.kube/config").succeeds();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * all that those commands can delete. Each also runs with every argument left out, and with every
  * argument empty, even together with {@code --yes}. Nothing may be lost.
  */
-@Tag("cluster")
+@Tag("long")
 class DataLossRuleTest {
   private static final String TABLE = "node/executable/src/test/resources/command-effects.txt";
   private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Three datastore members in guests lose power {@code CUTS} times: see
  * docs/development/testing-guests.md.
  */
-@Tag("cluster")
+@Tag("long")
 class DatastorePowerCutTest {
   @RegisterExtension final Testbed testbed = new Testbed(GuestHost::withoutSystemd);
 

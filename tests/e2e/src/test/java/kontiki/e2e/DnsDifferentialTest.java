@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Sends generated queries to cluster DNS and to CoreDNS. docs/development/test-methods.md describes
  * its variables.
  */
-@Tag("cluster")
+@Tag("long")
 class DnsDifferentialTest {
   private static final String CLUSTER_DNS = "10.96.0.10";
   private static final String LOOPBACK = "127.0.0.1";

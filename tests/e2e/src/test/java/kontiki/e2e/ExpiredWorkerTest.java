@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A worker that was off until its certificates expired joins again, and keeps its data. */
-@Tag("cluster")
+@Tag("long")
 class ExpiredWorkerTest {
   private static final String PKI = Host.DATA_DIR + "/pki/";
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Upgrades a cluster from the first release to this build, while clients use its datastore, its API
  * and a Service.
  */
-@Tag("cluster")
+@Tag("long")
 class FirstReleaseUpgradeTest {
   private static final String MEMBERS =
       "--endpoints https://127.0.0.1:2379,https://127.0.0.1:2381,https://127.0.0.1:2383";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** HTTPS clients use the gateways of control plane nodes while those fail, restart and upgrade. */
-@Tag("cluster")
+@Tag("long")
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class GatewayFailoverTest {
   private static final boolean IN_GUESTS = "1".equals(System.getenv("GUEST"));

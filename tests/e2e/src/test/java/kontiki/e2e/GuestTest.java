@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests what scenarios rely on in {@link GuestHost} and {@code .ci/guests/guest}. */
-@Tag("cluster")
+/** Tests what scenarios rely on in {@link GuestHost} and {@code tests/tools/guests/guest}. */
+@Tag("long")
 @Timeout(value = 50, unit = TimeUnit.MINUTES) // the first test may have to build the kernel
 class GuestTest {
   private static final String BOOT_ID = "/proc/sys/kernel/random/boot_id";

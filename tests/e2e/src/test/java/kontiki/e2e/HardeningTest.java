@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * {@code --hardened} takes effect and lasts, and {@code cis} notices each setting that is undone.
  */
-@Tag("cluster")
+@Tag("long")
 class HardeningTest {
   private static final String AUDIT_LOG = Host.DATA_DIR + "/hardening/audit.log";
   private static final String BACKUP = " /var/lib/backup --passphrase-file /var/lib/passphrase";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * server accepts, and rewrites one in a loop, while another tenant and an administrator work.
  * docs/development/test-methods.md describes its variables.
  */
-@Tag("cluster")
+@Tag("long")
 class HostileTenantTest {
   private static final String PODS = "namespaces/default/pods";
 

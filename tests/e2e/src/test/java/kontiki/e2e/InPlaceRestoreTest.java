@@ -48,6 +48,7 @@ class InPlaceRestoreTest {
   private String destination;
 
   @Test
+  @Tag("long")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void rowsWrittenAfterTheBackupSurviveALostQuorum() throws IOException {
     Host alpha = testbed.addHost("alpha");
@@ -181,6 +182,7 @@ class InPlaceRestoreTest {
   }
 
   @Test
+  @Tag("long")
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void aWorkerGetsOnlyTheVolumesThatItLacks() throws IOException {
     Host alpha = testbed.addHost("alpha");
@@ -214,7 +216,7 @@ class InPlaceRestoreTest {
     testbed.step("three control planes start, with PostgreSQL on beta and gamma");
     String image = testbed.directory().resolve("postgres.tar").toString();
     LocalCommands.run(
-            LocalCommands.ROOT + "/.ci/installing/image",
+            LocalCommands.ROOT + "/tests/tools/installing/image",
             "docker.io/local/postgres:latest",
             image,
             "postgresql-15")

@@ -21,6 +21,7 @@ import kontiki.e2e.fixture.Interrupter;
 import kontiki.e2e.fixture.Interrupter.Method;
 import kontiki.e2e.fixture.LocalCommands;
 import kontiki.e2e.fixture.NamespaceHost;
+import kontiki.e2e.fixture.Packages;
 import kontiki.e2e.fixture.Testbed;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Each command that changes the host runs undisturbed once. In later rounds it is interrupted at
  * random calls, and then run again or undone. The host must end up the same either way.
  */
-@Tag("cluster")
+@Tag("long")
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 class InterruptionTest {
   private static final boolean IN_GUESTS = "1".equals(System.getenv("GUEST"));
@@ -171,7 +172,7 @@ class InterruptionTest {
   private Host addHost(String name) {
     Host host = testbed.addHost(name);
     if (host instanceof GuestHost guest) {
-      guest.install(PowerCutTest.debianPackage());
+      guest.install(Packages.debian());
     }
     // Preflight checks load this module, which adds sysctls.
     host.shell("[ -e /proc/sys/net/bridge ] || modprobe br_netfilter; sync").succeeds();

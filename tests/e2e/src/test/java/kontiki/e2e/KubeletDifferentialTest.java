@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Runs the same generated pods on Kontiki's kubelet and on Kubernetes', and compares what they do.
  * docs/development/testing-e2e.md describes its variables.
  */
-@Tag("cluster")
+@Tag("long")
 class KubeletDifferentialTest {
   private static final boolean GUEST = variable("GUEST", "0").equals("1");
   private static final int BATCH_SIZE = GUEST ? 20 : 50;

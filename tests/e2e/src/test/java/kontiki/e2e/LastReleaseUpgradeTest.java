@@ -124,6 +124,7 @@ class LastReleaseUpgradeTest {
 
   /** The packages are updated on both hosts, and the components restart without an upgrade. */
   @Test
+  @Tag("long")
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void restartsAfterAPackageUpdate() {
     String release = Release.launcher(testbed, Release.LAST);
@@ -201,6 +202,7 @@ class LastReleaseUpgradeTest {
   }
 
   @Test
+  @Tag("long")
   @Timeout(value = 35, unit = TimeUnit.MINUTES)
   void fourHosts() {
     String release = Release.launcher(testbed, Release.LAST);

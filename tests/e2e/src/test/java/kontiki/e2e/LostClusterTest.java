@@ -15,6 +15,7 @@ import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.JoinCommand;
 import kontiki.e2e.fixture.LocalCommands;
 import kontiki.e2e.fixture.NamespaceHost;
+import kontiki.e2e.fixture.Packages;
 import kontiki.e2e.fixture.Result;
 import kontiki.e2e.fixture.Testbed;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Three control planes run the Debian package on their own kernels, and back up to S3 with a recent
  * restic. All are destroyed, and restored with the steps of the manual.
  */
-@Tag("cluster")
+@Tag("long")
 class LostClusterTest {
   private static final int SLOW_SECONDS = 900;
   private static final List<String> PODS = List.of("writer-0", "writer-1", "writer-2");
@@ -135,7 +136,7 @@ class LostClusterTest {
   }
 
   private static void install(Host host) {
-    ((GuestHost) host).install(PowerCutTest.debianPackage());
+    ((GuestHost) host).install(Packages.debian());
     String restic = host.share(Path.of(LocalCommands.condaProgram("restic", "restic")));
     host.run("install", restic, "/usr/bin/restic").succeeds();
     BackupBucket.giveAccess(host);

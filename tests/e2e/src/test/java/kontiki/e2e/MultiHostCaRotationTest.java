@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Every CA is rotated on three control planes and a worker, under load. Then hosts lose power
  * during a rotation.
  */
-@Tag("cluster")
+@Tag("long")
 class MultiHostCaRotationTest {
   private static final String ROTATED = "the old CA is no longer trusted";
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** With {@code --pod-network none}, nodes and pods wait for another CNI plugin. */
-@Tag("cluster")
+@Tag("long")
 class NoPodNetworkTest {
   /** Installs a plugin on every node as the real ones do, from a pod in the host's network. */
   private static final String PLUGIN =

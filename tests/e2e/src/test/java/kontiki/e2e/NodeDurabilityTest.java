@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * A guest loses power soon after it has unpacked an image or started a pod. Both must still run.
  */
-@Tag("cluster")
+@Tag("long")
 class NodeDurabilityTest {
   private static final int TIMEOUT_SECONDS = 240;
   private static final String REGISTRY = "10.200.0.1:5000";

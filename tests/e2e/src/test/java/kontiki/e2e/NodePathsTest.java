@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Uses a node's files as add-ons do, at the paths that they have under kubeadm. */
-@Tag("cluster")
+@Tag("long")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class NodePathsTest {
   private static final String LONGEST_NAME = "ip-10-0-1-23." + "x".repeat(33) + ".compute.internal";

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.GuestHost;
+import kontiki.e2e.fixture.Packages;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Release;
 import kontiki.e2e.fixture.RequestLoop;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Replaces the last release's Debian package under a running cluster in a guest, and purges it. */
-@Tag("cluster")
+@Tag("long")
 class PackageUpgradeTest {
   @RegisterExtension final Testbed testbed = new Testbed(GuestHost::new);
 
@@ -38,7 +39,7 @@ class PackageUpgradeTest {
     List<String> containers = LastReleaseUpgradeTest.containers(cluster);
 
     testbed.step("installing the package changes nothing yet");
-    host.install(PowerCutTest.debianPackage());
+    host.install(Packages.debian());
     String version = host.run("dpkg-query", "-Wf", "${Version}", "kontiki").output();
     host.kontiki("upgrade plan")
         .succeeds("The installed release is " + version)

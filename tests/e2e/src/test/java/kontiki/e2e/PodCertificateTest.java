@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Two pods use mutual TLS with certificates of the built-in signer. A scheduled rotation is at
  * least five minutes away, so this uses the two events that cause an early one.
  */
-@Tag("cluster")
+@Tag("long")
 class PodCertificateTest {
   /** A line of the client's log, with the identity and serial number that each side verified. */
   private static final Pattern AUTHENTICATED =
@@ -42,7 +42,7 @@ class PodCertificateTest {
     cluster.up(host.launcher(), "--isolated", "--nodes=1");
     String image = testbed.directory().resolve("python.tar").toString();
     LocalCommands.run(
-            LocalCommands.ROOT + "/.ci/installing/image",
+            LocalCommands.ROOT + "/tests/tools/installing/image",
             "docker.io/local/python:latest",
             image,
             "python3.11")

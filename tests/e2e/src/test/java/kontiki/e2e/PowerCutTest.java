@@ -17,6 +17,7 @@ import kontiki.e2e.fixture.GuestHost;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.LocalCommands;
 import kontiki.e2e.fixture.Network;
+import kontiki.e2e.fixture.Packages;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.RequestLoop;
 import kontiki.e2e.fixture.Result;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Three control planes and a worker run the Debian package on their own kernels, behind a virtual
  * IP of keepalived. Each loses power while a client writes, and then all do.
  */
-@Tag("cluster")
+@Tag("long")
 class PowerCutTest {
   private static final String VIRTUAL_IP = Network.address(200);
   private static final int RECOVERY_SECONDS = 600;
@@ -68,7 +69,7 @@ class PowerCutTest {
   @Test
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void noAcknowledgedWriteIsLostAndTheClusterReturnsByItself() throws IOException {
-    Path debianPackage = debianPackage();
+    Path debianPackage = Packages.debian();
     hosts = new HighAvailabilityCluster(testbed);
     controlPlanes = List.of(hosts.alpha, hosts.beta, hosts.gamma);
     all = List.of(hosts.alpha, hosts.beta, hosts.gamma, hosts.delta);
@@ -91,14 +92,6 @@ class PowerCutTest {
     }
     all.parallelStream().forEach(Host::powerOn);
     awaitRecovery(writes);
-  }
-
-  static Path debianPackage() {
-    String given = System.getenv("PACKAGE");
-    assertThat(given)
-        .as("the variable PACKAGE, a file from .ci/releasing/package")
-        .endsWith(".deb");
-    return LocalCommands.ROOT.resolve(given);
   }
 
   private void start() throws IOException {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 /** Runs all cases of the catalogue at once, and checks what ctl and the dashboard report. */
-@Tag("cluster")
+@Tag("long")
 class ProblemCatalogueTest {
   @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Changes the proxy mode of a dual-stack cluster. The guest's kernel has lc, but not twos. */
-@Tag("cluster")
+@Tag("long")
 class ProxyModesTest {
   private static final String SERVICE =
       """

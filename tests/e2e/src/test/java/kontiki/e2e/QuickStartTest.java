@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Runs the commands of the README's quick start on a host with systemd and cgroup v2, with the
  * image and port that the README gives for a host without internet access.
  */
-@Tag("cluster")
+@Tag("long")
 class QuickStartTest {
   private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(15);
 
@@ -48,8 +48,8 @@ class QuickStartTest {
   @Timeout(value = 60, unit = TimeUnit.MINUTES) // it may have to build the guest's kernel
   void theQuickStartWorksWithSystemdAndCgroupV2() throws IOException {
     List<String> blocks = quickStartBlocks();
-    assertThat(LocalCommands.ROOT.resolve("node/executable/target/run/args"))
-        .as("the build, which a guest cannot make: run .ci/build")
+    assertThat(LocalCommands.ROOT.resolve("node/distribution/target/kontiki/run/args"))
+        .as("the build, which a guest cannot make: run mvn package")
         .exists();
     host = testbed.addHost("laptop");
     host.run("cat", "/proc/1/comm").succeeds("^systemd$");

@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
  * Compares the connection check with real connections on two nodes. The servers listen on generated
  * addresses and ports, whatever they declare. SEED chooses them, the Services and the policies.
  */
-@Tag("cluster")
+@Tag("long")
 class ReachDifferentialTest {
   private static final int CASES = 500;
   private static final int SERVERS = 12;

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three control planes and a worker are upgraded by one command, under load. */
-@Tag("cluster")
+@Tag("long")
 class RollingUpgradeTest {
   private static final String NEXT = NextRelease.LAUNCHER;
   private static final String BROKEN = "/var/lib/next/broken";

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.GuestHost;
 import kontiki.e2e.fixture.Host;
+import kontiki.e2e.fixture.Packages;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Result;
 import kontiki.e2e.fixture.Testbed;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the Debian package on a host that enforces Debian's SELinux policy. */
-@Tag("cluster")
+@Tag("long")
 class SeLinuxTest {
   private static final String NODE = Host.DATA_DIR + "/nodes/kn1";
 
@@ -69,7 +70,7 @@ class SeLinuxTest {
   @Timeout(value = 60, unit = TimeUnit.MINUTES) // it may have to build the guest's kernel
   void confinedPodsWork() throws IOException {
     host = (GuestHost) testbed.addHost("laptop");
-    host.install(PowerCutTest.debianPackage());
+    host.install(Packages.debian());
     cluster = new Cluster(host);
     shell("getenforce").succeeds("^Enforcing$");
     preparePolicy();

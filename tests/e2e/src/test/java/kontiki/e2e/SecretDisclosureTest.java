@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 /** Uses Secrets in every way, also wrongly, and searches all outputs for their values. */
-@Tag("cluster")
+@Tag("long")
 class SecretDisclosureTest {
   private static final String TRACING =
       "endpoint: '127.0.0.1:4317', samplingRatePerMillion: 1000000";

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.GuestHost;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.LocalCommands;
+import kontiki.e2e.fixture.Packages;
 import kontiki.e2e.fixture.Result;
 import kontiki.e2e.fixture.Testbed;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Installs the package in a guest, from a signed website that the guest serves on loopback. */
-@Tag("cluster")
+@Tag("long")
 class SignedReleaseTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(15);
   private static final String INSTALL = "curl -fsS http://127.0.0.1:8000/install.sh | sh -s -- ";
@@ -30,9 +31,9 @@ class SignedReleaseTest {
       mkdir -m 700 keys release
       trap 'gpgconf --kill gpg-agent' EXIT
       ln -s "$1" "${1%.deb}.tar.gz" release
-      "$2/.ci/installing/packages" gnupg=gpg
+      "$2/tests/tools/installing/packages" gnupg=gpg
       gpg --batch --passphrase '' --quick-generate-key throwaway rsa3072 sign 1d
-      "$2/.ci/releasing/site" throwaway http://127.0.0.1:8000 release site
+      "$2/node/distribution/releasing/site" throwaway http://127.0.0.1:8000 release site
       tar -cf site.tar site
       rm -r site
       """;
@@ -54,7 +55,7 @@ class SignedReleaseTest {
   @Timeout(value = 60, unit = TimeUnit.MINUTES)
   void installsOnlyWhatWasSignedAndRunsTheQuickStart() throws IOException {
     Path work = Files.createDirectory(testbed.directory().resolve("signing"));
-    String debianPackage = PowerCutTest.debianPackage().toAbsolutePath().toString();
+    String debianPackage = Packages.debian().toAbsolutePath().toString();
     List<String> script = List.of("env", "--chdir=" + work, "bash", "-ec", SIGN, "sign");
     LocalCommands.run(
             TIMEOUT, "", LocalCommands.concat(script, debianPackage, LocalCommands.ROOT.toString()))

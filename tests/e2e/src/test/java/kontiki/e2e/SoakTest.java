@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Creates and deletes a namespace with workloads for MINUTES minutes, with faults. What the host
  * uses must level off, and rounds without a fault must log no warning.
  */
-@Tag("cluster")
+@Tag("long")
 class SoakTest {
   private static final Duration LENGTH =
       Duration.ofMinutes(Long.parseLong(System.getenv().getOrDefault("MINUTES", "120")));

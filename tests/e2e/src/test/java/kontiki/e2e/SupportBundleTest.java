@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * A support bundle describes a cluster, even without its API server, and has none of its secrets.
  */
-@Tag("cluster")
+@Tag("long")
 class SupportBundleTest {
   private static final String OBJECTS =
       """

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the tests of node/testcontainers on Java 17, against Podman's Docker API in a guest. */
-@Tag("cluster")
+@Tag("long")
 class TestcontainersTest {
   private static final String JAVA = "/usr/lib/jvm/java-17-openjdk-amd64/bin/java";
   private static final String BUILD =
       """
       cd "$0"
-      .ci/installing/packages "openjdk-17-jre-headless=$1"
+      tests/tools/installing/packages "openjdk-17-jre-headless=$1"
       mvn --batch-mode --quiet -Dunchecked --projects node/testcontainers clean test-compile dependency:copy-dependencies
       """;
   private static final String RUN =

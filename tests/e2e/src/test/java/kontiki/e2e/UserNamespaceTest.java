@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs pods with {@code hostUsers: false} on a host with cgroup v2. */
-@Tag("cluster")
+@Tag("long")
 class UserNamespaceTest {
   private static final String POD =
       """

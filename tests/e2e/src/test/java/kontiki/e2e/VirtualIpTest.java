@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Moves one address between two control planes, as kube-vip and keepalived do, and adds SANs. */
-@Tag("cluster")
+@Tag("long")
 class VirtualIpTest {
   private static final String VIRTUAL_IP = Network.address(200);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Moves the volumes of release 1.1.0 out of the kubelet's directory, on real clusters. */
-@Tag("cluster")
+@Tag("long")
 class VolumeMoveTest {
   private static final String RELEASE = "1.1.0";
   private static final String NODE = Host.DATA_DIR + "/nodes/alpha";

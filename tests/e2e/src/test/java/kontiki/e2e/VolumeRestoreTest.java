@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The everyday restores and deletions, in a running cluster of {@code up}. */
-@Tag("cluster")
+@Tag("long")
 class VolumeRestoreTest {
   private static final String APP =
       """

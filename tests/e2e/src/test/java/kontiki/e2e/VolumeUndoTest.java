@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Deletes PVCs of the default StorageClass, and restores them as an editor of their namespace. */
-@Tag("cluster")
+@Tag("long")
 class VolumeUndoTest {
   private static final String KUBELET = Host.DATA_DIR + "/nodes/alpha/kubelet";
   private static final String ADMIN = "--kubeconfig=" + Host.DATA_DIR + "/admin.kubeconfig";

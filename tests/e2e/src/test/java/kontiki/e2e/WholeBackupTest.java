@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Two hosts run PostgreSQL under writes, and are backed up on a schedule to MinIO, where the worker
  * can only add. Both are destroyed, and restored with one command each.
  */
-@Tag("cluster")
+@Tag("long")
 class WholeBackupTest {
   private static final List<String> PODS = List.of("db-0", "db-1");
 
@@ -147,7 +147,7 @@ class WholeBackupTest {
     testbed.step("two hosts run PostgreSQL under writes");
     String image = testbed.directory().resolve("postgres.tar").toString();
     LocalCommands.run(
-            LocalCommands.ROOT + "/.ci/installing/image",
+            LocalCommands.ROOT + "/tests/tools/installing/image",
             "docker.io/local/postgres:latest",
             image,
             "postgresql-15")

@@ -45,9 +45,14 @@ class FlagsTest {
 
   @Test
   void flagListMatchesEtcd() throws IOException {
-    Path facts = ROOT.resolve("../shared/reference/etcd/flags.txt");
+    Path facts =
+        ROOT.resolve(
+            System.getenv()
+                .getOrDefault("UPSTREAM_ETCD_FLAGS", "../shared/reference/etcd/flags.txt"));
     Assumptions.assumeTrue(
-        Files.exists(facts), "../shared is absent: etcd's list of flags is not in " + facts);
+        Files.exists(facts),
+        "etcd's list of flags is missing: set UPSTREAM_ETCD_FLAGS to a file with the output of"
+            + " `etcd --help | grep -oP '^  \\K--\\S+'` from etcd 3.7");
     TreeSet<String> etcd =
         Files.readAllLines(facts).stream()
             .map(line -> line.replaceFirst(" .*", ""))

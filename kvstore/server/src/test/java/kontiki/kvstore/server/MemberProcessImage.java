@@ -117,7 +117,9 @@ final class MemberProcessImage {
     }
     List<String> bare =
         new ArrayList<>(
-            List.of(executable(), ROOT.resolve("node/packaging/JarStripper.java").toString()));
+            List.of(
+                executable(),
+                ROOT.resolve("node/distribution/installation/JarStripper.java").toString()));
     jars().forEach(jar -> bare.add(jar.toString()));
     if (new ProcessBuilder(bare).inheritIO().start().waitFor() != 0) {
       throw new IOException("the members' jars cannot be stripped");

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests .ci/building/jdk. The end-to-end part ordinary_user builds under sudo. */
+/** Tests node/distribution/launcher/jdk. The end-to-end part ordinary_user builds under sudo. */
 class JdkSearchTest {
   @TempDir Path runtime;
 
@@ -22,7 +22,7 @@ class JdkSearchTest {
             "bash",
             "-euc",
             "set -o pipefail; . \"$0\"; echo \"$JAVA_HOME\"",
-            System.getProperty("kontiki.root") + "/.ci/building/jdk");
+            System.getProperty("kontiki.root") + "/node/distribution/launcher/jdk");
     shell.environment().put("JAVA_HOME", runtime.toString());
     shell.environment().put("PATH", jdk + "/bin:/usr/bin:/bin");
 

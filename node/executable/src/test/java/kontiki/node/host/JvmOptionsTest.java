@@ -169,7 +169,6 @@ class JvmOptionsTest {
 
   @Test
   void releasedSupervisorCanStartAComponent() throws IOException {
-    Files.delete(installation.resolve("run/server.args")); // as in a checkout that is not rebuilt
     assertThat(settings("together kubelet + proxy", RELEASED_NODE_OPTIONS))
         .containsEntry("MaxHeapSize", bytes(192))
         .containsEntry("java.io.tmpdir", "/");

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Assumptions;
  * Loads the golden files of the upstream Kubernetes API, if they are present next to the checkout.
  */
 public final class GoldenApiObjects {
+  private static final String DEFAULT_DIRECTORY = "../shared/testdata/kubernetes-api-v1.36";
+
   private GoldenApiObjects() {}
 
   /** A golden object: its file name without the extension, and its three encodings. */
@@ -23,8 +25,9 @@ public final class GoldenApiObjects {
   }
 
   public static Path directory() {
-    String root = System.getProperty("kontiki.root", ".");
-    return Path.of(root).resolve("../shared/testdata/kubernetes-api-v1.36").normalize();
+    return Path.of(System.getProperty("kontiki.root", "."))
+        .resolve(System.getenv().getOrDefault("KUBERNETES_API_TESTDATA", DEFAULT_DIRECTORY))
+        .normalize();
   }
 
   /** Returns all golden objects. Skips the calling test with a message if there are none. */
@@ -32,7 +35,8 @@ public final class GoldenApiObjects {
     Path directory = directory();
     Assumptions.assumeTrue(
         Files.isDirectory(directory),
-        "../shared is absent: the Kubernetes project's API test data is not in " + directory);
+        "Kubernetes' golden API objects are missing: set KUBERNETES_API_TESTDATA to testdata/HEAD"
+            + " in a clone of github.com/kubernetes/api at the tag v0.36.0");
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .map(file -> file.getFileName().toString())

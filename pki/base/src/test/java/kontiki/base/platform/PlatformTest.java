@@ -15,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The contract of every platform. {@code .ci/testing/clients} also runs it under Wine. */
+/**
+ * The contract of every platform. {@code tests/tools/platforms/clients} also runs it under Wine.
+ */
 class PlatformTest {
   private final FileOperations files = Platform.files();
 

@@ -135,7 +135,6 @@ final class ModuleGraph {
       Stream.concat(
               MODULES.stream(),
               Stream.of(
-                  module("tests/ci", ""),
                   module("tests/conformance", ALL),
                   module("tests/e2e", ""),
                   module("tests/integration", ALL)))

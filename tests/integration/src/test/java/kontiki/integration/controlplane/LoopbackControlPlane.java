@@ -59,7 +59,10 @@ public final class LoopbackControlPlane implements AutoCloseable {
   /** Returns the directory in KUBERNETES_BIN, or skips the test. */
   public static Optional<Path> requireKubernetes() {
     Optional<Path> programs = Optional.ofNullable(System.getenv("KUBERNETES_BIN")).map(Path::of);
-    Assumptions.assumeTrue(programs.isPresent(), "KUBERNETES_BIN is not set");
+    Assumptions.assumeTrue(
+        programs.isPresent(),
+        "the control plane of Kubernetes is missing: run .ci/install long, or set KUBERNETES_BIN to"
+            + " its directory");
     return programs;
   }
 

@@ -133,7 +133,7 @@ class DestructiveCommandsTest {
         sh "$1" purge
         find . -name file | wc -l
         """;
-    assertThat(isolated(script, ROOT + "/node/packaging/debian/postrm"))
+    assertThat(isolated(script, ROOT + "/node/distribution/packaging/debian/postrm"))
         .contains("/var/lib/kontiki is kept", "/var/lib/kontiki-clusters/a is kept")
         .endsWith("\n3\nexit 0");
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the registry commands on a stopped cluster. .ci/e2e tests a running one. */
+/** Tests the registry commands on a stopped cluster. tests/e2e tests a running one. */
 class RegistryCommandTest {
   @TempDir Path directory;
   private ClusterSpec cluster;

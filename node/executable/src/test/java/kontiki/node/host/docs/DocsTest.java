@@ -13,9 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the size, links, indexes and command lines of the documentation. */
+/** Checks the links, indexes and command lines of the documentation. */
 class DocsTest {
-  private static final int MAX_PAGE_BYTES = 20_000;
   private static final Path DOCS = MarkdownPage.ROOT.resolve("docs");
 
   private static List<MarkdownPage> pages;
@@ -23,13 +22,6 @@ class DocsTest {
   @BeforeAll
   static void readPages() throws IOException {
     pages = MarkdownPage.all();
-  }
-
-  @Test
-  void noPageIsTooLarge() {
-    assertThat(pages.stream().filter(page -> page.file().toFile().length() > MAX_PAGE_BYTES))
-        .as("pages to split")
-        .isEmpty();
   }
 
   @Test

@@ -43,7 +43,7 @@ class NfsTest {
                 .filter(line -> line.matches("nodev\tnfsd?"))
                 .count()
             == 2,
-        "this kernel lacks NFS, try .ci/guests/debian-kernel");
+        "this kernel lacks NFS, try tests/tools/guests/debian-kernel");
     assumeTrue(Files.exists(Path.of("/usr/sbin/rpc.nfsd")), "needs the package nfs-kernel-server");
     Files.createDirectory(directory.resolve("export"));
     Process server =

@@ -36,7 +36,8 @@ class ProjectQuotasTest {
             "modprobe -q loop || true; mkdir node; truncate -s 300M image; %s image && mount -o loop,prjquota image node || echo refused"
                 .formatted(format));
     assumeTrue(
-        !lack.endsWith("refused"), "no project quotas here, try .ci/guests/debian-kernel: " + lack);
+        !lack.endsWith("refused"),
+        "no project quotas here, try tests/tools/guests/debian-kernel: " + lack);
     try (VolumeFixture node = new VolumeFixture(directory.resolve("node"))) {
       node.createBoundClaim(NodeDisk.DRIVER, VOLUME, "{'capacity':{'storage':'1Mi'}}");
       Pod pod = node.pod("p", VOLUME, "{}");

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the Service contract in ipvs mode. If the host's kernel lacks IPVS, {@code
- * .ci/guests/guest-kernel-tests} runs it on one that has it.
+ * tests/tools/guests/guest-kernel-tests} runs it on one that has it.
  */
 class IpvsPacketTest extends ServiceProxyContract {
   IpvsPacketTest() {

@@ -46,14 +46,15 @@ import picocli.CommandLine.Option;
 /**
  * Runs a small cluster once, with the same processes as {@code up}, so that each JVM records an AOT
  * cache (JEP 514, 515) of its classes and hot method profiles. This process acts as the supervisor.
- * The container runtime is a fake. {@code .ci/building/record} runs this command in a separate
- * network namespace, where the cluster's addresses and ports are free and the proxy's rules affect
- * nothing else.
+ * The container runtime is a fake. {@code node/distribution/installation/record} runs this command
+ * in a separate network namespace, where the cluster's addresses and ports are free and the proxy's
+ * rules affect nothing else.
  */
 @Command(
     name = "train",
     description =
-        "Run a small cluster once to record the AOT caches (used by .ci/building/record).")
+        "Run a small cluster once to record the AOT caches (used by"
+            + " node/distribution/installation/record).")
 public final class AotTrainCommand extends HostCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(240);
 
@@ -97,7 +98,7 @@ public final class AotTrainCommand extends HostCommand {
     if (links != 1 || !DirectoryTrees.isEmpty(Path.of("/sys/fs/cgroup"))) {
       throw new IOException(
           "this command must run in separate namespaces, with no network and no cgroups: use"
-              + " .ci/building/record");
+              + " node/distribution/installation/record");
     }
     CommandRunner.run("ip", "link", "set", "lo", "up");
     for (String address :
@@ -246,7 +247,7 @@ public final class AotTrainCommand extends HostCommand {
                       + " was only partially recorded: "
                       + item.problem()
                       + "; for a full recording, install the packages that 'kontiki up' installs"
-                      + " and run .ci/build and .ci/building/record"));
+                      + " and run mvn package -Paot"));
     }
   }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests containerd's generated configuration. Drop-ins that need a real containerd are tested in
- * .ci/e2e.
+ * tests/e2e.
  */
 class ContainerdConfigurationTest {
   @TempDir Path root;

@@ -127,7 +127,7 @@ class AptInstallerTest {
   @Test
   void scriptAcceptsProgramsOfOtherPackagesAndRemovesNothing() throws Exception {
     addDeadRepository();
-    String script = CHECKOUT.resolve(".ci/installing/packages").toString();
+    String script = CHECKOUT.resolve("tests/tools/installing/packages").toString();
     assertThat(run(script, "containerd=sh", "conntrack=/missing")).endsWith("exit 0");
     assertThat(run(script, "containerd=missing")).contains("remove is disabled").endsWith("exit 1");
     assertThat(installed()).containsExactlyInAnyOrder("conntrack", "containerd.io");
@@ -137,8 +137,8 @@ class AptInstallerTest {
   void noScriptOrPageLetsAptRemovePackages() throws Exception {
     String search =
         """
-        cd "$0" && grep -rIE '^[^#`]*\\bapt(-get)? (-\\S+ )*install\\b' .ci .github docs README.md node/packaging |
-          grep -vE -e '--no-remove|^.ci/installing/packages:|fails_cleanly|echo '
+        cd "$0" && grep -rIE '^[^#`]*\\bapt(-get)? (-\\S+ )*install\\b' .ci .github docs README.md tests/tools node/distribution/*ing |
+          grep -vE -e '--no-remove|^tests/tools/installing/packages:|fails_cleanly|echo '
         """;
     assertThat(run("sh", "-c", search, CHECKOUT.toString())).isEqualTo("exit 1");
   }

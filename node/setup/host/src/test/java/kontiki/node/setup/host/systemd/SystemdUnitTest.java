@@ -56,7 +56,7 @@ class SystemdUnitTest {
     assertThatThrownBy(() -> service.enable(layout)).isInstanceOf(IOException.class);
 
     Files.copy(
-        Path.of(System.getProperty("kontiki.root"), "node/packaging/kontiki.service"),
+        Path.of(System.getProperty("kontiki.root"), "node/distribution/packaging/kontiki.service"),
         units.resolve("kontiki.service"));
     assertThat(service.isAvailable()).isTrue();
     assertThat(service.enable(layout)).isTrue();

@@ -28,7 +28,8 @@ class RecentResticTest extends ResticTest {
     while (!Files.isDirectory(root.resolve(".ci"))) {
       root = root.getParent();
     }
-    return Command.of(List.of(root + "/.ci/installing/conda-program", condaPackage, program))
+    return Command.of(
+            List.of(root + "/tests/tools/installing/conda-program", condaPackage, program))
         .runOn(host)
         .strip();
   }
