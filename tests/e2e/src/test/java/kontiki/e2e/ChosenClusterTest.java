@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.NamespaceHost;
+import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Testbed;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +56,8 @@ class ChosenClusterTest {
     useTheFlag();
     rotateTheCa();
 
+    loseTheDatastore();
+
     testbed.step("down selects no other cluster");
     host.shell("sed -i 's/^current-context.*/current-context: prod/' " + SECOND).succeeds();
     host.shell(sudo(FIRST, "down --keep-data --grace-period 0 --cluster-name east"))
@@ -70,6 +75,19 @@ class ChosenClusterTest {
     host.kontiki("ctl get nodes --cluster-name east --kubeconfig", SECOND).succeeds("east-kn1");
     host.run("grep", "current-context", SECOND).succeeds("prod");
     host.kontiki("down --yes --grace-period 0 --cluster-name east").succeeds();
+  }
+
+  private void loseTheDatastore() {
+    testbed.step("a running cluster does not restart without its datastore");
+    host.kontiki("ctl create configmap kept --kubeconfig", FIRST).succeeds();
+    String status = host.kontiki("status --cluster-name east").output();
+    Matcher member = Pattern.compile("store-m1 +running +(\\d+)").matcher(status);
+    assertThat(member.find()).as(status).isTrue();
+    host.run("mv", DATA + "/store", "/var/lib/moved").succeeds();
+    host.run("kill", "-KILL", member.group(1)).succeeds();
+    Poll.within(60, () -> host.kontiki("status --cluster-name east").fails("would start empty"));
+    host.run("mv", "-T", "/var/lib/moved", DATA + "/store").succeeds();
+    Poll.within(120, () -> host.kontiki("ctl get configmap kept --kubeconfig", FIRST).succeeds());
   }
 
   private void useTheFlag() {

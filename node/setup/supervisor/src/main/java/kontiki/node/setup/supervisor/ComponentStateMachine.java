@@ -37,6 +37,7 @@ final class ComponentStateMachine {
   private Instant since;
   private Instant notBefore;
   private @Nullable Instant healthySince;
+  private boolean wasHealthy;
   private int restarts;
   private int consecutiveExits;
   private int failedProbes;
@@ -95,6 +96,7 @@ final class ComponentStateMachine {
     failedProbes = 0;
     resetUnresponsive();
     problem = "";
+    wasHealthy = true;
     if (phase == ComponentPhase.STARTING || phase == ComponentPhase.UNHEALTHY) {
       healthySince = now;
       enter(ComponentPhase.RUNNING, now);
@@ -156,6 +158,11 @@ final class ComponentStateMachine {
 
   ComponentPhase phase() {
     return phase;
+  }
+
+  /** Returns whether any probe has succeeded, also before a restart. */
+  boolean wasHealthy() {
+    return wasHealthy;
   }
 
   Optional<ProcessIdentity> process() {

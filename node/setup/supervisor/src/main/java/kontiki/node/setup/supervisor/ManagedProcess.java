@@ -1,12 +1,17 @@
 package kontiki.node.setup.supervisor;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import kontiki.node.setup.host.processes.ProcessIdentity;
+import org.jspecify.annotations.Nullable;
 
 /** A supervised process and its state. Confined to the supervisor's thread. */
 final class ManagedProcess {
+  private static final Duration REAP_TIMEOUT = Duration.ofMillis(500);
+
   ProcessSpec processSpec;
   final List<ComponentMonitor> monitored;
   Instant started = Instant.EPOCH;
@@ -48,5 +53,29 @@ final class ManagedProcess {
 
   void onExited(String reason, Instant now) {
     monitored.forEach(entry -> entry.tracker.onExited(reason, now));
+  }
+
+  boolean wasHealthy() {
+    return monitored.stream().anyMatch(entry -> entry.tracker.wasHealthy());
+  }
+
+  /**
+   * Describes how the process exited. Waits briefly, because the kernel reports the exit before
+   * Java does.
+   *
+   * @param child null if another supervisor started the process
+   */
+  String describeExit(@Nullable Process child) throws InterruptedException {
+    if (child == null || !child.waitFor(REAP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+      return "it exited";
+    }
+    int code = child.exitValue();
+    return code > 128
+        ? "killed by signal " + (code - 128)
+        : "it exited with code "
+            + code
+            + ComponentLogFile.lastError(processSpec.log())
+                .map(errorLine -> " (" + errorLine + ")")
+                .orElse("");
   }
 }

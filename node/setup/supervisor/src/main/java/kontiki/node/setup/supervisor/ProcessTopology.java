@@ -33,6 +33,7 @@ public final class ProcessTopology {
 
   public static final String SUPERVISOR = "supervisor";
   public static final String API_SERVER = "apiserver";
+  static final String CONTROL_PLANE = "control-plane";
 
   /** How long history is kept to inspect and undo changes. It takes about 10 MB per hour. */
   private static final String COMPACTION_INTERVAL = "6h";
@@ -41,7 +42,6 @@ public final class ProcessTopology {
   private static final Path HOST_RESOLV_CONF = Path.of("/etc/resolv.conf");
 
   private static final String LOOPBACK = "127.0.0.1";
-  private static final String CONTROL_PLANE = "control-plane";
   private static final String NODE_SUFFIX = "/node";
 
   private record ComponentConfig(String name, ComponentArgsBuilder arguments, HealthProbe probe) {}

@@ -26,7 +26,6 @@ import kontiki.node.setup.host.processes.ClusterProcessFinder;
 import kontiki.node.setup.host.processes.ProcessIdentity;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.supervisor.HealthProbe.Outcome;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,8 +43,6 @@ public final class Supervisor {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration HEALTHY_POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration LOG_ROTATION_INTERVAL = Duration.ofSeconds(10);
-
-  private static final Duration REAP_TIMEOUT = Duration.ofMillis(500);
 
   /** The time that a hung process gets to write a thread dump before it is killed. */
   private static final Duration THREAD_DUMP_DELAY = Duration.ofSeconds(2);
@@ -229,7 +226,7 @@ public final class Supervisor {
   private void reconcile(ManagedProcess entry, Instant now) throws InterruptedException {
     Optional<ProcessIdentity> process = entry.process();
     if (process.isPresent() && !isAlive(process.get())) {
-      String exit = describeExit(children.remove(process.get()), entry.processSpec.log());
+      String exit = entry.describeExit(children.remove(process.get()));
       String reason = entry.stopReason.isEmpty() ? exit : entry.stopReason;
       entry.onExited(reason, now);
       LOG.warn("exited: process={} reason={}", entry.processSpec.name(), reason);
@@ -254,28 +251,10 @@ public final class Supervisor {
     return child == null ? process.isAlive() : child.isAlive();
   }
 
-  /**
-   * Describes how a process exited. Waits briefly, because the kernel reports the exit before Java
-   * does.
-   *
-   * @param child null if another supervisor started the process
-   */
-  private static String describeExit(@Nullable Process child, Path log)
-      throws InterruptedException {
-    if (child == null || !child.waitFor(REAP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-      return "it exited";
-    }
-    int code = child.exitValue();
-    return code > 128
-        ? "killed by signal " + (code - 128)
-        : "it exited with code "
-            + code
-            + ComponentLogFile.lastError(log).map(errorLine -> " (" + errorLine + ")").orElse("");
-  }
-
   private void start(ManagedProcess entry, Instant now) throws InterruptedException {
     ProcessSpec processSpec = entry.processSpec;
     try {
+      DatastorePresence.checkProcess(spec, processSpec, entry.wasHealthy());
       Files.createDirectories(Objects.requireNonNull(processSpec.log().getParent()));
       ProcessBuilder builder = new ProcessBuilder(processSpec.commandLine());
       builder.environment().putAll(processSpec.environment());
@@ -286,7 +265,7 @@ public final class Supervisor {
       Process child = builder.start();
       Optional<ProcessIdentity> identity = ProcessIdentity.of(child.pid());
       if (identity.isEmpty()) {
-        String reason = describeExit(child, processSpec.log());
+        String reason = entry.describeExit(child);
         entry.onExited(reason, now);
         LOG.warn("exited immediately: process={} reason={}", processSpec.name(), reason);
         return;

@@ -217,7 +217,7 @@ class SupervisorTest {
 
   @Test
   void newSupervisorAdoptsRunningComponents() throws InterruptedException {
-    ProcessSpec plan = process("store-m1", "exec sleep 1000");
+    ProcessSpec plan = member();
     supervise(plan);
     await(() -> runs("store-m1"));
     ProcessIdentity process = report("store-m1").process().orElseThrow();
@@ -229,6 +229,29 @@ class SupervisorTest {
     assertThat(processes()).containsExactly(process);
     process.kill();
     await(() -> runs("store-m1") && !report("store-m1").process().equals(Optional.of(process)));
+  }
+
+  /** Creates a database if there is none, as a datastore member does. */
+  private ProcessSpec member() {
+    Path database = spec.layout().store("m1").resolve("member/db");
+    return process(
+        "store-m1", "mkdir -p %1$s; touch %1$s/CURRENT; exec sleep 1000".formatted(database));
+  }
+
+  @Test
+  void aMemberWhoseDirectoryIsGoneStaysDownUntilItIsBack() throws IOException {
+    Path store = spec.layout().store("m1");
+    supervise(member());
+    await(() -> runs("store-m1") && Files.exists(store.resolve("member/db/CURRENT")));
+    Path moved = Files.move(store, directory.resolve("moved"));
+    report("store-m1").process().orElseThrow().kill();
+
+    await(() -> report("store-m1").problem().contains("would start empty"));
+    assertThat(report("store-m1").problem()).contains(store.toString(), "backup restore");
+    assertThat(store).doesNotExist();
+
+    Files.move(moved, store);
+    await(() -> runs("store-m1"));
   }
 
   @Test
