@@ -1,12 +1,9 @@
 package kontiki.node.host.command;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static kontiki.node.host.command.IsolatedHost.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,8 +12,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import kontiki.node.host.Main;
-import kontiki.node.setup.host.preflight.PreflightChecks;
 import kontiki.node.setup.spec.ClusterSlot;
 import kontiki.node.setup.spec.ClusterSpec;
 import kontiki.node.setup.spec.ExternalTrafficSettings;
@@ -30,15 +25,6 @@ import org.junit.jupiter.api.Test;
  */
 class DestructiveCommandsTest {
   private static final Path ROOT = Path.of(System.getProperty("kontiki.root"));
-  private static final String HIDE_HOST =
-      """
-      mount --make-rprivate /
-      cut -d ' ' -f 2 /proc/self/mounts | grep ^/var/lib/kontiki | tac | xargs -r umount -l || true
-      mount -t sysfs none /sys
-      for directory in /var/lib /run /etc/systemd; do
-        [ ! -d $directory ] || mount -t tmpfs none $directory
-      done
-      """;
 
   /** Command lines, and a part of their output. None changes a file. '~' is a space. */
   private static final String HARMLESS =
@@ -50,14 +36,14 @@ class DestructiveCommandsTest {
       down --name e --data-dir /var/lib/half           | confirm the prompt
       reset --force --data-dir /var/lib/node           | confirm the prompt
       down a                                           | unexpected argument
-      down --name missing                              | nothing to do
+      down --name missing                              | this host has the default cluster (stopped), a (stopped), b (stopped).
       down --data-dir=                                 | --data-dir is empty
       down --data-dir ~                                | --data-dir is empty
       down --name a --data-dir=                        | --data-dir is empty
       down --data-dir . --data-dir ../b                | only once
       down --name a --data-dir ../b                    | belongs to the cluster b
       down --name a --data-dir /var/lib/link-to-b      | belongs to the cluster b
-      down --name a --data-dir /var/lib/other          | nothing to do
+      down --name a --data-dir /var/lib/other          | no cluster named a in /var/lib/other
       down --data-dir /var/lib/other                   | not a Kontiki data directory
       down --data-dir ..                               | not a Kontiki data directory
       down --data-dir /var/lib/copy-of-b               | was created as
@@ -69,7 +55,7 @@ class DestructiveCommandsTest {
       down --name a --keep-data --dry-run              | Objects, volumes and images stay
       down --data-dir /var/lib/half --keep-data        | was interrupted
       down --name e --data-dir /var/lib/half --dry-run | Delete /var/lib/half, with all
-      down --name a --data-dir /var/lib/half           | nothing to do
+      down --name a --data-dir /var/lib/half           | no cluster named a in /var/lib/half
       up --name e --data-dir /var/lib/half             | was interrupted:
       reset --yes --data-dir /var/lib/half             | was interrupted:
       reset --data-dir /var/lib/node --dry-run         | Delete /var/lib/node, with all
@@ -110,15 +96,9 @@ class DestructiveCommandsTest {
   @Test
   void deletesOnlyTheNamedCluster() throws Exception {
     assertThat(
-            isolated(
-                "mkdir -p /var/lib/kontiki-clusters/a; cd /var/lib/kontiki-clusters/a; exec \"$@\"",
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-Dkontiki.root=" + ROOT,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Commands.class.getName()))
+            IsolatedHost.runMain(
+                "mkdir -p /var/lib/kontiki-clusters/a; cd /var/lib/kontiki-clusters/a",
+                Commands.class))
         .endsWith("exit 0");
   }
 
@@ -133,7 +113,7 @@ class DestructiveCommandsTest {
         sh "$1" purge
         find . -name file | wc -l
         """;
-    assertThat(isolated(script, ROOT + "/node/distribution/packaging/debian/postrm"))
+    assertThat(IsolatedHost.runScript(script, ROOT + "/node/distribution/packaging/debian/postrm"))
         .contains("/var/lib/kontiki is kept", "/var/lib/kontiki-clusters/a is kept")
         .endsWith("\n3\nexit 0");
   }
@@ -158,17 +138,6 @@ class DestructiveCommandsTest {
     assertThat(silent).as("use ClusterSpec.teardownAdvice").isEmpty();
   }
 
-  /** Runs a script, and returns its output followed by its exit code. */
-  private static String isolated(String script, String... arguments) throws Exception {
-    assumeTrue(PreflightChecks.isRoot(), "needs root");
-    List<String> command =
-        new ArrayList<>(
-            List.of("unshare", "--mount", "--net", "sh", "-ec", HIDE_HOST + script, "sh"));
-    command.addAll(List.of(arguments));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    return new String(process.getInputStream().readAllBytes(), UTF_8) + "exit " + process.waitFor();
-  }
-
   /** Runs inside the namespaces, in the data directory of the cluster a. */
   static final class Commands {
     private static final Path LIB = Path.of("/var/lib");
@@ -186,6 +155,10 @@ class DestructiveCommandsTest {
         }
       }
       assertThat(faults).isEmpty();
+
+      for (String flags : List.of("--yes", "--keep-data", "--dry-run")) {
+        assertThat(run("down --cluster-name typo " + flags)).endsWith("exit 1");
+      }
 
       Map<Path, String> expected = files();
       assertThat(run("down --name b --keep-data"))
@@ -246,14 +219,6 @@ class DestructiveCommandsTest {
         }
       }
       return contents;
-    }
-
-    private static String run(String line) {
-      StringWriter text = new StringWriter();
-      PrintWriter out = new PrintWriter(text, true);
-      Stream<String> words = Stream.of(line.strip().split(" ")).map(word -> word.replace('~', ' '));
-      Main.run(out, out, words.toArray(String[]::new));
-      return text.toString();
     }
   }
 }

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kontiki.node.setup.host.network.NodeBridgeNetwork;
 import kontiki.node.setup.host.processes.ClusterProcessFinder;
 import kontiki.node.setup.host.processes.ProcessIdentity;
@@ -53,12 +56,23 @@ public final class ClusterLocator {
       throws IOException {
     Path directory = dataDirectory(name, given);
     if (name != null && find(directory).isEmpty()) {
-      throw new IOException(
-          ("there is no cluster named %1$s: '%2$s status' lists the clusters, and '%2$s up"
-                  + " --cluster-name %1$s' starts one")
-              .formatted(name, ProgramName.NAME));
+      throw unknownNameError(name, directory);
     }
     return directory;
+  }
+
+  /** Returns the error for a name that no cluster has. It lists the clusters on this host. */
+  public static IOException unknownNameError(String name, Path directory) throws IOException {
+    List<ClusterSpec> stopped = HostClusters.LOCAL.stopped();
+    String others =
+        Stream.concat(HostClusters.LOCAL.active().stream(), stopped.stream())
+            .map(one ->
+                (one.slot().isNamed() ? one.slot().name() : one.slot().description())
+                    + (stopped.contains(one) ? " (stopped)" : ""))
+            .collect(Collectors.joining(", "));
+    return new IOException(
+        "there is no cluster named %s in %s; this host has %s. A stopped cluster in another directory needs --data-dir"
+            .formatted(name, directory, others.isEmpty() ? "no other cluster" : others));
   }
 
   /** An unset variable must not select the working directory. */

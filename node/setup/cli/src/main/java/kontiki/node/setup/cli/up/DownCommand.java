@@ -221,7 +221,10 @@ public final class DownCommand extends HostCommand {
       throws IOException, InterruptedException {
     List<Step> steps = dataDir.hasName() ? new ArrayList<>() : networkSteps(directory, printer);
     ClusterFileRemover.leftovers(directory, printer::step).ifPresent(steps::add);
-    if (steps.isEmpty()) {
+    String name = dataDir.name();
+    if (steps.isEmpty() && name != null) {
+      throw ClusterLocator.unknownNameError(name, directory);
+    } else if (steps.isEmpty()) {
       out().println("There is no cluster in " + directory + "; nothing to do.");
       ClusterFlags.otherClusters(directory).ifPresent(out()::println);
     } else if (dryRun.runOrPrint(steps, out()) && !dataDir.hasName()) {
