@@ -96,6 +96,8 @@ class ContainerClusterTest {
 
     testbed.step("down leaves nothing behind");
     guest.shell("kontiki down --container --dry-run").succeeds("Delete the volume kontiki");
+    guest.shell("kontiki down --container").fails("and images +[0-9.]+ [MG]iB\\nLast backup: none");
+    guest.shell("kontiki down --yes --container --cluster-name typo").fails("has the default");
     guest
         .shell("kontiki down --yes --container --grace-period 0")
         .succeeds("The cluster is removed");

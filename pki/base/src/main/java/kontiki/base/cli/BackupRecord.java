@@ -21,15 +21,22 @@ import kontiki.base.text.Units;
  * @param isFull false for a backup file, which has no volumes
  */
 public record BackupRecord(long epochSecond, boolean isFull) {
+  /** The path of the record, relative to the data directory. */
+  public static final String FILE = "backups/last-success";
+
   private static final Pattern FORMAT = Pattern.compile("(\\d{1,12}) (full|file)\n");
 
   /** Returns empty if the file is missing or damaged. */
   public static Optional<BackupRecord> read(Path dataDirectory) throws IOException {
     Path file = file(dataDirectory);
-    if (!Files.exists(file)) {
-      return Optional.empty();
-    }
-    Matcher match = FORMAT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+    return Files.exists(file)
+        ? parse(Files.readString(file, StandardCharsets.ISO_8859_1))
+        : Optional.empty();
+  }
+
+  /** Returns empty unless the text is the content of an intact {@link #FILE}. */
+  public static Optional<BackupRecord> parse(String text) {
+    Matcher match = FORMAT.matcher(text);
     return match.matches()
         ? Optional.of(
             new BackupRecord(Long.parseLong(match.group(1)), match.group(2).equals("full")))
@@ -38,7 +45,12 @@ public record BackupRecord(long epochSecond, boolean isFull) {
 
   /** Returns the last backup according to the record in a data directory. */
   public static LastBackup lastBackup(Path dataDirectory) throws IOException {
-    return read(dataDirectory)
+    return lastBackup(read(dataDirectory));
+  }
+
+  /** Returns the last backup according to a record, which may be missing. */
+  public static LastBackup lastBackup(Optional<BackupRecord> record) {
+    return record
         .map(BackupRecord::toLastBackup)
         .orElse(new LastBackup.Absent("none that this host knows of"));
   }
@@ -61,6 +73,6 @@ public record BackupRecord(long epochSecond, boolean isFull) {
   }
 
   private static Path file(Path dataDirectory) {
-    return dataDirectory.resolve("backups").resolve("last-success");
+    return dataDirectory.resolve(FILE);
   }
 }

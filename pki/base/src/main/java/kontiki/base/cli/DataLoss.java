@@ -18,6 +18,9 @@ import kontiki.base.text.Units;
  * @param cluster as a message names it, such as {@code the cluster east}
  */
 public record DataLoss(String cluster, List<Item> items, LastBackup lastBackup) {
+  /** What has not been measured within this time is listed without a size. */
+  public static final Duration MEASURING_TIMEOUT = Duration.ofSeconds(5);
+
   /** A longer list would push the cluster's name off the screen. */
   private static final int MAX_LISTED_ITEMS = 15;
 

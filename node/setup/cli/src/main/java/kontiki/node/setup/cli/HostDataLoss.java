@@ -42,9 +42,6 @@ import kontiki.orchestrator.client.volume.NodeDisk;
 public final class HostDataLoss {
   private static final Duration API_TIMEOUT = Duration.ofSeconds(3);
 
-  /** Directories that have not been measured by then are listed without a size. */
-  private static final Duration MEASURING_TIMEOUT = Duration.ofSeconds(5);
-
   private final ClusterSpec cluster;
   private final Host host = new LocalHost();
   private final List<Item> items = new ArrayList<>();
@@ -54,7 +51,7 @@ public final class HostDataLoss {
   private HostDataLoss(ClusterSpec cluster) throws IOException, InterruptedException {
     this.cluster = cluster;
     this.claimsByHandle = askApiServer(cluster);
-    this.deadline = Deadline.after(host, MEASURING_TIMEOUT);
+    this.deadline = Deadline.after(host, DataLoss.MEASURING_TIMEOUT);
   }
 
   /** Returns the loss of the whole data directory. */

@@ -6,6 +6,7 @@ import java.lang.ProcessBuilder.Redirect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import kontiki.base.cli.ClusterNames;
 import kontiki.base.cli.Step;
 import kontiki.node.setup.host.images.ImageArchiveOpener;
@@ -100,8 +101,27 @@ public final class ClusterContainer {
     }
   }
 
+  /** Throws if the user has named a cluster that has neither a container nor a volume. */
+  void checkNameIsKnown() throws IOException {
+    if (cluster == null || exists() || hasVolume()) {
+      return;
+    }
+    String others =
+        program
+            .run("volume", "ls", "--quiet", "--filter", "label=" + LABEL)
+            .lines()
+            .sorted()
+            .map(one ->
+                one.equals("kontiki") ? "the default cluster" : one.replaceFirst("^kontiki-", ""))
+            .collect(Collectors.joining(", "));
+    throw new IOException(
+        "there is no cluster named %s; %s has %s"
+            .formatted(cluster, program.name(), others.isEmpty() ? "no other cluster" : others));
+  }
+
   /** Returns a command of kontiki in the container, which prints to this process's streams. */
   ProcessBuilder inner(String subcommand, List<String> arguments) throws IOException {
+    checkNameIsKnown();
     if (!isRunning()) {
       throw new IOException(
           "%s has no running container %s: start it with '%s'"

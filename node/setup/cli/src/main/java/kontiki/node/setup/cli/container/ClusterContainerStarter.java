@@ -28,7 +28,7 @@ public final class ClusterContainerStarter {
   /** What the image's script run-cluster prints. */
   private static final String READY = "The cluster is ready.";
 
-  private static final String DATA = "/var/lib/kontiki";
+  static final String DATA = "/var/lib/kontiki";
 
   private final ClusterContainer cluster;
   private final ContainerProgram program;

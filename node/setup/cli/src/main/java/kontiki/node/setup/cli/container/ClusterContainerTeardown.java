@@ -21,6 +21,13 @@ public final class ClusterContainerTeardown {
       ClusterContainer cluster, boolean keepData, long gracePeriod, HostCommand command)
       throws IOException {
     cluster.checkOwned();
+    Path file = UserKubeconfig.locate();
+    // After an interrupted run, only the context may be left.
+    if (!cluster.exists()
+        && !cluster.hasVolume()
+        && !new UserKubeconfig(file).has(cluster.context())) {
+      cluster.checkNameIsKnown();
+    }
     List<Step> steps = new ArrayList<>();
     if (cluster.isRunning()) {
       if (gracePeriod != Long.MAX_VALUE) {
@@ -39,7 +46,6 @@ public final class ClusterContainerTeardown {
               "Delete the volume %s, with all data of the cluster.".formatted(cluster.name),
               () -> cluster.program.run("volume", "rm", cluster.name)));
     }
-    Path file = UserKubeconfig.locate();
     steps.add(
         new Step(
                 "remove-context",
@@ -52,10 +58,16 @@ public final class ClusterContainerTeardown {
   /** Returns what the steps destroy unless they keep the data. */
   public static DataLoss loss(ClusterContainer cluster) {
     String volume = "the volume %s, with all API objects, keys, persistent volumes and images";
+    String name =
+        "the cluster in the container %s of %s".formatted(cluster.name, cluster.program.name());
+    if (!cluster.hasVolume()) {
+      return new DataLoss(name, List.of(), LastBackup.UNKNOWN);
+    }
+    ClusterVolumeSummary summary = ClusterVolumeSummary.read(cluster);
     return new DataLoss(
-        "the cluster in the container %s of %s".formatted(cluster.name, cluster.program.name()),
-        cluster.hasVolume() ? List.of(new Item(volume.formatted(cluster.name))) : List.of(),
-        new LastBackup.Absent("unknown outside the container"));
+        name,
+        List.of(new Item(volume.formatted(cluster.name), summary.bytes())),
+        summary.lastBackup());
   }
 
   private static void stopPods(ClusterContainer cluster, long gracePeriod, HostCommand command)

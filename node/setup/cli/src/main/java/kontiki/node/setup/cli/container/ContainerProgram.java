@@ -22,7 +22,11 @@ record ContainerProgram(String name) {
   }
 
   CommandRunner.Result tryRun(List<String> arguments) throws IOException {
-    return CommandRunner.tryRun(command(arguments), "", TIMEOUT);
+    return tryRun(arguments, TIMEOUT);
+  }
+
+  CommandRunner.Result tryRun(List<String> arguments, Duration timeout) throws IOException {
+    return CommandRunner.tryRun(command(arguments), "", timeout);
   }
 
   /** Returns the standard output, or throws if the command fails. */
