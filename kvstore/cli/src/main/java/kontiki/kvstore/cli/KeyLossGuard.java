@@ -6,12 +6,14 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import kontiki.base.cli.BackupRecord;
 import kontiki.base.cli.DataLoss;
 import kontiki.base.cli.DataLoss.Item;
 import kontiki.base.cli.DataLoss.LastBackup;
 import kontiki.kvstore.api.KeyRange;
+import kontiki.kvstore.api.RangeSize;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.cli.direct.ClientTlsConfig;
@@ -33,16 +35,14 @@ record KeyLossGuard(AbstractKvCommand command, boolean yes) {
     if (!usesClusterCredentials()) {
       return;
     }
-    long count = 0;
-    for (KeyRange range : ranges) {
-      count += objectsIn(range).map(this::count).orElse(0L);
-    }
-    confirm(count, "API objects, below " + OBJECTS);
+    List<KeyRange> objects =
+        ranges.stream().flatMap(range -> objectsIn(range).stream()).distinct().toList();
+    confirm(objects, "API objects, below " + OBJECTS);
   }
 
   /** Asks in any datastore that has keys. */
   void confirmAllKeys() throws IOException {
-    confirm(count(KeyRange.all()), "all that it has");
+    confirm(List.of(KeyRange.all()), "all that it has");
   }
 
   /** Asks before the history of this host's cluster is compacted. */
@@ -53,10 +53,18 @@ record KeyLossGuard(AbstractKvCommand command, boolean yes) {
     }
   }
 
-  private void confirm(long count, String what) throws IOException {
+  private void confirm(List<KeyRange> ranges, String what) throws IOException {
+    long count = ranges.stream().mapToLong(this::count).sum();
     if (count > 0) {
       String keys = count == 1 ? "1 key" : count + " keys";
-      loss(new Item(keys + ": " + what)).confirm(yes, command.err());
+      loss(new Item(keys + ": " + what, size(ranges))).confirm(yes, command.err());
+    }
+  }
+
+  private OptionalLong size(List<KeyRange> ranges) {
+    try (var store = command.connection().open()) {
+      return RangeSize.measure(
+          ranges, page -> store.call(KVGrpc.getRangeMethod(), page), DataLoss.MEASURING_TIMEOUT);
     }
   }
 

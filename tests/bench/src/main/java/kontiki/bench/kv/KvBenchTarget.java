@@ -12,8 +12,11 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import kontiki.base.cli.DataLoss;
 import kontiki.kvstore.api.KeyRange;
+import kontiki.kvstore.api.RangeSize;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.KVGrpc;
 import kontiki.kvstore.api.pb.RangeRequest;
@@ -119,6 +122,14 @@ final class KvBenchTarget implements AutoCloseable {
             .setRangeEnd(KeyRange.prefixEnd(prefix))
             .setCountOnly(true);
     return call(0, KVGrpc.getRangeMethod(), range.build(), timeout).getCount();
+  }
+
+  /** Returns the bytes of the keys with the prefix and of their values, if they can be measured. */
+  OptionalLong size(ByteString prefix) {
+    return RangeSize.measure(
+        List.of(KeyRange.prefix(prefix)),
+        page -> call(0, KVGrpc.getRangeMethod(), page, timeout),
+        DataLoss.MEASURING_TIMEOUT);
   }
 
   /** Deletes all keys with the prefix. The keys of the key space are deleted in batches. */

@@ -114,7 +114,8 @@ final class KvBenchmarkRunner {
       var lost =
           new Item(
               "%d keys with the prefix '%s'; another --prefix keeps them"
-                  .formatted(found, prefix.toStringUtf8()));
+                  .formatted(found, prefix.toStringUtf8()),
+              target.size(prefix));
       new DataLoss("the datastore " + target.name(), List.of(lost), LastBackup.UNKNOWN)
           .confirm(plan.overwrite(), err);
     }

@@ -195,7 +195,10 @@ class KvBenchCommandTest {
     assertThat(refused.code()).isEqualTo(1);
     assertThat(refused.err())
         .contains(
-            "This deletes data of the datastore A:", "1 keys with the prefix 'mine/'", "--yes");
+            "This deletes data of the datastore A:",
+            "1 keys with the prefix 'mine/'",
+            " 7 B",
+            "--yes");
     assertThat(etcd.etcdctl("", List.of("get", "mine/1")).out()).isEqualTo("mine/1\nx\n");
     assertThat(bench("put --prefix mine/ --yes --keep", SHORT).code()).isZero();
     assertThat(etcd.etcdctl("", List.of("get", "mine/1")).out()).isEqualTo("mine/1\nx\n");
