@@ -9,13 +9,16 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.api.tree.TreeSyntaxException;
 
 /**
- * The body of the API server's POST to a kubelet, for a search or a purge.
+ * The body of the API server's POST to a kubelet, for a search, a purge or its size.
  *
  * @param user an opaque key for the caller, with which a kubelet can share its capacity fairly
  */
 public record NodeLogRequest(String user, LogScope scope, LogQuery query) {
   public static final String SEARCH_PATH = "/logsearch/v1/search";
   public static final String PURGE_PATH = "/logsearch/v1/purge";
+
+  /** Reports what a purge with the same request would delete. */
+  public static final String SIZE_PATH = "/logsearch/v1/size";
 
   /** The largest body, enough for 10,000 namespaces. */
   public static final int MAX_BYTES = 2 << 20;

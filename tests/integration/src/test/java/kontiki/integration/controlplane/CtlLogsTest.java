@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import kontiki.node.host.Main;
 import kontiki.orchestrator.api.tree.Json;
 import kontiki.orchestrator.apiserver.EtcdProcess;
@@ -24,6 +25,7 @@ import kontiki.orchestrator.apiserver.logs.ScriptedKubelet;
 import kontiki.orchestrator.apiserver.storage.MemoryStorage;
 import kontiki.orchestrator.logs.LogItem;
 import kontiki.orchestrator.logs.LogRecord;
+import kontiki.orchestrator.logs.NodeLogRequest;
 import kontiki.pki.ca.CertificateSet;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.HttpsClient;
@@ -174,6 +176,20 @@ class CtlLogsTest {
     assertThat(logs("--purge --all").err()).contains("the retained logs of all pods", "use --yes");
     assertThat(kubelet.requests).isEmpty();
     assertThat(logs("--purge --all --yes").code()).isEqualTo(3);
+  }
+
+  @Test
+  void aPurgeShowsTheSizeBeforeItAsks() {
+    List<String> paths = new CopyOnWriteArrayList<>();
+    kubelet.handles(exchange -> {
+      paths.add(exchange.path());
+      exchange.respond(200, "{\"files\":2,\"bytes\":3072}");
+    });
+    assertThat(logs("--purge --all").err()).containsPattern("namespace default +3.0 KiB\n");
+    assertThat(paths).containsExactly(NodeLogRequest.SIZE_PATH);
+
+    servePodLogsOnly();
+    assertThat(logs("--purge --all").err()).contains("namespace default\n");
   }
 
   @Test

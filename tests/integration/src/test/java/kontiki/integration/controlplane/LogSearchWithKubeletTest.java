@@ -82,6 +82,9 @@ class LogSearchWithKubeletTest {
           .extracting(item -> item.string("message", "end"))
           .containsExactly("{\"level\":\"error\",\"n\":2}", "end");
 
+      admin.delete(LOGS + "?pod=web-1&sizeOnly=true").rejected(400);
+      assertThat(admin.get(LOGS + "?pod=other&sizeOnly=true").ok().integer("bytes")).isZero();
+      assertThat(admin.get(LOGS + "?pod=web-1&sizeOnly=true").ok().integer("bytes")).isPositive();
       assertThat(admin.delete(LOGS + "?pod=web-1").ok().integer("files")).isPositive();
       assertThat(admin.watch(search)).noneMatch(item -> item.has("message"));
     } finally {

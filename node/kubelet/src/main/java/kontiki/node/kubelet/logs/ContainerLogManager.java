@@ -215,6 +215,22 @@ public final class ContainerLogManager {
     return new Purged(sizes.size(), sizes.stream().mapToLong(Long::longValue).sum());
   }
 
+  /** Returns what {@link #purge} would delete now. */
+  public Purged measure(Predicate<ContainerLog> selected) {
+    List<Long> sizes = new ArrayList<>();
+    for (ContainerLog log : store.list().stream().filter(selected).toList()) {
+      ContainerLogFiles files = store.files(log);
+      if (files != null) {
+        files.segments().forEach(segment -> sizes.add(segment.bytes()));
+        long current = files.isLive() ? LogSegment.sizeOf(files.logFile()) : 0;
+        if (current > 0) {
+          sizes.add(current);
+        }
+      }
+    }
+    return new Purged(sizes.size(), sizes.stream().mapToLong(Long::longValue).sum());
+  }
+
   private void closeCurrentFile(ContainerLog log, ContainerLogFiles files) throws IOException {
     if (!files.isLive() || LogSegment.sizeOf(files.logFile()) == 0) {
       return;

@@ -106,4 +106,9 @@ public final class LogSearchService {
   public ContainerLogManager.Purged purge(NodeLogRequest request) throws IOException {
     return logs.purge(log -> LogSearch.selects(request, log));
   }
+
+  /** Returns what {@link #purge} would delete now. */
+  public ContainerLogManager.Purged measure(NodeLogRequest request) {
+    return logs.measure(log -> LogSearch.selects(request, log));
+  }
 }

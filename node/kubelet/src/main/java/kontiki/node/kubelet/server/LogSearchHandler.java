@@ -12,20 +12,21 @@ import kontiki.pki.transport.HttpExchange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves {@code /logsearch/v1/search} and {@code /logsearch/v1/purge}. Thread-safe. */
+/** Serves {@code search}, {@code purge} and {@code size} in {@code /logsearch/v1}. Thread-safe. */
 public record LogSearchHandler(LogSearchService service) {
   private static final Logger LOG = LoggerFactory.getLogger(LogSearchHandler.class);
 
   void handle(HttpExchange exchange) throws IOException {
     boolean isPurge = exchange.path().equals(NodeLogRequest.PURGE_PATH);
-    if (!isPurge && !exchange.path().equals(NodeLogRequest.SEARCH_PATH)) {
+    boolean isSize = exchange.path().equals(NodeLogRequest.SIZE_PATH);
+    if (!isPurge && !isSize && !exchange.path().equals(NodeLogRequest.SEARCH_PATH)) {
       throw KubeletServer.notFound(exchange);
     }
     KubeletServer.requirePost(exchange);
     NodeLogRequest request;
     try {
       request = NodeLogRequest.parse(exchange.body().readNBytes(NodeLogRequest.MAX_BYTES));
-      if (isPurge) {
+      if (isPurge || isSize) {
         request.query().requireWholeLogs();
       }
     } catch (IllegalArgumentException invalid) {
@@ -33,6 +34,8 @@ public record LogSearchHandler(LogSearchService service) {
     }
     if (isPurge) {
       purge(exchange, request);
+    } else if (isSize) {
+      KubeletServer.respondJson(exchange, Json.write(service.measure(request)));
     } else {
       search(exchange, request);
     }

@@ -228,7 +228,9 @@ class ContainerLogStoreTest {
     node.print(other, "kept");
     printAndRotate(node, web, "secret", "secret", "secret");
     node.print(web, "secret");
-    assertThat(node.manager().purge(log -> log.pod().name().equals("web")).files()).isEqualTo(4);
+    var measured = node.manager().measure(log -> log.pod().name().equals("web"));
+    assertThat(measured.files()).isEqualTo(4);
+    assertThat(node.manager().purge(log -> log.pod().name().equals("web"))).isEqualTo(measured);
     node.print(web, "after");
     node.restart();
     assertThat(readOn(node, "web")).containsExactly("removed", "after");

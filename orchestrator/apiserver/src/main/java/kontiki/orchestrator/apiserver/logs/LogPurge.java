@@ -18,9 +18,14 @@ import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.logs.LogWireFormat;
 import kontiki.orchestrator.logs.NodeLogRequest;
 
-/** Sends a purge to all nodes, and sums up what they removed. */
-record LogPurge(KubeletLogClient client, NodeLogRequest request) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(25);
+/**
+ * Sends a purge to all nodes, and sums up what they removed.
+ *
+ * @param sizeOnly whether the nodes only report what they would remove
+ */
+record LogPurge(KubeletLogClient client, NodeLogRequest request, boolean sizeOnly) {
+  private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(25);
+  private static final Duration SIZE_TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_RESPONSE_BYTES = 4096;
 
   /** Returns the numbers of files and bytes, and a warning for each node that did not confirm. */
@@ -30,7 +35,7 @@ record LogPurge(KubeletLogClient client, NodeLogRequest request) {
         nodes.stream().<Callable<JsonObject>>map(node -> () -> purge(node, body)).toList();
     List<Future<JsonObject>> results;
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      results = threads.invokeAll(calls, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      results = threads.invokeAll(calls, timeout().toMillis(), TimeUnit.MILLISECONDS);
     }
     long files = 0;
     long bytes = 0;
@@ -49,8 +54,13 @@ record LogPurge(KubeletLogClient client, NodeLogRequest request) {
   }
 
   private JsonObject purge(String node, byte[] body) throws IOException, InterruptedException {
-    try (InputStream response = client.post(node, NodeLogRequest.PURGE_PATH, body, TIMEOUT)) {
+    String path = sizeOnly ? NodeLogRequest.SIZE_PATH : NodeLogRequest.PURGE_PATH;
+    try (InputStream response = client.post(node, path, body, timeout())) {
       return Json.parseObject(response.readNBytes(MAX_RESPONSE_BYTES));
     }
+  }
+
+  private Duration timeout() {
+    return sizeOnly ? SIZE_TIMEOUT : PURGE_TIMEOUT;
   }
 }

@@ -30,6 +30,9 @@ import kontiki.pki.transport.ResponseBody;
 public final class LogSearchRoute implements RequestDispatcher.PathRoute {
   private static final int MAX_NODES = 1000;
 
+  /** Asks for the size of what a purge would delete. */
+  private static final String SIZE_ONLY = "sizeOnly";
+
   private final ResourceRegistry registry;
   private final KubeletConnector kubelets;
   private final LogScopeAuthorizer scopes;
@@ -60,20 +63,28 @@ public final class LogSearchRoute implements RequestDispatcher.PathRoute {
     if (!purge && !request.method().equals("GET")) {
       throw ApiErrors.methodNotAllowed();
     }
+    boolean sizeOnly = request.query().has(SIZE_ONLY);
+    if (sizeOnly && (purge || !request.query().get(SIZE_ONLY).equals("true"))) {
+      throw ApiErrors.badRequest(SIZE_ONLY + " must be true, and needs the method GET");
+    }
     limiter.acquire(request.user(), registry.cache("nodes").size());
     try {
       LogScope scope = scopes.authorize(request);
       NodeLogRequest nodeRequest =
           new NodeLogRequest(
-              LogSearchLimiter.key(request.user()), scope, parse(request.query(), purge));
+              LogSearchLimiter.key(request.user()),
+              scope,
+              parse(request.query(), purge || sizeOnly));
       Set<String> selected = Set.copyOf(request.query().all("node"));
       checkNodes(selected);
       KubeletLogClient client =
           new KubeletLogClient(kubelets.client(), kubelets::address, request.id());
-      if (purge) {
+      if (purge || sizeOnly) {
         List<String> nodes = List.copyOf(nodes(selected).keySet());
         request.respond(
-            200, "application/json", Json.write(new LogPurge(client, nodeRequest).run(nodes)));
+            200,
+            "application/json",
+            Json.write(new LogPurge(client, nodeRequest, sizeOnly).run(nodes)));
       } else {
         search(
             request,
@@ -102,10 +113,10 @@ public final class LogSearchRoute implements RequestDispatcher.PathRoute {
   }
 
   /** Resolves {@code sinceSeconds} here, so that all nodes use the same time. */
-  private LogQuery parse(QueryParameters given, boolean purge) {
+  private LogQuery parse(QueryParameters given, boolean wholeLogs) {
     Map<String, List<String>> parameters = new HashMap<>();
     given.keys().forEach(key -> parameters.put(key, given.all(key)));
-    parameters.keySet().removeAll(Set.of("node", "sinceSeconds"));
+    parameters.keySet().removeAll(Set.of("node", "sinceSeconds", SIZE_ONLY));
     Long seconds = given.number("sinceSeconds");
     if (seconds != null) {
       if (seconds < 1 || given.has("sinceTime")) {
@@ -117,7 +128,7 @@ public final class LogSearchRoute implements RequestDispatcher.PathRoute {
     }
     try {
       LogQuery query = LogQuery.parse(parameters);
-      if (purge) {
+      if (wholeLogs) {
         query.requireWholeLogs();
       }
       return query;

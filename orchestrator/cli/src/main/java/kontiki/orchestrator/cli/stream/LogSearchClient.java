@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import kontiki.orchestrator.api.tree.JsonObject;
@@ -63,6 +64,22 @@ public record LogSearchClient(
     }
   }
 
+  /**
+   * Returns the bytes that a purge would delete. They are unknown if a node does not respond, if
+   * the cluster runs an earlier release, or if the user may delete logs but not read them.
+   */
+  OptionalLong size(LogQuery query) {
+    try {
+      JsonObject result = session.get(path(query, "sizeOnly=true"));
+      return result.objects("warnings").isEmpty()
+          ? OptionalLong.of(result.integer("bytes", 0))
+          : OptionalLong.empty();
+    } catch (ApiException unavailable) {
+      // The purge itself reports the errors that also apply to it.
+      return OptionalLong.empty();
+    }
+  }
+
   /** Purges logs and returns a summary. */
   String purge(LogQuery query, LogPrinter printer) throws IOException {
     JsonObject result;
@@ -91,8 +108,9 @@ public record LogSearchClient(
     return (rejected.isNotFound() || rejected.isForbidden()) && !namesResource;
   }
 
-  private String path(LogQuery query) {
+  private String path(LogQuery query, String... otherParameters) {
     StringJoiner text = new StringJoiner("&");
+    List.of(otherParameters).forEach(text::add);
     BiConsumer<String, List<String>> add =
         (name, values) ->
             values.forEach(one -> text.add(name + "=" + CtlApiConnection.urlEncode(one)));

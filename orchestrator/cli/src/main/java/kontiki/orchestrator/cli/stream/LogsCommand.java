@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import kontiki.base.cli.DataLoss;
@@ -233,13 +234,13 @@ public final class LogsCommand extends AbstractCtlCommand {
         : query;
   }
 
-  private DataLoss purgeLoss(String namespace) throws IOException {
+  private DataLoss purgeLoss(String namespace, OptionalLong bytes) throws IOException {
     String pods =
         target != null ? target : selector != null ? "the pods with " + selector : "all pods";
     String where = namespace.isEmpty() ? "all namespaces" : "the namespace " + namespace;
     return new DataLoss(
         "the cluster of the context " + cluster.load().currentContext(),
-        List.of(new DataLoss.Item("the retained logs of %s in %s".formatted(pods, where))),
+        List.of(new DataLoss.Item("the retained logs of %s in %s".formatted(pods, where), bytes)),
         new LastBackup.Absent("none, because backups have no logs"));
   }
 
@@ -250,7 +251,8 @@ public final class LogsCommand extends AbstractCtlCommand {
     LogSearchClient client = new LogSearchClient(session, namespace, search.nodes, since);
     LogPrinter printer = printer(named);
     if (search.purge) {
-      purgeLoss(namespace).confirm(search.yes.isSet(), spec.commandLine().getErr());
+      purgeLoss(namespace, client.size(query))
+          .confirm(search.yes.isSet(), spec.commandLine().getErr());
       out().println(client.purge(query, printer));
       return printer.exitCode();
     }
