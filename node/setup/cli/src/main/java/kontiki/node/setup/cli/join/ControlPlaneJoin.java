@@ -15,6 +15,7 @@ import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneRemover;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
 import kontiki.node.setup.bootstrap.controlplane.KubeconfigApiServerUpdater;
+import kontiki.node.setup.bootstrap.join.VersionSkew;
 import kontiki.node.setup.bootstrap.start.StepPrinter;
 import kontiki.node.setup.cli.init.InitFinalizer;
 import kontiki.node.setup.host.system.DirectoryTrees;
@@ -191,6 +192,24 @@ record ControlPlaneJoin(StepPrinter printer) {
     }
   }
 
+  /**
+   * Throws if an unfinished join would continue with another release than the cluster's, because
+   * either was upgraded since it began.
+   */
+  static void requireCanResume(ClusterSpec cluster) throws IOException {
+    ClusterDataDirLayout layout = cluster.layout();
+    if (cluster.joined().isEmpty() || !ProgressMarker.SETUP.isSet(layout)) {
+      return;
+    }
+    KubeConfig admin =
+        new KubeconfigGenerator(PkiDirectory.open(layout.pki()), cluster.network()).admin();
+    VersionSkew skew = VersionSkew.query(admin, otherServers(cluster));
+    // Once its member is added, the other control planes may need this host for their quorum.
+    if (ProgressMarker.JOIN.isSet(layout) || !skew.responses().isEmpty()) {
+      skew.requireCanJoin(true);
+    }
+  }
+
   /** Returns the step that follows {@link #createCertificates}. It replaces an earlier attempt. */
   Step addMember(ClusterDataDirLayout layout) {
     return new Step(
@@ -247,11 +266,16 @@ record ControlPlaneJoin(StepPrinter printer) {
   private static EtcdMembership connect(ClusterSpec cluster)
       throws IOException, InterruptedException {
     List<String> endpoints =
-        SavedApiServerAddresses.read(cluster).stream()
-            .filter(server -> !server.equals(cluster.network().server()))
+        otherServers(cluster).stream()
             .map(SavedApiServerAddresses::host)
             .map(EtcdMembership::clientUrl)
             .toList();
     return EtcdMembership.connect(endpoints, PkiDirectory.open(cluster.layout().pki()));
+  }
+
+  private static List<String> otherServers(ClusterSpec cluster) throws IOException {
+    return SavedApiServerAddresses.read(cluster).stream()
+        .filter(server -> !server.equals(cluster.network().server()))
+        .toList();
   }
 }

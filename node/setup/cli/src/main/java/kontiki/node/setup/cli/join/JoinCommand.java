@@ -251,6 +251,7 @@ public final class JoinCommand extends HostCommand {
 
   private void resume(ClusterSpec cluster, ClusterStarter starter, StepPrinter printer)
       throws IOException, InterruptedException {
+    ControlPlaneJoin.requireCanResume(cluster);
     List<Step> steps = new ArrayList<>(replaceInvalidCertificates(cluster, printer));
     steps.addAll(registries.save(cluster));
     if (isSelected(CommandPhase.START) && ClusterLocator.isStarted(cluster)) {

@@ -17,6 +17,7 @@ import kontiki.base.cli.DataLoss;
 import kontiki.node.setup.bootstrap.controlplane.ControlPlaneCertBundle;
 import kontiki.node.setup.bootstrap.controlplane.EncryptionKeySync;
 import kontiki.node.setup.bootstrap.controlplane.EtcdMembership;
+import kontiki.node.setup.bootstrap.join.VersionSkew;
 import kontiki.node.setup.bootstrap.start.HostLock;
 import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.node.setup.maintenance.backup.ClusterBackup;
@@ -275,6 +276,7 @@ public final class NodeRestorer {
    */
   private void replaceMember(ClusterSpec host, String server, ApiClient client)
       throws IOException, InterruptedException {
+    VersionSkew.query(admin(host, Optional.empty(), server), List.of(server)).requireCanJoin(true);
     command.check(host, true);
     Optional<SecretEncryptionKeys> keys =
         new EncryptionKeySync(client, PkiDirectory.open(layout.pki())).fetchPublished();
