@@ -49,17 +49,6 @@ record ClaimVolumes(BackupContext context) {
 
   private static JsonObject pv(
       JsonObject pvc, String handle, JsonObject original, JsonObject node) {
-    String name = node.stringOrEmpty("metadata", "name");
-    String hostname = "kubernetes.io/hostname";
-    JsonObject onNode =
-        JsonObject.of("key", hostname, "operator", "In")
-            .put(
-                "values",
-                JsonArray.of(node.objectOrEmpty("metadata", "labels").string(hostname, name)));
-    JsonObject terms =
-        JsonObject.of(
-            "nodeSelectorTerms",
-            JsonArray.of(JsonObject.of("matchExpressions", JsonArray.of(onNode))));
     JsonObject claim = pvc.objectOrEmpty("spec").deepCopy();
     JsonObject spec =
         original.isEmpty()
@@ -72,8 +61,24 @@ record ClaimVolumes(BackupContext context) {
     spec.put("capacity", claim.objectOrEmpty("resources", "requests"))
         .put("accessModes", claim.get("accessModes"))
         .put("storageClassName", claim.string("storageClassName", ""))
-        .put("claimRef", claimRef)
-        .put("nodeAffinity", JsonObject.of("required", terms))
+        .put("claimRef", claimRef);
+    return pvOnNode(handle, node, spec);
+  }
+
+  /** Returns the PV of a directory that has data, and adds the node and the driver to its spec. */
+  static JsonObject pvOnNode(String handle, JsonObject node, JsonObject spec) {
+    String name = node.stringOrEmpty("metadata", "name");
+    String hostname = "kubernetes.io/hostname";
+    JsonObject onNode =
+        JsonObject.of("key", hostname, "operator", "In")
+            .put(
+                "values",
+                JsonArray.of(node.objectOrEmpty("metadata", "labels").string(hostname, name)));
+    JsonObject terms =
+        JsonObject.of(
+            "nodeSelectorTerms",
+            JsonArray.of(JsonObject.of("matchExpressions", JsonArray.of(onNode))));
+    spec.put("nodeAffinity", JsonObject.of("required", terms))
         .ensureObject("csi")
         .put("driver", NodeDisk.DRIVER)
         .put("volumeHandle", handle);

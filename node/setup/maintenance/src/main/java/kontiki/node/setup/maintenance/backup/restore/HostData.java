@@ -147,7 +147,7 @@ final class HostData {
     for (JsonObject pv : pvs.orElse(List.of())) {
       String handle = BackupPlan.handleOf(pv);
       if (!handle.isEmpty()
-          && VolumeReconciler.nodeOf(pv).equals(node)
+          && ClaimVolumes.nodeOf(pv).equals(node)
           && (BackupPlan.hasData(pv) || copyOn(node, handle).isPresent())) {
         claims.put(handle, VolumeReconciler.claimOf(pv));
       }

@@ -1,5 +1,7 @@
 package kontiki.node.setup.maintenance.backup.restore;
 
+import static kontiki.node.setup.maintenance.backup.restore.ClaimVolumes.nodeOf;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +18,6 @@ import kontiki.node.setup.maintenance.backup.ClusterApi;
 import kontiki.orchestrator.api.tree.JsonArray;
 import kontiki.orchestrator.api.tree.JsonObject;
 import kontiki.orchestrator.client.ApiException;
-import kontiki.orchestrator.client.volume.Claims;
 import kontiki.orchestrator.client.volume.NodeDisk;
 import kontiki.orchestrator.client.volume.VolumeDisk;
 import kontiki.orchestrator.client.volume.VolumeOwner;
@@ -28,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * gets its data back. It deletes nothing, and is safe to run again. Used once.
  */
 final class VolumeReconciler {
-  private static final String HOSTNAME = "kubernetes.io/hostname";
-
   private final ClusterApi api;
   private final HostCommands command;
   private final Supplier<List<JsonObject>> replacedPvs;
@@ -47,10 +46,6 @@ final class VolumeReconciler {
 
   List<String> failures() {
     return failures;
-  }
-
-  static String nodeOf(JsonObject pv) {
-    return pv.stringOrEmpty("metadata", "annotations", Claims.SELECTED_NODE);
   }
 
   /** Returns NAMESPACE/NAME of a PV's PVC, or the PV's name if it has none. */
@@ -207,35 +202,17 @@ final class VolumeReconciler {
   /** The PV is Released, so that no tenant gets the data before an administrator assigns it. */
   private void createReleased(String name, String handle) {
     JsonObject node = api.get(ClusterApi.NODES + "/" + name);
-    JsonObject onNode =
-        JsonObject.of("key", HOSTNAME, "operator", "In")
-            .put(
-                "values",
-                JsonArray.of(node.objectOrEmpty("metadata", "labels").string(HOSTNAME, name)));
-    JsonObject terms =
-        JsonObject.of(
-            "nodeSelectorTerms",
-            JsonArray.of(JsonObject.of("matchExpressions", JsonArray.of(onNode))));
     // The size of the PVC is unknown. That of the disk satisfies any request.
     String size = node.objectOrEmpty("status", "capacity").string("ephemeral-storage", "1Ti");
     JsonObject spec =
         JsonObject.of("persistentVolumeReclaimPolicy", "Retain", "storageClassName", storageClass())
             .put("capacity", JsonObject.of("storage", size))
             .put("accessModes", JsonArray.of("ReadWriteOnce"))
-            .put("nodeAffinity", JsonObject.of("required", terms))
-            .put("csi", JsonObject.of("driver", NodeDisk.DRIVER, "volumeHandle", handle))
             .put(
                 "claimRef",
                 JsonObject.of("namespace", "kube-system", "name", "unknown")
                     .put("uid", handle.substring(handle.indexOf('-') + 1)));
-    JsonObject annotations =
-        JsonObject.of("pv.kubernetes.io/provisioned-by", NodeDisk.DRIVER)
-            .put(Claims.SELECTED_NODE, name)
-            .put(NodeDisk.HAS_DATA, "true");
-    api.create(
-        ClusterApi.PVS,
-        JsonObject.of("apiVersion", "v1", "kind", "PersistentVolume", "spec", spec)
-            .put("metadata", JsonObject.of("name", handle, "annotations", annotations)));
+    api.create(ClusterApi.PVS, ClaimVolumes.pvOnNode(handle, node, spec));
     command
         .out()
         .printf(
