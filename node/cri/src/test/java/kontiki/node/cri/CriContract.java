@@ -207,6 +207,17 @@ public abstract class CriContract {
   }
 
   @Test
+  void stoppedSandboxGetsNoNewContainer() {
+    PodSandboxConfig config = sandbox("web", 0);
+    String sandbox = runtime().runPodSandbox(config, "");
+    runtime().stopPodSandbox(sandbox);
+    assertThatThrownBy(() -> runtime().createContainer(sandbox, container("c", "exit 0"), config))
+        .asInstanceOf(type(CriException.class))
+        .extracting(CriException::reason)
+        .isEqualTo(CriException.Reason.NOT_FOUND);
+  }
+
+  @Test
   void execRequiresRunningContainer() {
     PodSandboxConfig config = sandbox("web", 0);
     String sandbox = runtime().runPodSandbox(config, "");

@@ -233,6 +233,9 @@ public final class FakeRuntime implements CriRuntime {
   public synchronized String createContainer(
       String sandboxId, ContainerConfig config, PodSandboxConfig sandboxConfig) {
     FakeSandbox sandbox = sandbox(sandboxId);
+    if (sandbox.state != PodSandboxState.SANDBOX_READY) {
+      throw new CriException(Reason.NOT_FOUND, "sandbox " + sandboxId + " has no running task");
+    }
     Image image = images.get(config.getImage().getImage());
     if (image == null) {
       image =
