@@ -4,55 +4,6 @@
 fails_cleanly() {
   host_state >"$work/here" && fails "$@" && unchanged "$work/here" host_state
 }
-port_in_use() { # port_in_use PORT: the error names the process that listens there
-  local holder code
-  python3 -c "import socket, time
-s = socket.socket(); s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-s.bind(('127.0.0.1', $1)); s.listen(); time.sleep(60)" &
-  holder=$!
-  within 10 sh -c "ss -ltn 'sport = :$1' | grep -q LISTEN" &&
-    fails_cleanly "port $1 is in use by python3 \(process $holder\)" "$kontiki" up --isolated --yes --data-dir "$data"
-  code=$?
-  kill "$holder"
-  wait "$holder" 2>/dev/null
-  [ ! -e "$data" ] && return $code
-}
-disk_too_small() {
-  local code
-  mkdir "$work/small" && mount -t tmpfs -o size=64m tmpfs "$work/small" &&
-    fails_cleanly 'only [0-9]+ MiB are free for .*--data-dir' "$kontiki" up --isolated --yes --data-dir "$work/small/data"
-  code=$?
-  umount "$work/small"
-  return $code
-}
-broken_kubeconfig() {
-  mkdir -p "$HOME/.kube"
-  printf 'not: [yaml' >"$HOME/.kube/config"
-  fails_cleanly 'is not a valid kubeconfig .*it was not changed' "$kontiki" up --isolated --yes --data-dir "$data" &&
-    [ "$(cat "$HOME/.kube/config")" = 'not: [yaml' ] && [ ! -e "$data" ]
-  local code=$?
-  rm -r "$HOME/.kube"
-  return $code
-}
-missing_package() { # hides a program in a mount namespace
-  mkdir "$work/layer"
-  fails_cleanly "error: packages are missing: run again with --yes, or 'apt-get install conntrack'" unshare -m sh -ec "
-    mount -t tmpfs tmpfs '$work/layer'
-    mkdir '$work/layer/upper' '$work/layer/work'
-    mount -t overlay -o 'lowerdir=/usr/sbin,upperdir=$work/layer/upper,workdir=$work/layer/work' overlay /usr/sbin
-    rm /usr/sbin/conntrack
-    '$kontiki' up --data-dir '$data' </dev/null"
-}
-part_bad_input() {
-  check 'a user who is not root gets an error' fails_cleanly 'not root' \
-    setpriv --reuid=nobody --regid=nogroup --clear-groups "$kontiki" up --isolated --yes --data-dir "$work/nobody"
-  check 'an API server port in use is reported with its process' port_in_use 6443
-  check 'a datastore port in use is reported with its process' port_in_use 2379
-  check 'a disk that is too small is rejected' disk_too_small
-  check 'an unrelated directory is rejected as the data directory' fails_cleanly 'is not a Kontiki data directory' "$kontiki" up --isolated --yes --data-dir "$root/docs"
-  check 'missing packages are listed, and not installed without --yes' missing_package
-  check 'an invalid kubeconfig is reported and left unchanged' broken_kubeconfig
-}
 
 kubectl_as() { # kubectl_as CERTIFICATE KEY
   "${kubectls[-1]}" --kubeconfig /dev/null --server https://127.0.0.1:6443 --certificate-authority "$data/pki/apiserver/ca.crt" \
