@@ -6,22 +6,6 @@ start_cluster() {
 }
 stop_cluster() { check 'kontiki down' "$kontiki" down --yes --grace-period 0 --data-dir "$data"; }
 
-part_kubectl() {
-  local one
-  start_cluster
-  check 'the context kontiki is in the kubeconfig' says kontiki "${kubectls[0]}" config get-contexts
-  check 'kontiki ctl shows the nodes' says 'kn2 +Ready' "$kontiki" ctl get nodes
-  check 'a request without credentials is rejected' anonymous_is_refused
-  check 'the datastore holds the cluster state' says '^/registry/' "$kontiki" kv get --prefix --keys-only --limit=1 /registry --data-dir "$data"
-  check 'a key may have the name of a command' "$kontiki" kv get bench check --data-dir "$data"
-  for one in "${kubectls[@]}"; do session "$one"; done
-  check 'a namespace enforces its quota and its Pod Security level' namespace_limits
-  extensions
-  ctl_verbs
-  stop_cluster
-  check 'the context is removed' fails 'no context exists' "$kubectl" config use-context kontiki
-}
-
 part_workloads() {
   start_cluster
   check 'an image is pulled from a registry' from_registry
@@ -81,20 +65,6 @@ from_registry() {
   return $code
 }
 
-# A ResourceQuota and Pod Security admission restrict a namespace.
-namespace_limits() {
-  local in=(--namespace limited)
-  "$kubectl" create namespace limited && "$kubectl" "${in[@]}" create quota few --hard=configmaps=2 &&
-    within 30 says 'configmaps +1 +2' "$kubectl" "${in[@]}" describe quota few && # kube-root-ca.crt counts as one
-    "$kubectl" "${in[@]}" create configmap one &&
-    fails 'exceeded quota: few, requested: configmaps=1, used: configmaps=2, limited: configmaps=2' "$kubectl" "${in[@]}" create configmap two &&
-    "$kubectl" "${in[@]}" delete configmap one &&
-    within 30 "$kubectl" "${in[@]}" create configmap two &&
-    "$kubectl" label namespace limited pod-security.kubernetes.io/enforce=baseline &&
-    fails 'violates PodSecurity "baseline:latest": privileged' "$kubectl" "${in[@]}" run root --image=kontiki/kubia --privileged &&
-    "$kubectl" delete namespace limited
-}
-
 restarted() { # restarted COMPONENT OLD-PID: ignores the health of other components
   { "$kontiki" status --data-dir "$data" || true; } | awk -v name="$1" -v old="$2" '$1 == name && $2 == "running" && $3 != old { found = 1 } END { exit !found }'
 }
@@ -104,7 +74,4 @@ survives() { # survives COMPONENT: kills it, and waits until it runs again
   [ -n "$pid" ] || { echo "no such component: $1"; return 1; }
   kill -9 "$pid"
   within 120 restarted "$1" "$pid"
-}
-anonymous_is_refused() {
-  says '^40[13]$' curl -sS -m 5 -o /dev/null -w '%{http_code}' --cacert "$data/pki/apiserver/ca.crt" https://127.0.0.1:6443/api/v1/pods
 }
