@@ -95,7 +95,7 @@ class BadInputTest {
   private void assertRejected(String message, List<String> command) {
     List<String> before = Cluster.state(host);
     host.run(command).fails(message);
-    assertThat(Cluster.state(host)).isEqualTo(before);
+    Cluster.assertState(host, before);
     assertThat(host.exists(Host.DATA_DIR)).as("the data directory exists").isFalse();
   }
 }
