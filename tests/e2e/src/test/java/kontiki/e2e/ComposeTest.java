@@ -1,0 +1,23 @@
+package kontiki.e2e;
+
+import java.util.concurrent.TimeUnit;
+import kontiki.e2e.compose.ComposeCluster;
+import kontiki.e2e.compose.OperationScenarios;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs the projects in the resources' directory "compose" on one cluster. */
+@Tag("long")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class ComposeTest {
+  @RegisterExtension static final ComposeCluster CLUSTER = new ComposeCluster();
+
+  @Nested
+  class Operations extends OperationScenarios {
+    Operations() {
+      super(CLUSTER);
+    }
+  }
+}
