@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.LocalCommands;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Operates the projects blog and wiki behind the reverse proxy of the project edge. Each command
@@ -48,6 +50,7 @@ public abstract class OperationScenarios {
   }
 
   @BeforeAll
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   void migrateTheDatabaseAndStartTheProjects() {
     Result migration =
         blog.withInput("create table posts (title text); insert into posts values ('first')\n")

@@ -14,12 +14,6 @@ import kontiki.e2e.fixture.Result;
  * @param stdin the command's input
  */
 record Project(Host host, List<String> variables, List<String> selection, String stdin) {
-  private static final String INLINE_FILE =
-      """
-      x-kubia: &kubia {image: kontiki/kubia, restart: always, stop_grace_period: 1s}
-      services: {%s}
-      volumes: {a: {}, b: {}, c: {}, d: {}}
-      """;
 
   /** Returns a project from the directory "compose" of the resources. */
   static Project fromResources(Host host, String name) {
@@ -39,7 +33,13 @@ record Project(Host host, List<String> variables, List<String> selection, String
 
   /** Returns this project with these services, which may merge *kubia and mount a, b, c and d. */
   Project withServices(String services) {
-    return withFile(INLINE_FILE.formatted(services));
+    return withFile(
+        """
+        x-kubia: &kubia {image: kontiki/kubia, restart: always, stop_grace_period: 1s}
+        services: {%s}
+        volumes: {a: {}, b: {}, c: {}, d: {}}
+        """
+            .formatted(services));
   }
 
   Project withVariable(String name, String value) {
