@@ -1,24 +1,4 @@
-# A node follows SERVICES Services with 25 endpoints each. With KUBE_PROXY=/path/to/kube-proxy, that is measured too.
-
-part_many_services() {
-  local count=${SERVICES:-1000}
-  new_switch
-  new_machine alpha 10.201.0.1
-  check 'init starts a control plane' in_machine alpha "$kontiki" init --yes
-  check "$count Services are created" create_services "$count"
-  serve_endpoints alpha
-  check 'the node has rules for all of them' within 120 has_service_rules "$count"
-  check 'DNS has the last of them' says '^10\.96\.' \
-    in_machine alpha dig +short @10.96.0.10 "s$((count - 1)).many-$(((count - 1) % 4)).svc.cluster.local"
-  TRANSCRIPT=1 check 'Kontiki follows changes' time_changes alpha "$node_process"
-  TRANSCRIPT=1 check 'the node starts again' restart_node "$count"
-  [ -z "${KUBE_PROXY:-}" ] || compare_kube_proxy
-  check 'the Services are deleted' kubectl_on_alpha delete namespace many-{0..3} --timeout=600s
-  check 'their rules are removed' within 60 has_service_rules 0
-  TRANSCRIPT=1 check 'the node has used' peak_memory alpha "$node_process"
-  check 'the node restarted only when it was killed' says '^1$' grep -c 'exited: process=alpha/node' "$work/alpha/kontiki/log/supervisor.log"
-  stop_machines
-}
+# The helpers for Services that large-cluster.sh uses.
 
 node_process='kontiki.node.host.Main together kubele[t]'
 first_service_ip=10.96.200.1
@@ -75,25 +55,4 @@ restart_node() { # restart_node COUNT
   local start=$EPOCHREALTIME
   in_machine alpha kill -9 "$(in_machine alpha pgrep -f "$node_process")" && set_endpoint_port 8080 &&
     await_service alpha 180 0 && seconds_since "$start" 'a restart took' && has_service_rules "$1"
-}
-
-compare_kube_proxy() {
-  new_machine beta 10.201.0.2
-  serve_endpoints beta
-  TRANSCRIPT=1 check 'kube-proxy follows changes' measure_kube_proxy
-  stop_machine beta
-}
-measure_kube_proxy() {
-  local start=$EPOCHREALTIME
-  sed 's,//127.0.0.1:,//10.201.0.1:,' "$work/alpha/kontiki/admin.kubeconfig" >"$work/beta/admin.kubeconfig"
-  kubectl_on_alpha create -f - <<<'{"apiVersion": "v1", "kind": "Node", "metadata": {"name": "beta"},
-    "status": {"addresses": [{"type": "InternalIP", "address": "10.201.0.2"}]}}' &&
-    in_machine beta ip route add 10.96.0.0/16 dev lo && set_endpoint_port 8080 || return 1
-  run_on_machine beta kube-proxy "$KUBE_PROXY" --kubeconfig /var/lib/admin.kubeconfig --proxy-mode nftables --hostname-override beta \
-    --conntrack-max-per-core 0
-  if ! await_service beta "${KUBE_PROXY_SECONDS:-900}" 0; then
-    seconds_since "$start" 'it has no rules after' && peak_memory beta "^$KUBE_PROXY"
-    return 1
-  fi
-  seconds_since "$start" 'its start took' && time_changes beta "^$KUBE_PROXY"
 }
