@@ -1,13 +1,5 @@
 # Runs the projects in the directory "compose" with 'kontiki compose'.
 
-part_compose_stack() {
-  start_cluster
-  check 'kontiki compose starts a Swarm stack' says 'agent +2/2' compose stack up --strict --wait-timeout 120
-  check 'the stack is updated under load with no failed request' stack_is_updated
-  check 'kontiki compose removes the stack' compose stack down
-  stop_cluster
-}
-
 part_compose_applications() {
   check 'an image is made from nginx, PHP, PostgreSQL and Redis' compose_image
   check 'kontiki up' "$kontiki" up --isolated --yes --nodes 2 --data-dir "$data"
@@ -19,12 +11,10 @@ part_compose_applications() {
   check 'down --volumes deletes the volume' says 'db-data deleted' compose guestbook down --volumes
   check 'the counter is built, and a new build replaces its pod' counter_is_rebuilt
   check 'a port bound to 127.0.0.1 is not reachable from the host' redis_is_private
-  check 'a failed update is rolled back with no failed request' stack_is_rolled_back
   check 'volumes that one service mounts together stay on one node' volumes_stay_together
   check 'volumes on two nodes are refused before a service changes' split_volumes_are_refused
   check 'a pod that the kubelet rejects fails up, and is not created again' rejected_pod_stops
   check 'a full quota prevents only the image check' image_check_needs_quota
-  check 'the Marathon example of the manual serves from two nodes' marathon_example
   stop_cluster
 }
 
@@ -33,26 +23,6 @@ compose_address() { compose "$1" ps | grep -oE '10\.200\.[0-9]+\.[0-9]+:[0-9]+';
 compose_get() { # compose_get PROJECT PATH [CURL-OPTION...]
   local address
   address=$(compose_address "$1") && curl -fsS -m 5 "http://$address$2" "${@:3}"
-}
-
-stack_under_load() { # stack_under_load COMMAND...: every request succeeds until the replaced pods are gone
-  local address client code
-  address=$(compose_address stack) && within 30 says hello curl -fsS -m 2 "http://$address/" || return 1
-  curl -fsS -N -m 10 --fail-early --rate 100/s "http://$address/?[1-30000]" >"$work/responses" &
-  client=$!
-  "$@" && within 60 stack_has_two_pods
-  code=$?
-  kill "$client" || { echo 'a request failed'; return 1; }
-  sort "$work/responses" | uniq -c
-  return $code
-}
-stack_has_two_pods() { [ "$("$kubectl" get pods -n stack -l compose.kontiki.io/service=web -o name | wc -l)" = 2 ]; }
-stack_is_updated() {
-  RELEASE=two stack_under_load compose stack up --wait-timeout 120 && grep -qx one "$work/responses" && grep -qx two "$work/responses"
-}
-stack_is_rolled_back() {
-  compose stack up && LISTEN=9999 stack_under_load fails 'web: unhealthy .*refused.*rolling back' compose stack up &&
-    within 30 says 'web +2/2 .* ready' compose stack ps
 }
 
 guestbook_starts() { compose guestbook up --strict && within 20 compose_get guestbook / && says '^guests: Ada$' compose_get guestbook / -d name=Ada; }
@@ -120,12 +90,4 @@ image_check_needs_quota() {
     says 'cannot check whether .* exceeded quota' inline_project quota "$service" up &&
     fails 'cannot pull .* exceeded quota' inline_project quota "$service" up --pull always &&
     says '^1$' "$kubectl" get deployment -n quota web -o 'jsonpath={.metadata.generation}' && "$kontiki" compose -p quota down
-}
-
-marathon_example() {
-  "$kontiki" ctl create namespace store &&
-    awk '/^```/ { yaml = /yaml/; next } yaml' "$root/docs/swarm-marathon.md" | "$kontiki" ctl apply -f - &&
-    timeout 120 "$kontiki" ctl rollout status -n store deployment/web &&
-    says 'kn1 kn2|kn2 kn1' "$kubectl" get pods -n store -o 'jsonpath={.items[*].spec.nodeName}' &&
-    within 20 says '^welcome$' curl -fsS -m 2 "http://$("$kubectl" get service -n store web -o 'jsonpath={.status.loadBalancer.ingress[0].ip}'):10000/"
 }

@@ -3,6 +3,7 @@ package kontiki.e2e;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.compose.ComposeCluster;
 import kontiki.e2e.compose.OperationScenarios;
+import kontiki.e2e.compose.StackScenarios;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -13,6 +14,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ComposeTest {
   @RegisterExtension static final ComposeCluster CLUSTER = new ComposeCluster();
+
+  @Nested
+  class Stacks extends StackScenarios {
+    Stacks() {
+      super(CLUSTER);
+    }
+  }
 
   @Nested
   class Operations extends OperationScenarios {
