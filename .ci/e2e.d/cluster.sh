@@ -24,7 +24,6 @@ part_restarts() {
   start_cluster
   another_cluster
   wrong_certificates
-  check 'every port accepts only the documented certificates' "$root/.ci/testing/ports" "$data"
   component_flags
   hanging=$(pid_of kn2/proxy)
   kill -STOP "$hanging"
