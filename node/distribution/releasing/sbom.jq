@@ -4,7 +4,7 @@ def jar: "\(.name)-\(.version)\(.purl | (capture("classifier=(?<it>[^&]+)") | "-
 def npm: capture("(?<name>.+)@(?<version>.+)") | .type = "library" | .purl = "pkg:npm/\(.name | sub("@"; "%40"))@\(.version)";
 
 ([$files | split("\n")[] | capture("^(?<value>\\w+)  usr/lib/kontiki/lib/(?<key>.+)")] | from_entries) as $jars
-| (($jars | keys) - [.components[] | jar]) as $unknown
+| (($jars | keys) - [.metadata.component, .components[] | jar]) as $unknown
 | if $unknown != [] then error("Maven does not list these jars: \($unknown)") else . end
 | .components |= map(select($jars[jar]) | .hashes = [{alg: "SHA-256", content: $jars[jar]}])
 | [.metadata.component, .components[] | ."bom-ref"] as $included
