@@ -110,6 +110,8 @@ class InterruptionTest {
       startPod(alpha, "beta");
       remove(beta, "reset of a worker", RESET);
       cluster.kubectl("delete node beta").succeeds();
+      // Until the pod is garbage collected, it would run on the next node of this name.
+      cluster.kubectl("delete pod web --force --ignore-not-found").succeeds();
 
       String join = "join --yes " + cluster.controlPlaneJoinCommand().arguments();
       setUp(beta, "join --control-plane", join, RESET);
