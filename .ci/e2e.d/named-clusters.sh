@@ -65,7 +65,7 @@ named_cluster_commands() {
     laptop_kontiki kv --data-dir /var/lib/kontiki-clusters/east get --prefix --keys-only ''
   check 'backup create --name' laptop_kontiki backup create --name east --passphrase-file /var/lib/passphrase /var/lib/east.backup
   check 'status with an unknown name' fails 'no cluster named west' laptop_kontiki status --name west
-  check 'down with an unknown name does nothing' says 'nothing to do' laptop_kontiki down --yes --name west
+  check 'down with an unknown name' fails 'no cluster named west' laptop_kontiki down --yes --name west
   check 'down with an empty name is rejected' fails 'lowercase letters' laptop_kontiki down --yes --name ''
   check "down rejects another cluster's directory" fails 'belongs to the default cluster' \
     laptop_kontiki down --yes --name west --data-dir /var/lib/kontiki
