@@ -6,19 +6,6 @@ start_cluster() {
 }
 stop_cluster() { check 'kontiki down' "$kontiki" down --yes --grace-period 0 --data-dir "$data"; }
 
-part_workloads() {
-  start_cluster
-  check 'an image is pulled from a registry' from_registry
-  workload_controllers
-  storage
-  ingress_and_load_balancer
-  log_search
-  # The image checks compare containerd's snapshots, which a pod changes while it stops.
-  check 'the pods of earlier checks are gone' within 120 no_pods --all-namespaces
-  images_and_registries
-  stop_cluster
-}
-
 part_restarts() {
   local component hanging
   start_cluster
@@ -37,31 +24,6 @@ part_restarts() {
   check 'a pod restarts after its shim is killed' shim_killed
   check 'a new supervisor adopts the processes of a killed one' supervisor_killed
   stop_cluster
-}
-
-# Runs a pod from an image that exists only in a registry on the node's loopback interface. The original image is
-# still treated as imported, and is not pulled.
-from_registry() {
-  local node=kn1 image=127.0.0.1:5000/kubia:v1 registry code
-  local engine=(ctr -a "$data/nodes/$node/containerd.sock" -n k8s.io)
-  printf 'version: 0.1\nstorage:\n  filesystem:\n    rootdirectory: %s\nhttp:\n  addr: 127.0.0.1:5000\n' \
-    "$work/registry" >"$work/registry.yaml"
-  nsenter --net=/run/netns/$node docker-registry serve "$work/registry.yaml" >"$work/registry.log" 2>&1 &
-  registry=$!
-  within 20 nsenter --net=/run/netns/$node curl -sf http://127.0.0.1:5000/v2/ &&
-    "${engine[@]}" images tag --force docker.io/kontiki/kubia:latest "$image" &&
-    nsenter --net=/run/netns/$node "${engine[@]}" images push --plain-http "$image" &&
-    "${engine[@]}" images rm "$image" &&
-    "$kubectl" run registered --image="$image" --overrides='{"spec":{"nodeName":"kn1"}}' &&
-    within 120 pods_ready 1 run=registered &&
-    says 'Successfully pulled image' "$kubectl" describe pod registered &&
-    "$kubectl" run imported --image=kontiki/kubia --overrides='{"spec":{"nodeName":"kn1"}}' &&
-    within 60 pods_ready 1 run=imported &&
-    "$kubectl" delete pod registered imported --grace-period=1
-  code=$?
-  kill "$registry"
-  wait "$registry" 2>/dev/null
-  return $code
 }
 
 restarted() { # restarted COMPONENT OLD-PID: ignores the health of other components
