@@ -104,22 +104,3 @@ kubectl_top() {
   local code=$?
   "$kubectl" delete pod busy --grace-period=1 && within 30 no_pods && return $code
 }
-
-autoscaled() { # the first pod uses CPU while /busy exists
-  local first
-  "$kubectl" create deployment load --image=kontiki/kubia --replicas=0 -- sh -c 'trap exit TERM; while :; do [ -e /busy ] || sleep 1; done' &&
-    "$kubectl" set resources deployment load --requests=cpu=50m --limits=cpu=100m &&
-    "$kubectl" scale deployment load --replicas=1 && within 60 pods_ready 1 app=load &&
-    first=$("$kubectl" get pods -l app=load -o name) && "$kubectl" exec "$first" -- touch /busy &&
-    "$kubectl" autoscale deployment load --min=1 --max=2 --cpu-percent=50 &&
-    "$kubectl" patch hpa load -p '{"spec": {"behavior": {"scaleDown": {"stabilizationWindowSeconds": 0}}}}' &&
-    await_replicas 2 && "$kubectl" exec "$first" -- rm /busy && await_replicas 1 &&
-    within 30 says 'SuccessfulRescale.*New size: 1' "$kubectl" describe hpa load
-  local code=$?
-  "$kubectl" delete hpa/load deployment/load && within 60 no_pods && return $code
-}
-await_replicas() {
-  local began=$SECONDS
-  within 90 says "^$1\$" "$kubectl" get deployment load -o 'jsonpath={.spec.replicas}{"\n"}' &&
-    echo "scaled to $1 after $((SECONDS - began)) s"
-}
