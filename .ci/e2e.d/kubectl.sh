@@ -14,7 +14,6 @@ hits() { # hits COUNT URL: exactly COUNT pods respond at URL, and no request fai
 }
 
 in_a_pod() { "$kubectl" exec "$("$kubectl" get pods -l app=kubia -o 'jsonpath={.items[0].metadata.name}')" -- "$@"; }
-no_pods() { lacks . "$kubectl" get pods -o name "$@"; }
 
 write_manifests() {
   cat >"$work/policy.yaml" <<'YAML'
