@@ -6,7 +6,7 @@ fails_cleanly() {
 }
 
 kubectl_as() { # kubectl_as CERTIFICATE KEY
-  "${kubectls[-1]}" --kubeconfig /dev/null --server https://127.0.0.1:6443 --certificate-authority "$data/pki/apiserver/ca.crt" \
+  "$kubectl" --kubeconfig /dev/null --server https://127.0.0.1:6443 --certificate-authority "$data/pki/apiserver/ca.crt" \
     --client-certificate "$1" --client-key "$2" get nodes
 }
 kv_as() { # kv_as CERTIFICATE KEY
@@ -23,7 +23,7 @@ expired_and_renewed() { # an expired admin certificate is reported, rejected and
     says 'expired certificates were renewed' "$kontiki" up --isolated --yes --data-dir "$data" &&
     says 'certificates and keys are valid' "$kontiki" pki verify --dir "$data/pki" &&
     says 'kn1 +Ready' kubectl_as "$set/admin.crt" "$set/admin.key" &&
-    says 'kn1 +Ready' "${kubectls[-1]}" get nodes # the user's kubeconfig must embed the new certificate
+    says 'kn1 +Ready' "$kubectl" get nodes # the user's kubeconfig must embed the new certificate
 }
 # The connection may close before the TLS alert arrives, so these checks retry.
 wrong_certificates() {

@@ -10,7 +10,8 @@ public final class Scripts {
 
   /** Installs the Debian package on this machine, unless the program is already there. */
   public static void installPackage(String debianPackage, String program) {
-    LocalCommands.run(path("tests/tools/installing/packages"), debianPackage + "=" + program).succeeds();
+    LocalCommands.run(path("tests/tools/installing/packages"), debianPackage + "=" + program)
+        .succeeds();
   }
 
   /** Writes an image archive that has these Debian packages, and a user "app" with UID 1000. */
