@@ -69,7 +69,7 @@ class SystemPackagesTest {
   void packagesRecommendExactlyWhatAClusterUses(String file, Distribution distribution)
       throws IOException {
     List<String> recommended =
-        Files.readAllLines(Path.of("../../packaging", file)).stream()
+        Files.readAllLines(Path.of("../../distribution/packaging", file)).stream()
             .filter(line -> line.startsWith("Recommends: "))
             .flatMap(line -> Stream.of(line.split("[:,] ", -1)).skip(1))
             .toList();
