@@ -4,6 +4,10 @@
   <parent><groupId>kontiki</groupId><artifactId>kvstore</artifactId><version>1.1.0</version></parent>
   <artifactId>kvstore-junit</artifactId>
   <name>Datastore: JUnit extension</name>
+  <properties>
+    <!-- Otherwise a second build would shade the jar that is already shaded. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
+  </properties>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-mvcc</artifactId></dependency>

@@ -4,6 +4,10 @@
   <parent><groupId>kontiki</groupId><artifactId>orchestrator</artifactId><version>1.1.0</version></parent>
   <artifactId>orchestrator-junit</artifactId>
   <name>Orchestrator: JUnit extension</name>
+  <properties>
+    <!-- Otherwise a second build would shade the jar that is already shaded. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
+  </properties>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-api</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>orchestrator-apiserver</artifactId></dependency>
