@@ -27,11 +27,7 @@ record RunningPodChecks(SnapshotIndex index, Findings found, DependencyDiagnoser
                     .filter(one -> one.state("running").exists())
                     .limit(SnapshotIndex.MAX_LISTED)
                     .toList();
-            observed()
-                .request(
-                    pod,
-                    pod,
-                    containers.stream().anyMatch(one -> !changedSources(index, one).isEmpty()));
+            observed().request(pod, pod, containers.stream().anyMatch(this::mayBeOutdated));
             checkConnections(pod);
             containers.forEach(this::checkLog);
             containers.forEach(this::checkConfiguration);
@@ -146,13 +142,27 @@ record RunningPodChecks(SnapshotIndex index, Findings found, DependencyDiagnoser
 
   private static List<ObjectName> changedSources(SnapshotIndex index, ContainerView container) {
     Instant started = container.state("running").time("startedAt");
-    return Stream.concat(
-            container.envSources(),
-            container.mounts().filter(one -> !one.text("subPath").isEmpty()).map(container::source))
-        .distinct()
+    return sourcesReadAtStart(container)
         .filter(source -> started != null && index.find(source).lastSpecChange().isAfter(started))
         .limit(SnapshotIndex.MAX_LISTED)
         .toList();
+  }
+
+  /** Times have whole seconds, so a change in the second of the start may have come after it. */
+  private boolean mayBeOutdated(ContainerView container) {
+    Instant started = container.state("running").time("startedAt");
+    return !changedSources(index, container).isEmpty()
+        || sourcesReadAtStart(container)
+            .map(index::find)
+            .anyMatch(source ->
+                source.lastSpecChange().equals(started) && source.created().isBefore(started));
+  }
+
+  private static Stream<ObjectName> sourcesReadAtStart(ContainerView container) {
+    return Stream.concat(
+            container.envSources(),
+            container.mounts().filter(one -> !one.text("subPath").isEmpty()).map(container::source))
+        .distinct();
   }
 
   private void checkDelays(ContainerView container) {

@@ -126,6 +126,22 @@ class ObservedProblemsTest {
     assertThat(causes(pod(container, facts))).matches(expected == null ? "" : expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"9000, 599, true", "9000, 600, true", "9000, 601, false", "600, 600, false"})
+  void aChangeSinceTheSecondOfTheStartIsAReasonToAskTheNode(
+      int createdAgo, int changedAgo, boolean expected) {
+    String objects =
+        pod("envFrom: [{secretRef: {name: s}}]", "unknown")
+            + "- {kind: Secret, metadata: {name: s, creationTimestamp: @%d, managedFields: [{time: @%d}]}}"
+                .formatted(createdAgo, changedAgo);
+    var finder =
+        new ProblemFinder(
+            new ClusterSnapshot(
+                ProblemFinderTest.NOW, ProblemFinderTest.objects(objects), List.of(), Set.of(), ""));
+    var _ = finder.find((_, incomplete) -> fail(incomplete.reason()));
+    assertThat(finder.needs().facts()).extracting(Needs.Facts::hasSymptom).containsExactly(expected);
+  }
+
   @Test
   void aWaitingConnectionLeadsToThePolicyThatBlocksIt() {
     String objects =
