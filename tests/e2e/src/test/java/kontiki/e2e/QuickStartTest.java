@@ -82,7 +82,8 @@ class QuickStartTest {
         .replace("--port 80\n", "--port 8080\n");
   }
 
-  private static List<String> quickStartBlocks() throws IOException {
+  /** Returns the commands that start the cluster, and those that delete it. */
+  static List<String> quickStartBlocks() throws IOException {
     String readme = Files.readString(LocalCommands.ROOT.resolve("README.md"));
     assertThat(readme).contains("\n## Quick start\n");
     String section = readme.split("\n## Quick start\n", 2)[1].split("\n## ", 2)[0];

@@ -29,12 +29,14 @@ public final class Registry {
   /** Starts a registry that needs TLS and {@link #LOGIN}. */
   public static DetachedCommand startPrivate(String address, KeyPairFiles tls) {
     tls.host().write("/var/lib/htpasswd", HTPASSWD);
+    return startTls(address, tls, "auth: {htpasswd: {realm: test, path: /var/lib/htpasswd}}");
+  }
+
+  /** Starts a registry that needs TLS, with further lines for its configuration file. */
+  public static DetachedCommand startTls(String address, KeyPairFiles tls, String moreSettings) {
     String settings =
-        """
-        http: {addr: '%s', tls: {certificate: %s, key: %s}}
-        auth: {htpasswd: {realm: test, path: /var/lib/htpasswd}}
-        """
-            .formatted(address, tls.certificate(), tls.key());
+        "http: {addr: '%s', tls: {certificate: %s, key: %s}}\n%s\n"
+            .formatted(address, tls.certificate(), tls.key(), moreSettings);
     return start(tls.host(), "https", address, settings, List.of());
   }
 
