@@ -73,14 +73,6 @@ public final class KontikiStore
     return directory().caCertificate();
   }
 
-  /**
-   * @deprecated use {@link #caCertificate}
-   */
-  @Deprecated
-  public Path authority() {
-    return caCertificate();
-  }
-
   /** Returns the PEM file of the client certificate. */
   public Path certificate() {
     return directory().certificate();
@@ -94,14 +86,6 @@ public final class KontikiStore
   /** Returns the contents of {@link #caCertificate}. */
   public String caPem() {
     return read(caCertificate());
-  }
-
-  /**
-   * @deprecated use {@link #caPem}
-   */
-  @Deprecated
-  public String authorityPem() {
-    return caPem();
   }
 
   /** Returns the contents of {@link #certificate}. */

@@ -92,14 +92,6 @@ public final class Access {
     auth.requireAuthenticated(caller);
   }
 
-  /**
-   * @deprecated use {@link #authenticated}
-   */
-  @Deprecated
-  public void somebody() {
-    authenticated();
-  }
-
   /** Requires the root role. */
   public void admin() {
     auth.requireAdmin(caller);

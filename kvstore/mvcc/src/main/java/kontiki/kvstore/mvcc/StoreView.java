@@ -240,14 +240,6 @@ public final class StoreView implements AutoCloseable {
     return ClusterTable.isBootstrapped(engine);
   }
 
-  /**
-   * @deprecated use {@link #isBootstrapped}
-   */
-  @Deprecated
-  public boolean isFounded() {
-    return isBootstrapped();
-  }
-
   /** Returns whether the member has been permanently removed from the cluster. */
   public boolean isRemoved(long memberId) {
     return ClusterTable.isRemoved(engine, memberId);

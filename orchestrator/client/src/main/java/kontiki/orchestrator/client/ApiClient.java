@@ -312,14 +312,6 @@ public final class ApiClient implements AutoCloseable {
     return new ApiException(code, reason(code), text.isEmpty() ? "HTTP " + code : text);
   }
 
-  /**
-   * @deprecated use {@link #exceptionFor}
-   */
-  @Deprecated
-  public static ApiException refusal(int code, byte[] body) {
-    return exceptionFor(code, body);
-  }
-
   private static String reason(int code) {
     return switch (code) {
       case 400 -> "BadRequest";

@@ -19,16 +19,4 @@ public final class IntOrPercent {
         ? value.getIntVal()
         : kontiki.orchestrator.api.value.IntOrPercent.scaled(value.getStrVal(), total, roundUp);
   }
-
-  /**
-   * Like {@link #scaled}, but returns 0 for a string that is not a percentage.
-   *
-   * @deprecated use {@link #scaled}, which does not hide an invalid value
-   */
-  @Deprecated
-  public static int of(IntOrString value, int total, boolean roundUp) {
-    boolean valid =
-        value.getIntVal() != null || String.valueOf(value.getStrVal()).matches("[0-9]+%");
-    return valid ? scaled(value, total, roundUp) : 0;
-  }
 }

@@ -21,12 +21,4 @@ public final class MetricsPage {
     writer.write(page, registry.scrape());
     exchange.respond(200, Headers.of("content-type", writer.getContentType()), page.toByteArray());
   }
-
-  /**
-   * @deprecated use {@link #respond}
-   */
-  @Deprecated
-  public static void answer(HttpExchange exchange, PrometheusRegistry registry) throws IOException {
-    respond(exchange, registry);
-  }
 }

@@ -71,14 +71,6 @@ public final class Resource<T extends HasMetadata> {
     return new Resource<>(client, ref, type, namespace, true, timeout);
   }
 
-  /**
-   * @deprecated use {@link #trimmed}
-   */
-  @Deprecated
-  public Resource<T> inOutline() {
-    return trimmed();
-  }
-
   /** Returns a client for time-critical callers, which tries each request once with a timeout. */
   public Resource<T> withTimeout(Duration time) {
     return new Resource<>(client, ref, type, namespace, trimPods, time);

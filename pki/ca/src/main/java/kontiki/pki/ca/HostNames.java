@@ -41,12 +41,4 @@ public final class HostNames {
           };
         });
   }
-
-  /**
-   * @deprecated use {@link #matches}
-   */
-  @Deprecated
-  public static boolean isGoodFor(X509Certificate certificate, String host) {
-    return matches(certificate, host);
-  }
 }

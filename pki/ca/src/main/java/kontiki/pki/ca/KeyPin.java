@@ -25,14 +25,6 @@ public final class KeyPin {
     return text.matches(PREFIX + "[0-9a-fA-F]{64}");
   }
 
-  /**
-   * @deprecated use {@link #isValid}
-   */
-  @Deprecated
-  public static boolean isOne(String text) {
-    return isValid(text);
-  }
-
   static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");

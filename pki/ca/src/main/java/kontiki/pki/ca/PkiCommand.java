@@ -72,14 +72,6 @@ public final class PkiCommand implements Runnable, KubeconfigOptions.Parent {
     this.clusterAccess = clusterAccess;
   }
 
-  /**
-   * @deprecated use {@link #PkiCommand(CaConsumers)}
-   */
-  @Deprecated
-  public PkiCommand(Followers followers) {
-    this(followers, ClusterAccess.NONE);
-  }
-
   @Override
   public ClusterAccess clusterAccess() {
     return clusterAccess;

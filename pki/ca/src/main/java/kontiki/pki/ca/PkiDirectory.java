@@ -187,24 +187,8 @@ public final class PkiDirectory {
     return root.resolve(set.directory()).resolve("ca.crt");
   }
 
-  /**
-   * @deprecated use {@link #caCertificate}
-   */
-  @Deprecated
-  public Path authority(CertificateSet set) {
-    return caCertificate(set);
-  }
-
   public Path caKey(CertificateSet set) {
     return root.resolve(set.directory()).resolve("ca.key");
-  }
-
-  /**
-   * @deprecated use {@link #caKey}
-   */
-  @Deprecated
-  public Path authorityKey(CertificateSet set) {
-    return caKey(set);
   }
 
   public Path certificate(CertificateSet set, String name) {

@@ -36,14 +36,6 @@ public final class Revocations {
   }
 
   /**
-   * @deprecated use {@link #crlFile}
-   */
-  @Deprecated
-  public static Path beside(Path bundle) {
-    return crlFile(bundle);
-  }
-
-  /**
    * Reads the CRLs next to a bundle; empty if there is no CRL file.
    *
    * @param cas the CAs in the bundle

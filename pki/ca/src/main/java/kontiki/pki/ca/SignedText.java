@@ -38,14 +38,6 @@ public final class SignedText {
   }
 
   /**
-   * @deprecated use {@link #signaturePrefix}
-   */
-  @Deprecated
-  public static String beginning(Path certificate) throws IOException {
-    return signaturePrefix(certificate);
-  }
-
-  /**
    * Signs a text. The signature consists of letters, digits and {@code +/=.,}.
    *
    * @param certificate a PEM file with the certificate, optionally followed by its issuers
@@ -99,15 +91,6 @@ public final class SignedText {
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new PkiException("it is malformed: " + e.getMessage(), e);
     }
-  }
-
-  /**
-   * @deprecated use {@link #verify}
-   */
-  @Deprecated
-  public static String signer(String text, String signature, Path caFile, Instant now)
-      throws IOException {
-    return verify(text, signature, caFile, now);
   }
 
   /** Returns when the first certificate of a verified signature expires. */

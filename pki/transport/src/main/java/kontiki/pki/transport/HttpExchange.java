@@ -248,14 +248,6 @@ public final class HttpExchange {
     transport.abort();
   }
 
-  /**
-   * @deprecated use {@link #abort}
-   */
-  @Deprecated
-  public void breakOff() {
-    abort();
-  }
-
   public boolean responseBegun() {
     return responseStarted;
   }

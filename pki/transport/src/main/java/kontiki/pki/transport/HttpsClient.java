@@ -70,15 +70,6 @@ public final class HttpsClient implements HttpRequester, AutoCloseable {
   }
 
   /**
-   * @deprecated use {@link #createForServer}
-   */
-  @Deprecated
-  public static HttpsClient createTowards(TlsIdentity identity, ServerProof server) {
-    return createForServer(
-        identity, new ServerVerification(server.name(), server.authorities(), server.waived()));
-  }
-
-  /**
    * Creates a client that sends all requests to one server, through a proxy or under another name.
    *
    * @param serverName the name for SNI, the Host header and certificate verification; null for the

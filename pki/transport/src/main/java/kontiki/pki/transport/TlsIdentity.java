@@ -142,14 +142,6 @@ public final class TlsIdentity {
     return new TlsIdentity(new Source.FromFiles(chain, key, null, Admission.EVERYBODY));
   }
 
-  /**
-   * @deprecated use {@link #withoutVerification}
-   */
-  @Deprecated
-  public static TlsIdentity believing(@Nullable Path chain, @Nullable Path key) {
-    return withoutVerification(chain, key);
-  }
-
   /** Loads an identity that has only trusted CAs and no certificate, as for a token client. */
   public static TlsIdentity trusting(Path... trust) {
     return new TlsIdentity(new Source.FromFiles(null, null, List.of(trust), Admission.EVERYBODY));

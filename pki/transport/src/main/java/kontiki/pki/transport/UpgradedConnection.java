@@ -102,14 +102,6 @@ public final class UpgradedConnection implements Closeable {
     return status() == SWITCHING_PROTOCOLS;
   }
 
-  /**
-   * @deprecated use {@link #isUpgraded}
-   */
-  @Deprecated
-  public boolean isAgreed() {
-    return isUpgraded();
-  }
-
   public Headers headers() {
     return response.headers();
   }
@@ -129,14 +121,6 @@ public final class UpgradedConnection implements Closeable {
       throw new IOException("the size of the response body exceeds " + BODY_MAX_BYTES);
     }
     return body;
-  }
-
-  /**
-   * @deprecated use {@link #readBody}
-   */
-  @Deprecated
-  public byte[] refusal() throws IOException {
-    return readBody();
   }
 
   @Override

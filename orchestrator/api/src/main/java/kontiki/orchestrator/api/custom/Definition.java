@@ -69,14 +69,6 @@ public record Definition(ResourceType stored, List<ResourceType> served) {
         && schemas().equals(other.schemas());
   }
 
-  /**
-   * @deprecated use {@link #servesSameObjectsAs}
-   */
-  @Deprecated
-  public boolean showsAs(Definition other) {
-    return servesSameObjectsAs(other);
-  }
-
   private Map<String, CustomVersion> schemas() {
     Map<String, CustomVersion> schemas = new HashMap<>();
     for (ResourceType type : Stream.concat(served.stream(), Stream.of(stored)).toList()) {

@@ -18,14 +18,6 @@ public final class PodAmounts {
     return POD_LEVEL_RESOURCES.contains(name) || name.startsWith("hugepages-");
   }
 
-  /**
-   * @deprecated use {@link #isPodLevelResource}
-   */
-  @Deprecated
-  public static boolean isOfPods(String name) {
-    return isPodLevelResource(name);
-  }
-
   /** Returns the effective requests of a pod spec, excluding overhead. */
   public static Amounts requests(JsonObject spec) {
     return total(spec, "requests");

@@ -37,14 +37,6 @@ public enum IpFamily {
     return apiName;
   }
 
-  /**
-   * @deprecated use {@link #apiName}
-   */
-  @Deprecated
-  public String word() {
-    return apiName();
-  }
-
   /** Returns the address length in bits. */
   public int bits() {
     return bits;

@@ -38,14 +38,6 @@ public record DataSource(String group, String kind, String namespace, String nam
         && namespace.equals(claim.getMetadata().getNamespace());
   }
 
-  /**
-   * @deprecated use {@link #isPvcInSameNamespace}
-   */
-  @Deprecated
-  public boolean isClaimBeside(PersistentVolumeClaim claim) {
-    return isPvcInSameNamespace(claim);
-  }
-
   private static String orDefault(@Nullable String text, String otherwise) {
     return text == null || text.isEmpty() ? otherwise : text;
   }

@@ -94,14 +94,6 @@ public final class VolumeMatch {
         || NodeSelectors.matchesAny(affinity.getRequired().getNodeSelectorTerms(), node);
   }
 
-  /**
-   * @deprecated use {@link #matchesNodeAffinity}
-   */
-  @Deprecated
-  public static boolean isReachedFrom(PersistentVolume volume, Node node) {
-    return matchesNodeAffinity(volume, node);
-  }
-
   public static boolean sameMode(PersistentVolume volume, PersistentVolumeClaim claim) {
     return Claims.volumeMode(volume.getSpec().getVolumeMode())
         .equals(Claims.volumeMode(claim.getSpec().getVolumeMode()));

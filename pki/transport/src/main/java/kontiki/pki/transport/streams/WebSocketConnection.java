@@ -64,14 +64,6 @@ public final class WebSocketConnection implements Closeable {
     return request.first("upgrade").filter("websocket"::equalsIgnoreCase).isPresent();
   }
 
-  /**
-   * @deprecated use {@link #isRequested}
-   */
-  @Deprecated
-  public static boolean isWanted(Headers request) {
-    return isRequested(request);
-  }
-
   /** Returns the subprotocols that the client offers; empty if it does not request a WebSocket. */
   public static List<String> offered(Headers request) {
     return isRequested(request)
