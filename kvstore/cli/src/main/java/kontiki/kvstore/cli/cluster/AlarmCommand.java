@@ -1,7 +1,9 @@
 package kontiki.kvstore.cli.cluster;
 
 import kontiki.base.cli.GroupCommand;
+import kontiki.kvstore.api.pb.AlarmMember;
 import kontiki.kvstore.api.pb.AlarmRequest;
+import kontiki.kvstore.api.pb.AlarmResponse;
 import kontiki.kvstore.api.pb.MaintenanceGrpc;
 import kontiki.kvstore.cli.AbstractKvCommand;
 import picocli.CommandLine.Command;
@@ -13,9 +15,9 @@ import picocli.CommandLine.Command;
     subcommands = {AlarmCommand.ListAlarms.class, AlarmCommand.Disarm.class})
 public final class AlarmCommand extends GroupCommand {
 
-  private static void send(AbstractKvCommand command, AlarmRequest.AlarmAction action) {
-    var request = AlarmRequest.newBuilder().setAction(action).build();
-    command.printer().alarms(command.call(MaintenanceGrpc.getAlarmMethod(), request));
+  private static AlarmResponse list(AbstractKvCommand command) {
+    var request = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
+    return command.call(MaintenanceGrpc.getAlarmMethod(), request);
   }
 
   @Command(
@@ -26,7 +28,7 @@ public final class AlarmCommand extends GroupCommand {
   static final class ListAlarms extends AbstractKvCommand {
     @Override
     public void execute() {
-      send(this, AlarmRequest.AlarmAction.GET);
+      printer().alarms(list(this));
     }
   }
 
@@ -38,7 +40,18 @@ public final class AlarmCommand extends GroupCommand {
   static final class Disarm extends AbstractKvCommand {
     @Override
     public void execute() {
-      send(this, AlarmRequest.AlarmAction.DEACTIVATE);
+      // A member ignores a request that does not name one alarm and its member.
+      var disarmed = AlarmResponse.newBuilder();
+      for (AlarmMember alarm : list(this).getAlarmsList()) {
+        var request =
+            AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                .setMemberID(alarm.getMemberID())
+                .setAlarm(alarm.getAlarm())
+                .build();
+        disarmed.addAllAlarms(call(MaintenanceGrpc.getAlarmMethod(), request).getAlarmsList());
+      }
+      printer().alarms(disarmed.build());
     }
   }
 }
