@@ -55,10 +55,15 @@ public final class KubeletConfigDirectory {
     } else {
       fields.put("resolvConf", resolvConf.toString());
       // Absolute thresholds, because a percentage of a general-purpose disk would be too large.
+      // The field replaces all default thresholds, so it repeats those for memory and inodes.
       fields.put(
           "evictionHard",
           JsonObject.of(
-              "memory.available", "100Mi", "nodefs.available", "1Gi", "imagefs.available", "1Gi"));
+              "memory.available", "100Mi",
+              "nodefs.available", "1Gi",
+              "nodefs.inodesFree", "5%",
+              "imagefs.available", "1Gi",
+              "imagefs.inodesFree", "5%"));
       // Short, because there are few other nodes to schedule on in the meantime.
       fields.put("evictionPressureTransitionPeriod", "30s");
     }

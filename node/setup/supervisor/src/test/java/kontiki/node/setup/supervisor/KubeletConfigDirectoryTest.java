@@ -53,6 +53,8 @@ class KubeletConfigDirectoryTest {
     assertThat(plain.staticPods()).contains(own.resolve("manifests"));
     assertThat(plain.pressure().hardThreshold(EvictionSignal.NODE_DISK, 1L << 40))
         .isEqualTo(1L << 30);
+    assertThat(plain.pressure().hardThreshold(EvictionSignal.NODE_INODES, 1000)).isEqualTo(50);
+    assertThat(plain.pressure().hardThreshold(EvictionSignal.IMAGE_INODES, 1000)).isEqualTo(50);
     assertThat(plain.credentialProviders()).isEmpty();
 
     kubelet.saveKubeadmConfig(
