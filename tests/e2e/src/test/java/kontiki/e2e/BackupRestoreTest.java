@@ -42,6 +42,7 @@ class BackupRestoreTest {
     removeAlphaAndGamma();
     hosts.awaitStarts("ledger-0", 1);
     createBackup(hosts.beta);
+    long lastRevision = writeAfterTheBackup();
 
     testbed.step("reset removes the cluster, and the disk is wiped except for the backup");
     cluster.reset(hosts.beta).succeeds("The cluster is removed");
@@ -54,6 +55,10 @@ class BackupRestoreTest {
         .shell("mkdir %1$s; base64 -d %1$s.base64 | tar -C %1$s -x".formatted(FILES))
         .succeeds();
     restore(restored);
+    cluster.kubectl("get configmaps -o name").lacks("/later-");
+    assertThat(revision())
+        .as("the revision, which must not go back, or running clients would miss changes")
+        .isGreaterThan(lastRevision);
 
     // The backup lists the worker as Ready, so only a new pod proves that it has reconnected.
     testbed.step("the worker reconnects by itself, with its pod");
@@ -114,6 +119,21 @@ class BackupRestoreTest {
         .fails("cannot be written to .*No space left on device; the partial file was removed");
     assertThat(host.run("ls", "-A", "/run/small").output()).isEmpty();
     host.shell("umount /run/small; rmdir /run/small").succeeds();
+  }
+
+  /** Makes more changes than a cluster makes while it starts, and returns the last revision. */
+  private long writeAfterTheBackup() {
+    String configMap = "{apiVersion: v1, kind: ConfigMap, metadata: {generateName: later-}}\n---\n";
+    cluster
+        .namespace("default")
+        .kubectlWithInput("---\n" + configMap.repeat(300), "create --validate=false -f -")
+        .succeeds();
+    return revision();
+  }
+
+  private long revision() {
+    return Long.parseLong(
+        cluster.kubectl("get --raw /api/v1/namespaces").extract("\"resourceVersion\":\"(\\d+)"));
   }
 
   private void restore(Host host) {

@@ -87,6 +87,10 @@ class LastReleaseUpgradeTest {
     List<RequestLoop> loops = startRequests(testbed, cluster, host);
     host.kontiki("upgrade apply --yes").succeeds("(?s)the snapshot is in .*This host runs");
     loops.forEach(RequestLoop::assertNoFailure);
+    assertThat(processes.remove("alpha/containerd")).isNotNull();
+    assertThat(Cluster.componentPids(host).values())
+        .as("the PIDs after the upgrade of %s", processes)
+        .doesNotContainAnyElementsOf(processes.values());
     String snapshot = onlySnapshot(host);
     cluster.kubectl("patch secret password -p", "stringData: {value: new}").succeeds();
     Poll.within(120, () -> assertThat(inApp("cat /secret/value")).isEqualTo("new"));
