@@ -29,7 +29,7 @@ class OrdinaryUserTest {
       """
       contexts: [{name: work, context: {cluster: work, user: ada}}]
       users: [{name: ada, user: {}}]
-      clusters: [{name: work, cluster: {server: "https://127.0.0.1:7443", insecure-skip-tls-verify: true}}]
+      clusters: [{name: work, cluster: {server: "https://127.0.0.1:7443", certificate-authority: /etc/ssl/certs/ca-certificates.crt}}]
       """;
 
   @RegisterExtension final Testbed testbed = new Testbed(NamespaceHost::new);

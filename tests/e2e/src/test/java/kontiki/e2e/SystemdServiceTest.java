@@ -129,14 +129,14 @@ class SystemdServiceTest {
 
     testbed.step("the worker waits five minutes for the API server, and no component restarts");
     beta.powerOn();
-    String listJvms = "pgrep -ax java";
-    Poll.within(120, () -> beta.shell(listJvms).succeeds("Xmx500m .*kubelet", "Xmx100m .*supervise"));
-    String jvms = beta.shell(listJvms).output();
+    String listProcesses = "pgrep -ax 'java|containerd' | grep -v 'Main up '";
+    Poll.within(120, () -> beta.shell(listProcesses).succeeds("Xmx500m .*kubelet", "Xmx100m .*supervise"));
+    String processes = beta.shell(listProcesses).output();
     await()
         .pollInterval(Duration.ofSeconds(5))
         .during(Duration.ofMinutes(5))
         .atMost(Duration.ofMinutes(6))
-        .untilAsserted(() -> assertThat(beta.shell(listJvms).output()).isEqualTo(jvms));
+        .untilAsserted(() -> assertThat(beta.shell(listProcesses).output()).isEqualTo(processes));
     beta.run("systemctl", "is-active", "kontiki").succeeds();
 
     testbed.step("its pod then runs again, and the restart count continues");
