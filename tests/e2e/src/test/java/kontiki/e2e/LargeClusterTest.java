@@ -8,11 +8,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.Cluster;
+import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.NamespaceHost;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Testbed;
-import kontiki.e2e.programs.HostProcess;
 import kontiki.e2e.programs.ProcessUsage;
 import kontiki.e2e.programs.Variables;
 import kontiki.e2e.scale.ManyServices;
@@ -62,7 +62,7 @@ class LargeClusterTest {
     services.awaitRules();
 
     testbed.step(PODS + " pods run on " + NODES + " nodes");
-    HostProcess simulation = simulateUntilAllPodsRun();
+    DetachedCommand simulation = simulateUntilAllPodsRun();
     awaitPodRoutes(NODES);
 
     testbed.step("the node starts pods and follows changes, also after a restart");
@@ -78,11 +78,11 @@ class LargeClusterTest {
     services.assertNoOtherRestart();
   }
 
-  private HostProcess simulateUntilAllPodsRun() {
+  private DetachedCommand simulateUntilAllPodsRun() {
     var controlPlane = ProcessUsage.of(host, "kontiki.node.host.Main (together )?(etcd|apiserver)");
     Duration cpuBefore = controlPlane.cpuTime();
     var simulation =
-        new HostProcess(
+        new DetachedCommand(
             host,
             "simulation",
             List.of(

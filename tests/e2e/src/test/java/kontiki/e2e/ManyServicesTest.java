@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.Cluster;
+import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.NamespaceHost;
 import kontiki.e2e.fixture.Testbed;
-import kontiki.e2e.programs.HostProcess;
 import kontiki.e2e.programs.ProcessUsage;
 import kontiki.e2e.programs.Variables;
 import kontiki.e2e.scale.ManyServices;
@@ -76,7 +76,7 @@ class ManyServicesTest {
 
     Instant start = Instant.now();
     var proxy =
-        new HostProcess(
+        new DetachedCommand(
             beta,
             "kube-proxy",
             program,

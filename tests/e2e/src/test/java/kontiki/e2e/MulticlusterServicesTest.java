@@ -2,13 +2,13 @@ package kontiki.e2e;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.LocalCommands;
 import kontiki.e2e.fixture.NamespaceHost;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Result;
 import kontiki.e2e.fixture.Testbed;
-import kontiki.e2e.programs.HostProcess;
 import kontiki.e2e.programs.Manual;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,7 +89,7 @@ class MulticlusterServicesTest {
 
   private void startFederationProcess(String command, String member) {
     var _ =
-        new HostProcess(
+        new DetachedCommand(
             host,
             member + "-" + command,
             List.of(host.launcher(), "federation", command, "--context", "kontiki-" + member));

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import kontiki.e2e.fixture.Cluster;
+import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.LocalCommands;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Result;
-import kontiki.e2e.programs.HostProcess;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -147,7 +147,7 @@ public abstract class OperationScenarios {
               .map(word -> "'" + word + "'")
               .collect(joining(" "));
       var terminal =
-          new HostProcess(
+          new DetachedCommand(
               host,
               "terminal",
               "sh",
@@ -163,7 +163,7 @@ public abstract class OperationScenarios {
   @Test
   void aSignalStopsAndDeletesTheContainerOfRun() {
     var run =
-        new HostProcess(
+        new DetachedCommand(
             host,
             "run",
             wiki.command("run --rm --entrypoint env app sh -c", "echo ready; sleep 999"));

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import kontiki.e2e.fixture.Cluster;
+import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.Poll;
-import kontiki.e2e.programs.HostProcess;
 import kontiki.e2e.programs.Manual;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +48,7 @@ public abstract class StackScenarios {
    */
   private List<String> responsesDuring(String url, Runnable update) {
     var client =
-        new HostProcess(
+        new DetachedCommand(
             host,
             "load",
             "curl",

@@ -8,10 +8,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Testbed;
-import kontiki.e2e.programs.HostProcess;
 import kontiki.e2e.programs.ProcessUsage;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -108,7 +108,7 @@ public final class ManyServices {
   public static void serveEndpoints(Host host) {
     host.run("ip", "route", "add", "local", "10.128.0.0/27", "dev", "lo").succeeds();
     var _ =
-        new HostProcess(
+        new DetachedCommand(
             host, "endpoints", "python3", "-m", "http.server", "--directory=/nonexistent", "8080");
   }
 
