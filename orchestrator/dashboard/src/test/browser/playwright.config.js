@@ -1,7 +1,8 @@
 import { defineConfig } from "@playwright/test";
 import { LAUNCH_OPTIONS } from "./support/chromium.js";
 
-// The tests need a cluster that runs .ci/e2e.d/dashboard.yaml. docs/development/testing.md lists their variables.
+// The tests need a cluster that runs tests/e2e/src/test/resources/dashboard.yaml.
+// docs/development/testing.md lists their variables.
 export default defineConfig({
   outputDir: "../../../target/browser-tests",
   reporter: "list",

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 
-/** Holds the objects of .ci/e2e.d/dashboard.yaml. */
+/** Holds the objects of tests/e2e/src/test/resources/dashboard.yaml. */
 export const NAMESPACE = process.env.DASHBOARD_NAMESPACE ?? "shop";
 
 const TIMEOUT_MILLIS = 180_000;
