@@ -21,18 +21,27 @@ import kontiki.e2e.fixture.Testbed;
 public final class NodePair {
   private static final int START_SECONDS = 300;
 
-  final Host ours;
-  final Host upstream;
+  public final Host ours;
+  public final Host upstream;
   final ApiProxy api;
   final PodHistory history;
 
-  /** Starts the cluster. If the hosts have systemd, both nodes use it as their cgroup driver. */
   public NodePair(Testbed testbed) {
+    this(testbed, "1.34", "featureGates: {ContainerRestartRules: true}");
+  }
+
+  /**
+   * Starts the cluster. If the hosts have systemd, both nodes use it as their cgroup driver.
+   *
+   * @param version the minor version of Kubernetes' kubelet
+   * @param settings more fields of its KubeletConfiguration
+   */
+  public NodePair(Testbed testbed, String version, String settings, String... initFlags) {
     ours = testbed.addHost("node-a");
     upstream = testbed.addHost("node-b");
     var cluster = new Cluster(ours, upstream);
     ours.run("mount", "--make-rshared", "/").succeeds();
-    cluster.init();
+    cluster.init(initFlags);
     boolean systemd = ours.exists("/run/systemd/system");
     if (systemd) {
       ours.write(
@@ -44,8 +53,8 @@ public final class NodePair {
     }
     api = new ApiProxy(testbed, ours);
     copyContainerdFiles();
-    writeKubeletFiles(cluster.workerJoinCommand(), systemd);
-    String kubelet = LocalCommands.condaProgram("kubernetes-node=1.34", "kubelet");
+    writeKubeletFiles(cluster.workerJoinCommand(), systemd, settings);
+    String kubelet = LocalCommands.condaProgram("kubernetes-node=" + version, "kubelet");
     var _ =
         new DetachedCommand(
             upstream,
@@ -91,10 +100,13 @@ public final class NodePair {
         ours.read(from + "/containerd.toml").replace(from, to).replaceAll("(?m)^.*tls_.*$", ""));
   }
 
-  private void writeKubeletFiles(JoinCommand join, boolean systemd) {
+  private void writeKubeletFiles(JoinCommand join, boolean systemd, String settings) {
     var kubelet = api.get("namespaces/kube-system/configmaps/kubelet-config").json().path("data");
     var kubeadm = api.get("namespaces/kube-system/configmaps/kubeadm-config").json().path("data");
     upstream.run("mkdir", "-p", "/var/lib/kubelet/conf.d").succeeds();
+    if (kubelet.has("common")) {
+      upstream.write("/var/lib/kubelet/conf.d/common.conf", kubelet.path("common").asString());
+    }
     Map.of(
             "ca.crt",
             ours.read(Host.DATA_DIR + "/pki/apiserver/ca.crt"),
@@ -117,12 +129,13 @@ public final class NodePair {
             cgroupDriver: %s
             volumePluginDir: /var/lib/kubelet/volume-plugins
             failSwapOn: false
-            featureGates: {ContainerRestartRules: true}
             imageGCHighThresholdPercent: 100
             eventRecordQPS: 0
             evictionHard: {memory.available: 100Mi}
+            %s
             """
-                .formatted(Host.DATA_DIR, upstream.name(), systemd ? "systemd" : "cgroupfs"))
+                .formatted(
+                    Host.DATA_DIR, upstream.name(), systemd ? "systemd" : "cgroupfs", settings))
         .forEach((name, content) -> upstream.write("/var/lib/kubelet/" + name, content));
   }
 
