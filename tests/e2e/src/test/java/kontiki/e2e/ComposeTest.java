@@ -1,6 +1,7 @@
 package kontiki.e2e;
 
 import java.util.concurrent.TimeUnit;
+import kontiki.e2e.compose.ApplicationScenarios;
 import kontiki.e2e.compose.ComposeCluster;
 import kontiki.e2e.compose.OperationScenarios;
 import kontiki.e2e.compose.StackScenarios;
@@ -14,6 +15,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ComposeTest {
   @RegisterExtension static final ComposeCluster CLUSTER = new ComposeCluster();
+
+  @Nested
+  class Applications extends ApplicationScenarios {
+    Applications() {
+      super(CLUSTER);
+    }
+  }
 
   @Nested
   class Stacks extends StackScenarios {
