@@ -30,7 +30,7 @@ class KubeadmMigrationTest {
       mkdir -p /var/lib/chart/templates
       cd /var/lib/chart
       echo '{apiVersion: v2, name: chart, version: 1.0.0}' >Chart.yaml
-      sed 's/role: agent/role: {{ .Values.role }}/; /^---/q' %s >templates/agent.yaml
+      sed 's/role: agent/role: {{ .Values.role }}/; /^---/q' "$0" >templates/agent.yaml
       """;
 
   /** Kills the command while it writes the datastore, which polling from the test would miss. */
@@ -63,7 +63,7 @@ class KubeadmMigrationTest {
     old.kubectl("label --overwrite node alpha node-role.kubernetes.io/control-plane=").succeeds();
     // The custom resource is accepted once its CRD is established.
     Poll.within(60, () -> old.kubectl("apply --server-side -f", OBJECTS.toString()).succeeds());
-    alpha.shell(WRITE_CHART.formatted(OBJECTS)).succeeds();
+    alpha.run("sh", "-ec", WRITE_CHART, OBJECTS.toString()).succeeds();
     helm("install --create-namespace", "first");
     old.kubectl("rollout status --timeout=120s deploy/web sts/db ds/agent").succeeds();
     old.kubectl("wait --for=condition=Complete job/once --timeout=60s").succeeds();
@@ -212,11 +212,11 @@ class KubeadmMigrationTest {
   private void assertPodsOnBothNodesReachTheService() {
     String request =
         """
-        kubectl exec "$(kubectl get pods -o name -l app=agent --field-selector spec.nodeName=%s)" -- \\
+        kubectl exec "$(kubectl get pods -o name -l app=agent --field-selector spec.nodeName=$node)" -- \\
           /busybox timeout 3 /busybox wget -qO- http://10.96.0.80/text
         """;
     for (String node : List.of("alpha", "beta")) {
-      Poll.within(120, () -> old.shell(request.formatted(node)).succeeds("^hello$"));
+      Poll.within(120, () -> old.shell("node=" + node + "\n" + request).succeeds("^hello$"));
     }
   }
 
