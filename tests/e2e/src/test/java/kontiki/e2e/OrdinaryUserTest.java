@@ -40,20 +40,25 @@ class OrdinaryUserTest {
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void theQuickStartBuildsAsTheUserAndLeavesHerOtherClusterAlone() throws IOException {
     prepareLaptop();
-    var otherCluster = new DetachedCommand(laptop, "other", List.of("busybox", "httpd", "-fvvp", "127.0.0.1:7443"));
+    var otherCluster =
+        new DetachedCommand(
+            laptop, "other", List.of("busybox", "httpd", "-fvvp", "127.0.0.1:7443"));
     laptop.shell(". " + HOME + "/kontiki/node/distribution/launcher/jdk").fails("no JDK 25");
 
     testbed.step("the README's quick start, word for word");
     List<String> quickStart = QuickStartTest.quickStartBlocks();
     asUser(quickStart.getFirst()).succeeds("Welcome to nginx");
     laptop.run("find", HOME, "-user", "root").lacks(".");
-    asUser("./kontiki ctl create secret generic db --from-literal password=gr$'\\303\\274'n").succeeds();
+    asUser("./kontiki ctl create secret generic db --from-literal password=gr$'\\303\\274'n")
+        .succeeds();
     asUser("./kontiki ctl get secret db -o jsonpath={.data.password}").succeeds("^Z3LDvG4=$");
     asUser("sudo ./kontiki image ls").succeeds("nginx");
     asUser("sudo ./kontiki down --keep-data").succeeds("stopping 1 pod");
 
     testbed.step("two clusters start at once");
-    asUser("sudo ./kontiki up --isolated --name east & sudo ./kontiki up --isolated --name west; wait $!")
+    asUser(
+            "sudo ./kontiki up --isolated --name east & sudo ./kontiki up --isolated --name west;"
+                + " wait $!")
         .succeeds("waiting: another kontiki command");
 
     testbed.step("down fails if it cannot stop the pods gracefully");
@@ -68,7 +73,8 @@ class OrdinaryUserTest {
         .fails("could not be stopped gracefully");
 
     testbed.step("the clusters are deleted, and the user can still build");
-    asUser("sudo ./kontiki down --yes --name east; sudo ./kontiki down --yes --name west").succeeds();
+    asUser("sudo ./kontiki down --yes --name east; sudo ./kontiki down --yes --name west")
+        .succeeds();
     asUser(quickStart.getLast()).fails("use --yes");
     asUser(quickStart.getLast().strip() + " --yes").succeeds("The cluster is removed");
     asUser("mvn --quiet package -Dquick -Dunchecked").succeeds();
@@ -92,14 +98,16 @@ class OrdinaryUserTest {
             System.getProperty("localRepository"))
         .succeeds();
     mirror.actAsDockerHubFor(laptop);
-    asUser("printf %s '" + "current-context: work\n" + KUBECONFIG + "' >~/work.kubeconfig").succeeds();
+    asUser("printf %s '" + "current-context: work\n" + KUBECONFIG + "' >~/work.kubeconfig")
+        .succeeds();
   }
 
   /** Runs a script in the checkout, with the variables of the user's login shell. */
   private Result asUser(String script) {
     String login =
-        "setpriv --reuid ada --regid ada --init-groups env -i HOME=~ USER=ada JAVA_HOME=~/tools/java"
-            + " PATH=~/tools/maven/bin:/usr/bin:/bin KUBECONFIG=~/work.kubeconfig bash -ec";
+        "setpriv --reuid ada --regid ada --init-groups env -i HOME=~ USER=ada"
+            + " JAVA_HOME=~/tools/java PATH=~/tools/maven/bin:/usr/bin:/bin"
+            + " KUBECONFIG=~/work.kubeconfig bash -ec";
     return laptop.run(
         Duration.ofMinutes(15),
         "",

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.LocalCommands;

@@ -130,7 +130,8 @@ class SystemdServiceTest {
     testbed.step("the worker waits five minutes for the API server, and no component restarts");
     beta.powerOn();
     String listProcesses = "pgrep -ax 'java|containerd' | grep -v 'Main up '";
-    Poll.within(120, () -> beta.shell(listProcesses).succeeds("Xmx500m .*kubelet", "Xmx100m .*supervise"));
+    Poll.within(
+        120, () -> beta.shell(listProcesses).succeeds("Xmx500m .*kubelet", "Xmx100m .*supervise"));
     String processes = beta.shell(listProcesses).output();
     await()
         .pollInterval(Duration.ofSeconds(5))

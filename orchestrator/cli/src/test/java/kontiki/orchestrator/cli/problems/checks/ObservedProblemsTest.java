@@ -137,9 +137,15 @@ class ObservedProblemsTest {
     var finder =
         new ProblemFinder(
             new ClusterSnapshot(
-                ProblemFinderTest.NOW, ProblemFinderTest.objects(objects), List.of(), Set.of(), ""));
+                ProblemFinderTest.NOW,
+                ProblemFinderTest.objects(objects),
+                List.of(),
+                Set.of(),
+                ""));
     var _ = finder.find((_, incomplete) -> fail(incomplete.reason()));
-    assertThat(finder.needs().facts()).extracting(Needs.Facts::hasSymptom).containsExactly(expected);
+    assertThat(finder.needs().facts())
+        .extracting(Needs.Facts::hasSymptom)
+        .containsExactly(expected);
   }
 
   @Test
