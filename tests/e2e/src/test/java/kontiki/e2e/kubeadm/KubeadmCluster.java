@@ -40,7 +40,7 @@ public final class KubeadmCluster {
   private static final String CNI_CONFIGURATION =
       """
       {"cniVersion": "0.4.0", "name": "pods", "type": "bridge", "isDefaultGateway": true,
-       "hairpinMode": true, "ipam": {"type": "host-local", "subnet": "%s"}}
+       "hairpinMode": true, "ipam": {"type": "host-local", "subnet": "POD_CIDR"}}
       """;
   private static final String RUNNING_CONTAINERS =
       """
@@ -81,9 +81,8 @@ public final class KubeadmCluster {
   }
 
   public Result etcdctl(String line) {
-    String flags = "--cacert etcd/ca.crt --cert %1$s.crt --key %1$s.key ";
-    return shell(
-        "cd /etc/kubernetes/pki; etcdctl " + flags.formatted("apiserver-etcd-client") + line);
+    String flags = "--cert apiserver-etcd-client.crt --key apiserver-etcd-client.key ";
+    return shell("cd /etc/kubernetes/pki; etcdctl --cacert etcd/ca.crt " + flags + line);
   }
 
   public void startControlPlane() {
@@ -122,7 +121,7 @@ public final class KubeadmCluster {
     startAgents(host);
     String cidr =
         Poll.value(90, () -> kubectl("get node -o yaml", host.name()).extract(" podCIDR: (.*)"));
-    host.write("/etc/cni/net.d/10-bridge.conf", CNI_CONFIGURATION.formatted(cidr));
+    host.write("/etc/cni/net.d/10-bridge.conf", CNI_CONFIGURATION.replace("POD_CIDR", cidr));
     host.shell("ip route add 10.244.0.0/16 via " + other.address()).succeeds();
     kubectl("wait --for=condition=Ready --timeout=90s node", host.name()).succeeds();
   }

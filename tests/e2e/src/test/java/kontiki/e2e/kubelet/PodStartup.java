@@ -15,21 +15,12 @@ import kontiki.e2e.programs.ProcessUsage;
 
 /** Measures for docs/performance.md how fast a node starts this many pods at once. */
 public record PodStartup(NodePair nodes, int count) {
-  private static final String POD =
-      """
-      ---
-      apiVersion: v1
-      kind: Pod
-      metadata: {name: start-%d, labels: {app: start}}
-      spec: {nodeName: %s, containers: [{name: main, image: "kontiki/pause:1"}]}
-      """;
   private static final String WATCH =
       "namespaces/default/pods?watch=true&labelSelector=app%3Dstart&timeoutSeconds=120";
 
   /** Creates and deletes the pods, and describes the times. */
   public String measure(Host node) throws IOException {
-    String pods =
-        IntStream.range(0, count).mapToObj(i -> POD.formatted(i, node.name())).collect(joining());
+    String pods = IntStream.range(0, count).mapToObj(i -> pod(i, node)).collect(joining());
     var kubelet = ProcessUsage.of(node, "kubelet --(kube)?config");
     Duration cpuBefore = kubelet.cpuTime();
     Instant start = Instant.now();
@@ -53,5 +44,16 @@ public record PodStartup(NodePair nodes, int count) {
     nodes.ours.kubectl("delete pods -l app=start").succeeds();
     return "%s: half Ready after %d ms, all after %d ms, with %d ms of the kubelet's CPU time"
         .formatted(node.name(), readyMillis.get(count / 2), readyMillis.getLast(), cpuMillis);
+  }
+
+  private static String pod(int number, Host node) {
+    return """
+    ---
+    apiVersion: v1
+    kind: Pod
+    metadata: {name: start-%d, labels: {app: start}}
+    spec: {nodeName: %s, containers: [{name: main, image: "kontiki/pause:1"}]}
+    """
+        .formatted(number, node.name());
   }
 }

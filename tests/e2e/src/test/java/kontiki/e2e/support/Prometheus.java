@@ -38,8 +38,9 @@ public final class Prometheus {
     String shortened = printed.stdout().replaceAll("scrape_interval: .*", "scrape_interval: 10s");
     host.write(file, shortened + ADDED_CONFIGURATION);
     host.run("promtool", "check", "config", "--lint=none", file).succeeds();
-    String command = "prometheus --config.file=%s --storage.tsdb.path=%s/data";
-    new DetachedCommand(host, "prometheus", words(command.formatted(file, DIRECTORY)))
+    String command =
+        "prometheus --config.file=%s --storage.tsdb.path=%s/data".formatted(file, DIRECTORY);
+    new DetachedCommand(host, "prometheus", words(command))
         .await(60, () -> host.curl(URL + "/-/ready").succeeds());
   }
 
@@ -53,8 +54,10 @@ public final class Prometheus {
 
   /** Waits until the alert fires with labels that satisfy the matchers, such as {@code a='b'}. */
   public void awaitFiring(String alert, String... matchers) {
-    String query = "ALERTS{alertname='%s',alertstate='firing',%s}";
-    Poll.within(150, () -> assertSeries(query.formatted(alert, String.join(",", matchers))));
+    String query =
+        "ALERTS{alertname='%s',alertstate='firing',%s}"
+            .formatted(alert, String.join(",", matchers));
+    Poll.within(150, () -> assertSeries(query));
   }
 
   /** Waits until no alert whose name matches the pattern is pending or firing. */
