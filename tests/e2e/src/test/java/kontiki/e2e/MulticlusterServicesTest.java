@@ -9,7 +9,7 @@ import kontiki.e2e.fixture.NamespaceHost;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Result;
 import kontiki.e2e.fixture.Testbed;
-import kontiki.e2e.programs.Manual;
+import kontiki.e2e.support.Manual;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

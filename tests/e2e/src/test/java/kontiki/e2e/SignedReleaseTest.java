@@ -31,7 +31,6 @@ class SignedReleaseTest {
       mkdir -m 700 keys release
       trap 'gpgconf --kill gpg-agent' EXIT
       ln -s "$1" "${1%.deb}.tar.gz" release
-      "$2/tests/tools/installing/packages" gnupg=gpg
       gpg --batch --passphrase '' --quick-generate-key throwaway rsa3072 sign 1d
       "$2/node/distribution/releasing/site" throwaway http://127.0.0.1:8000 release site
       tar -cf site.tar site

@@ -16,7 +16,7 @@ import kontiki.e2e.fixture.TestNamespace;
 import kontiki.e2e.fixture.Testbed;
 import kontiki.e2e.kubelet.NodePair;
 import kontiki.e2e.kubelet.PodStartup;
-import kontiki.e2e.programs.Variables;
+import kontiki.e2e.support.Variables;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -2,12 +2,13 @@ package kontiki.e2e.compose;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.NamespaceHost;
 import kontiki.e2e.fixture.Testbed;
-import kontiki.e2e.programs.Scripts;
+import kontiki.e2e.support.DebianImage;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -19,6 +20,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class ComposeCluster
     implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+  private static final DebianImage IMAGE =
+      new DebianImage(
+          "docker.io/kontiki/compose-test:latest",
+          "",
+          List.of("postgresql-15", "php-cli", "php-pgsql", "nginx", "redis-server"));
+
   private final Testbed testbed = new Testbed(NamespaceHost::new);
   private Optional<ExtensionContext> failedTest = Optional.empty();
   private Host host;
@@ -33,7 +40,7 @@ public final class ComposeCluster
   }
 
   Path imageArchive() {
-    return testbed.directory().resolve("compose-test.tar");
+    return Path.of(IMAGE.archive());
   }
 
   @Override
@@ -42,15 +49,6 @@ public final class ComposeCluster
       return;
     }
     testbed.beforeEach(context);
-    Scripts.buildImage(
-        "docker.io/kontiki/compose-test:latest",
-        imageArchive(),
-        "postgresql-15",
-        "php-cli",
-        "php-pgsql",
-        "nginx",
-        "redis-server");
-    testbed.step("the image is built");
     host = testbed.addHost("alpha");
     cluster = new Cluster(host);
     cluster.up(host.launcher(), "--isolated", "--nodes=2");

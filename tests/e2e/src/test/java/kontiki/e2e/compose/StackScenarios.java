@@ -7,7 +7,7 @@ import kontiki.e2e.fixture.Cluster;
 import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.Poll;
-import kontiki.e2e.programs.Manual;
+import kontiki.e2e.support.Manual;
 import org.junit.jupiter.api.Test;
 
 /** What the manual promises to users of Swarm and Marathon. */

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import kontiki.e2e.fixture.Documents;
 import kontiki.e2e.fixture.Host;
-import kontiki.e2e.programs.ProcessUsage;
+import kontiki.e2e.support.ProcessUsage;
 
 /** Measures for docs/performance.md how fast a node starts this many pods at once. */
 public record PodStartup(NodePair nodes, int count) {

@@ -12,7 +12,7 @@ import kontiki.e2e.fixture.DetachedCommand;
 import kontiki.e2e.fixture.Host;
 import kontiki.e2e.fixture.Poll;
 import kontiki.e2e.fixture.Testbed;
-import kontiki.e2e.programs.ProcessUsage;
+import kontiki.e2e.support.ProcessUsage;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 

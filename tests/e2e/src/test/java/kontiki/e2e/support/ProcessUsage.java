@@ -1,4 +1,4 @@
-package kontiki.e2e.programs;
+package kontiki.e2e.support;
 
 import java.time.Duration;
 import java.util.List;
