@@ -2,6 +2,7 @@ package kontiki.kvstore.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,7 +21,7 @@ import kontiki.kvstore.cli.EtcdProcess;
 import kontiki.kvstore.cli.KvCommand;
 import kontiki.pki.ca.CertificateSet;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,8 +37,8 @@ import picocli.CommandLine;
  */
 class KvDeletionComparisonTest {
   @TempDir static Path directory;
-  private static EtcdProcess etcd;
-  private static TestCluster cluster;
+  @AutoClose private static EtcdProcess etcd;
+  @AutoClose private static TestCluster cluster;
   private static Client theirs;
   private static Client ours;
 
@@ -61,6 +62,7 @@ class KvDeletionComparisonTest {
 
   @BeforeAll
   static void start() throws IOException, InterruptedException {
+    assumeTrue(EtcdProcess.isInstalled(), "etcd and etcdctl are not installed");
     etcd = EtcdProcess.start(Files.createDirectory(directory.resolve("etcd")));
     cluster = new TestCluster(Files.createDirectory(directory.resolve("kontiki")), 1);
     cluster.startAll();
@@ -72,12 +74,6 @@ class KvDeletionComparisonTest {
                 "--cacert=" + cluster.pki().caCertificate(CertificateSet.STORE_CLIENT),
                 "--cert=" + cluster.pki().certificate(CertificateSet.STORE_CLIENT, "kv"),
                 "--key=" + cluster.pki().key(CertificateSet.STORE_CLIENT, "kv")));
-  }
-
-  @AfterAll
-  static void stop() {
-    etcd.close();
-    cluster.close();
   }
 
   private static List<String> arguments(String line) {

@@ -1,7 +1,6 @@
 package kontiki.kvstore.server;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +28,7 @@ final class OpensslClientCertificates {
     Path extensions = pki.certificate(set, name).resolveSibling(name + ".ext");
     Files.writeString(extensions, sans.isEmpty() ? "" : "subjectAltName=" + sans);
     Path request = pki.certificate(set, name).resolveSibling(name + ".csr");
-    run(
+    Openssl.run(
         List.of(
             "openssl",
             "req",
@@ -45,7 +44,7 @@ final class OpensslClientCertificates {
             pki.key(set, name).toString(),
             "-out",
             request.toString()));
-    run(
+    Openssl.run(
         List.of(
             "openssl",
             "x509",
@@ -64,13 +63,5 @@ final class OpensslClientCertificates {
             "4711",
             "-out",
             pki.certificate(set, name).toString()));
-  }
-
-  private static void run(List<String> command) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.waitFor() != 0) {
-      throw new AssertionError(command + ": " + output);
-    }
   }
 }

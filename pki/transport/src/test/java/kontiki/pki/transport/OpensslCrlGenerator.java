@@ -1,7 +1,8 @@
 package kontiki.pki.transport;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,11 +42,7 @@ final class OpensslCrlGenerator {
     command.addAll(List.of("-cert", pki.caCertificate(set).toString()));
     command.addAll(List.of("-keyfile", pki.caKey(set).toString()));
     command.addAll(List.of(arguments));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.waitFor() != 0) {
-      throw new AssertionError(output);
-    }
+    ExternalCommand result = ExternalCommand.run("", command.toArray(String[]::new));
+    assertThat(result.exitCode()).as(result.output()).isZero();
   }
 }

@@ -17,6 +17,7 @@ import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.mvcc.AuthState;
 import kontiki.kvstore.mvcc.Identity;
 import kontiki.kvstore.server.EtcdMemberStartException;
+import kontiki.kvstore.server.Openssl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,7 +77,7 @@ class JwtTokenProviderTest {
       throws IOException, InterruptedException {
     key("a", kind, option);
     String certificate = file("a.crt").toString();
-    run(
+    Openssl.run(
         List.of(
             "openssl",
             "req",
@@ -107,6 +108,7 @@ class JwtTokenProviderTest {
     assertThat(tokens.verify(token, AuthState.INITIAL)).isEqualTo(new Identity("ann", 17));
     assertThat(other.verify(token, AuthState.INITIAL)).isNull();
     // OpenSSL computes the same signature.
+    Openssl.assumeInstalled();
     int dot = token.lastIndexOf('.');
     Process openssl =
         new ProcessBuilder(
@@ -210,8 +212,8 @@ class JwtTokenProviderTest {
     if (!option.isEmpty()) {
       make.addAll(List.of("-pkeyopt", option));
     }
-    run(make);
-    run(
+    Openssl.run(make);
+    Openssl.run(
         List.of(
             "openssl",
             "pkey",
@@ -220,12 +222,6 @@ class JwtTokenProviderTest {
             "-pubout",
             "-out",
             file(name + ".pub").toString()));
-  }
-
-  private static void run(List<String> command) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
   }
 
   private static String part(String json) {

@@ -15,7 +15,7 @@ import kontiki.node.kubelet.KubeletUnderTest;
 import kontiki.node.kubelet.mount.NoOpMounts;
 import kontiki.node.kubelet.probe.ProbeAndHookRunner;
 import kontiki.orchestrator.client.Informer;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +25,7 @@ class SecretRedactionTest {
   private static final String CONTAINER =
       "containers: [{name: c, envFrom: [{secretRef: {name: db}}], %s}]";
 
-  private FakeNode node;
+  @AutoClose private FakeNode node;
   private KubeletUnderTest kubelet;
 
   @BeforeEach
@@ -35,11 +35,6 @@ class SecretRedactionTest {
     kubelet = node.kubelet();
     String secret = "{metadata: {namespace: default, name: db}, data: {PW: aHVudGVyMjI=}}";
     kubelet.client().resource(Secret.class).create(KubeletUnderTest.yaml(Secret.class, secret));
-  }
-
-  @AfterEach
-  void stop() throws IOException {
-    node.close();
   }
 
   @Test

@@ -111,6 +111,7 @@ class DnsServerTest {
 
   @Test
   void servesConcurrentClients() throws Exception {
+    LoopbackDnsServer.assumeDigIsInstalled();
     try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<String>> answers =
           IntStream.range(0, 20)

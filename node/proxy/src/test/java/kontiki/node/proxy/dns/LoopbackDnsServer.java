@@ -1,9 +1,13 @@
 package kontiki.node.proxy.dns;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +43,13 @@ record LoopbackDnsServer(DnsUdpServer udp, DnsTcpServer tcp) implements AutoClos
     return udp.address();
   }
 
+  static void assumeDigIsInstalled() {
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin/dig")), "BIND's dig is not installed");
+  }
+
   /** Returns the output of {@code dig} for these arguments. */
   String dig(String arguments) throws IOException {
+    assumeDigIsInstalled();
     String command = "dig -r @127.0.0.1 -p " + address().getPort() + " +time=20 +tries=1 ";
     return CommandRunner.run((command + arguments).split(" "));
   }

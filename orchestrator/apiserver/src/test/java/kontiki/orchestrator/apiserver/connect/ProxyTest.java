@@ -90,6 +90,9 @@ class ProxyTest {
 
   @AfterAll
   static void stop() {
+    if (web == null) {
+      return; // The tests were skipped.
+    }
     https.close();
     client.close();
     server.close();

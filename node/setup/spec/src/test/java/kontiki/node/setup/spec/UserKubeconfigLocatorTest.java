@@ -63,8 +63,9 @@ class UserKubeconfigLocatorTest {
 
   @Test
   void refusesAHiddenFileOfAnotherUser() throws IOException {
-    var locator = locator(Map.of("SUDO_USER", "ada"), "KUBECONFIG=config");
-    assertThatThrownBy(locator::firstFile).hasMessageContaining("does not belong to ada");
+    String other = "not-" + Files.getOwner(directory).getName();
+    var locator = locator(Map.of("SUDO_USER", other), "KUBECONFIG=config");
+    assertThatThrownBy(locator::firstFile).hasMessageContaining("does not belong to " + other);
   }
 
   @Test
