@@ -4,7 +4,10 @@
   <parent><groupId>kontiki</groupId><artifactId>node</artifactId><version>1.1.0</version></parent>
   <artifactId>node-executable</artifactId>
   <name>Node: the kontiki executable</name>
-  <properties><git.commit.id.describe>unknown</git.commit.id.describe></properties>
+  <properties>
+    <git.commit.id.describe>unknown</git.commit.id.describe>
+    <git.native>true</git.native>
+  </properties>
   <dependencies>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-server</artifactId></dependency>
     <dependency><groupId>kontiki</groupId><artifactId>kvstore-cli</artifactId></dependency>
@@ -53,11 +56,19 @@
         <configuration>
           <failOnNoGitDirectory>false</failOnNoGitDirectory>
           <failOnUnableToExtractRepoInfo>false</failOnUnableToExtractRepoInfo>
-          <useNativeGit>true</useNativeGit>
+          <useNativeGit>${git.native}</useNativeGit>
           <includeOnlyProperties><it>git.commit.id.describe</it></includeOnlyProperties>
           <gitDescribe><abbrev>9</abbrev><match>no-tag</match></gitDescribe>
         </configuration>
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- Without the git program, JGit reads the commit. It is slower, and names the wrong commit in a linked work tree. -->
+    <profile>
+      <id>without-git</id>
+      <activation><file><missing>/usr/bin/git</missing></file></activation>
+      <properties><git.native>false</git.native></properties>
+    </profile>
+  </profiles>
 </project>

@@ -3,7 +3,9 @@ package kontiki.node.setup.bootstrap.start;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ class HostLockTest {
 
   @Test
   void waitsForTheHolderUntilTheTimeout() throws Exception {
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "python3 is not installed");
     Path file = directory.resolve("lock");
     Process holder = new ProcessBuilder("python3", "-c", HOLDER, file.toString()).start();
     try {
