@@ -1,6 +1,7 @@
 package kontiki.integration.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -156,6 +157,7 @@ class ShellCompletionTest {
   @ParameterizedTest
   @ValueSource(strings = {"bash", "zsh", "fish"})
   void shellInsertsTheValues(String name) throws IOException {
+    assumeTrue(Files.isExecutable(Path.of("/bin", name)), name + " is not installed");
     String ctl = "kontiki ctl --kubeconfig " + kubeconfig;
     try (var shell = new InteractiveShell(name, directory)) {
       assertThat(shell.type("kontiki pk\tiss\tstore-p\t--use=cl\t"))

@@ -1,6 +1,7 @@
 package kontiki.node.host.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -52,6 +53,7 @@ class RegistryCommandTest {
   /** The first release did not create this directory, and an upgrade does not repeat the setup. */
   @Test
   void refreshProvidesCniPluginsThatConfigurationNames() throws IOException {
+    assumeTrue(Files.exists(Path.of("/usr/lib/cni/bridge")), "the CNI plugins are not installed");
     ContainerdSetup.refresh(cluster);
     Path plugins = ContainerdSetup.cniBinDirectory(cluster.layout(), "kn1");
     assertThat(cluster.layout().node("kn1").resolve("containerd.toml"))
