@@ -11,15 +11,15 @@ final class CorruptionOptions {
       names = "--corrupt-check-time",
       paramLabel = "DURATION",
       description =
-          "How often the leader compares the data of all members, such as 4h. Default: 0s, never")
-  String interval = "0s";
+          "How often the leader compares the data of all members, or 0s for never. Default: 4h")
+  String interval = "4h";
 
   @Option(
       names = "--compact-hash-check-time",
       paramLabel = "DURATION",
       description =
-          "How often the leader checks for a new compaction to compare, with"
-              + " --feature-gates=CompactHashCheck=true. Default: 1m")
+          "How often the leader checks for a new compaction to compare, unless"
+              + " --feature-gates=CompactHashCheck=false is set. Default: 1m")
   String compactionInterval = "1m";
 
   /**

@@ -22,6 +22,9 @@ final class FeatureGateOptions {
       List.of(
           COMPACT_HASH_CHECK, INITIAL_CORRUPT_CHECK, LEASE_CHECKPOINT, "LeaseCheckpointPersist");
 
+  /** Unlike in etcd, these are on by default, so that a member with different data is noticed. */
+  private static final Set<String> DEFAULTS = Set.of(COMPACT_HASH_CHECK, INITIAL_CORRUPT_CHECK);
+
   /** Feature gates of etcd 3.6 and 3.7 that have no effect here, with the reason. */
   private static final TreeMap<String, String> IGNORED_GATES = new TreeMap<>();
 
@@ -42,7 +45,8 @@ final class FeatureGateOptions {
       description =
           "InitialCorruptCheck: do not start if the data differs from other members'."
               + " CompactHashCheck: compare the data after a compaction. LeaseCheckpoint: leases"
-              + " keep their remaining time across elections and restarts. Default: none")
+              + " keep their remaining time across elections and restarts. Default:"
+              + " InitialCorruptCheck and CompactHashCheck")
   List<String> gates = List.of();
 
   /** Returns the gates that are on; throws StartException for one that etcd does not have. */
@@ -53,9 +57,9 @@ final class FeatureGateOptions {
         applyGate(gate.strip(), set);
       }
     }
-    boolean allAlpha = set.getOrDefault(ALL_ALPHA, false);
     return SUPPORTED.stream()
-        .filter(gate -> set.getOrDefault(gate, allAlpha))
+        .filter(
+            gate -> set.getOrDefault(gate, set.getOrDefault(ALL_ALPHA, DEFAULTS.contains(gate))))
         .collect(Collectors.toSet());
   }
 

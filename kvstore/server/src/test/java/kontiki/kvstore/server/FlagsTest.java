@@ -160,7 +160,11 @@ class FlagsTest {
                 "ETCD_FEATURE_GATES", "InitialCorruptCheck=true,CompactHashCheck=true",
                 "ETCD_EXPERIMENTAL_NONSENSE", "1"));
     assertThat(features("AllAlpha=1, CompactHashCheck=F,PriorityRequest=true,AllBeta=false"))
-        .isEqualTo(new CorruptionCheck.Settings(true, Duration.ZERO, Duration.ZERO));
+        .isEqualTo(new CorruptionCheck.Settings(true, Duration.ofHours(4), Duration.ZERO));
+    assertThat(features("LeaseCheckpoint=true"))
+        .as("the checks are on by default")
+        .isEqualTo(new CorruptionCheck.Settings(true, Duration.ofHours(4), Duration.ofMinutes(1)));
+    assertThat(features("InitialCorruptCheck=false").atStart()).isFalse();
     assertThatThrownBy(() -> features("Nonsense=true")).hasMessageContaining("no feature Nonsense");
     assertThatThrownBy(() -> features("CompactHashCheck"))
         .hasMessageContaining("expected NAME=true");

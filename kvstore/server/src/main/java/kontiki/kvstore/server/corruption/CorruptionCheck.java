@@ -91,7 +91,7 @@ public final class CorruptionCheck implements AutoCloseable {
 
   /** Starts a comparison if one is due and this member is the leader. */
   public void tick() {
-    if (!comparing.isDone() || !node.role().isLeader()) {
+    if (!comparing.isDone() || !node.role().isLeader() || membership.isAlone()) {
       return;
     }
     long now = nanoTime.getAsLong();
@@ -126,7 +126,9 @@ public final class CorruptionCheck implements AutoCloseable {
    *     members'
    */
   public void start() {
-    if (!settings.atStart || node.store().state().revision() <= StoreState.INITIAL.revision()) {
+    if (!settings.atStart
+        || membership.members().size() < 2
+        || node.store().state().revision() <= StoreState.INITIAL.revision()) {
       return;
     }
     MemberHashComparison comparison = compare(StoreState::revision, STARTUP_CHECKSUM_TIMEOUT);
