@@ -97,7 +97,18 @@ public enum EtcdError {
   DELETE_ANSWER_TOO_LARGE(
       Code.RESOURCE_EXHAUSTED,
       "the previous values exceed the server's --max-range-bytes; nothing was deleted: delete fewer"
-          + " keys per request, or do not set prev_kv");
+          + " keys per request, or do not set prev_kv"),
+  /** Kontiki only: etcd commits such a deletion, and exits when its disk is full. */
+  NO_SPACE_TO_DELETE(
+      Code.RESOURCE_EXHAUSTED,
+      "the member's disk has no space to record this deletion; nothing was deleted: free disk"
+          + " space, or delete fewer keys per request, and compact and defragment between"
+          + " requests"),
+  /** Kontiki only: the reason for canceling a watch. etcd has no such limit. */
+  REVISION_TOO_LARGE(
+      Code.RESOURCE_EXHAUSTED,
+      "the events of a revision exceed the server's memory for one watch response: read the keys"
+          + " again, or watch with fragment set");
 
   private final Status status;
 

@@ -38,6 +38,7 @@ public final class KvWatch implements AutoCloseable {
   private @Nullable Thread thread;
   private long nextRevision;
   private int failures;
+  private boolean needsFragments;
 
   private KvWatch(
       Channel channel, WatchCreateRequest request, WatchListener listener, RetryPolicy retries) {
@@ -123,7 +124,8 @@ public final class KvWatch implements AutoCloseable {
     call = stream;
     fragments.clear();
     try {
-      WatchCreateRequest create = request.toBuilder().setStartRevision(nextRevision).build();
+      var create = request.toBuilder().setStartRevision(nextRevision);
+      create.setFragment(request.getFragment() || needsFragments);
       stream.write(WatchRequest.newBuilder().setCreateRequest(create).build());
       while (!closed) {
         WatchResponse response = stream.read();
@@ -131,6 +133,11 @@ public final class KvWatch implements AutoCloseable {
           return Status.UNAVAILABLE.withDescription("the server closed the watch stream");
         }
         failures = 0;
+        // Fragments are requested only when needed, because etcd is slow to split a large response.
+        if (response.getCancelReason().equals(EtcdError.REVISION_TOO_LARGE.message())) {
+          needsFragments = true;
+          return Status.UNAVAILABLE.withDescription(response.getCancelReason());
+        }
         if (handle(response)) {
           return Status.OK;
         }

@@ -4,7 +4,7 @@ package kontiki.kvstore.mvcc;
 public final class AnswerTooLargeException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  AnswerTooLargeException(long limitBytes) {
+  public AnswerTooLargeException(long limitBytes) {
     super(
         "the response is larger than "
             + limitBytes

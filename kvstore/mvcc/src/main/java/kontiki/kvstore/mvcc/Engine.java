@@ -26,6 +26,12 @@ public interface Engine extends AutoCloseable {
    */
   void reclaim();
 
+  /**
+   * Makes the engine rewrite its files in small steps, each of which needs little free space, or
+   * returns to the usual steps, which write less in total.
+   */
+  default void rewriteInSmallSteps(boolean isEnabled) {}
+
   /** Reclaims the disk space of at least one table. */
   default void reclaim(Table table) {
     reclaim();

@@ -57,8 +57,8 @@ final class EntryApplier {
     this.term = term;
     this.buildResponses = buildResponses;
     this.changes = new EntryChanges(context.limits().changeBytes());
-    this.responses =
-        new ResponseValues(view, buildResponses ? context.limits().responseBytes() : 0);
+    // The member that proposed a command has reserved the memory for its response.
+    this.responses = new ResponseValues(view, buildResponses ? _ -> {} : null);
   }
 
   /** Returns the alarms that are active after the entry. */
@@ -251,9 +251,7 @@ final class EntryApplier {
   }
 
   private Outcome success(Supplier<MessageLite> response) {
-    return buildResponses && responses.isComplete()
-        ? new Outcome.Done(response.get())
-        : Outcome.Unanswered.UNANSWERED;
+    return buildResponses ? new Outcome.Done(response.get()) : Outcome.Unanswered.UNANSWERED;
   }
 
   private ResponseHeader header() {

@@ -75,11 +75,11 @@ public final class LeaseTable {
     }
   }
 
-  private static Cursor keyCursor(EngineView view, long id, ByteString first) {
+  static Cursor keyCursor(EngineView view, long id, ByteString first) {
     return view.cursor(Table.META, attachment(id, first), next(prefix(KEY, id)));
   }
 
-  private static ByteString keyAt(Cursor cursor) {
+  static ByteString keyAt(Cursor cursor) {
     byte[] key = cursor.key();
     return ByteString.copyFrom(key, PREFIX, key.length - PREFIX);
   }

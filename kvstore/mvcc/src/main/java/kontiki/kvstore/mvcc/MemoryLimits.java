@@ -6,12 +6,11 @@ package kontiki.kvstore.mvcc;
  *
  * @param spillBytes an entry's pending writes, beyond which they go to the engine
  * @param changeBytes the changes that an entry keeps for watchers, and again their previous values
- * @param responseBytes the key-values in all responses of an entry, or in one read
  * @param sortBytes what one pass of a sort holds
  */
-record MemoryLimits(long spillBytes, long changeBytes, long responseBytes, long sortBytes) {
+record MemoryLimits(long spillBytes, long changeBytes, long sortBytes) {
   private static final long HEAP = Runtime.getRuntime().maxMemory();
 
   static final MemoryLimits DEFAULT =
-      new MemoryLimits(4 << 20, Math.min(16 << 20, HEAP / 16), HEAP / 3, HEAP / 16);
+      new MemoryLimits(4 << 20, Math.min(16 << 20, HEAP / 16), HEAP / 16);
 }

@@ -15,10 +15,7 @@ public sealed interface Outcome {
   /** The command was rejected and changed nothing. */
   record Refused(EtcdError error) implements Outcome {}
 
-  /**
-   * The command succeeded, but has no response because no client of this member is waiting, or
-   * because the responses of its entry would need too much memory.
-   */
+  /** The command succeeded, but has no response because no client of this member is waiting. */
   enum Unanswered implements Outcome {
     UNANSWERED
   }

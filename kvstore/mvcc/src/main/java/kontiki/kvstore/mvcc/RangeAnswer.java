@@ -29,6 +29,7 @@ public final class RangeAnswer implements AutoCloseable {
   private final List<IndexEntry> entries = new ArrayList<>();
   private long entryBytes;
   private long size;
+  private long keys;
   private boolean taken;
   private boolean closed;
 
@@ -75,6 +76,7 @@ public final class RangeAnswer implements AutoCloseable {
     if (size > maxBytes) {
       throw new AnswerTooLargeException(maxBytes);
     }
+    keys++;
     entryBytes += entry.key().size() + IndexEntry.OBJECT_BYTES;
     if (holdsEntries()) {
       entries.add(entry);
@@ -94,6 +96,11 @@ public final class RangeAnswer implements AutoCloseable {
   /** Returns the number of bytes that {@link #writeTo} writes. */
   public int size() {
     return Math.toIntExact(size);
+  }
+
+  /** Returns the number of key-values in the response. */
+  public long keys() {
+    return keys;
   }
 
   public void writeTo(OutputStream target) throws IOException {

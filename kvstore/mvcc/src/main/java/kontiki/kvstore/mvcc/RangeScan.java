@@ -87,23 +87,32 @@ final class RangeScan {
    * transaction with a size limit is applied.
    */
   boolean loadsMoreThan(long maxBytes) {
-    if (isPointLookup() || request.getCountOnly()) {
-      return false;
+    return !isPointLookup() && loaded(maxBytes).bytes() > maxBytes;
+  }
+
+  /** The number of versions, and their size in the history. */
+  record Loaded(long keys, long bytes) {}
+
+  /** Measures the versions that etcd would load, until they are larger than {@code maxBytes}. */
+  Loaded loaded(long maxBytes) {
+    if (request.getCountOnly()) {
+      return new Loaded(0, 0);
     }
     boolean keysOnly = request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE;
+    long count = 0;
     long bytes = 0;
     try (IndexIterator keys = iterator()) {
       IndexEntry entry;
-      for (long left = candidateLimit(); left > 0 && (entry = keys.next()) != null; left--) {
+      for (long left = candidateLimit();
+          left > 0 && bytes <= maxBytes && (entry = keys.next()) != null;
+          left--) {
         if (matchesFilters(entry)) {
+          count++;
           bytes += StoredVersion.storedBytes(entry.responseBytes(keysOnly));
-        }
-        if (bytes > maxBytes) {
-          return true;
         }
       }
     }
-    return false;
+    return new Loaded(count, bytes);
   }
 
   /** Earlier releases returned no keys for this limit, and so applied such a transaction. */

@@ -1,45 +1,41 @@
 package kontiki.kvstore.mvcc;
 
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import kontiki.kvstore.api.pb.KeyValue;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the key-values for the responses of one entry or read, and enforces two limits. The size
- * limit of a command is replicated, and refuses the command. The memory limit is local: beyond it,
- * nothing more is loaded, and the command has no valid response. Not thread-safe.
+ * Loads the key-values for the responses of one entry or read, and enforces the size limit of each
+ * command. That limit is replicated, so all members refuse the same commands. Not thread-safe.
  */
 final class ResponseValues {
   /** An estimate of the heap that a KeyValue needs besides its serialized size. */
-  private static final int OBJECT_BYTES = 192;
+  static final int OBJECT_BYTES = 192;
 
   private final EngineView view;
-  private long freeHeapBytes;
-  private long commandHeapBytes;
+  private final @Nullable LongConsumer memory;
+  private long heapBytes;
+  private long reportedHeapBytes;
   private long maxCommandBytes = Long.MAX_VALUE;
   private long commandBytes;
 
   /**
-   * @param heapBytes 0 if no responses are needed
+   * @param memory is told the heap that all responses will need, each time that has grown by an
+   *     eighth, and may throw to stop the read. Null if no responses are needed.
    */
-  ResponseValues(EngineView view, long heapBytes) {
+  ResponseValues(EngineView view, @Nullable LongConsumer memory) {
     this.view = view;
-    this.freeHeapBytes = heapBytes;
+    this.memory = memory;
   }
 
   /** Starts the next command, with a size limit for its key-values. */
   void begin(long maxBytes) {
-    freeHeapBytes -= isComplete() ? commandHeapBytes : 0;
-    commandHeapBytes = 0;
     commandBytes = 0;
     maxCommandBytes = maxBytes;
-  }
-
-  /** Returns whether all key-values of this command were loaded. */
-  boolean isComplete() {
-    return commandHeapBytes <= freeHeapBytes;
   }
 
   boolean isBounded() {
@@ -94,9 +90,13 @@ final class ResponseValues {
       if (commandBytes > maxCommandBytes) {
         throw new AnswerTooLargeException(maxCommandBytes);
       }
-      commandHeapBytes += bytes + OBJECT_BYTES;
-      if (!isComplete()) {
+      if (memory == null) {
         return;
+      }
+      heapBytes += bytes + OBJECT_BYTES;
+      if (heapBytes > reportedHeapBytes + reportedHeapBytes / 8) {
+        memory.accept(heapBytes);
+        reportedHeapBytes = heapBytes;
       }
       if (keyOnly == null) {
         loader.add(entry);

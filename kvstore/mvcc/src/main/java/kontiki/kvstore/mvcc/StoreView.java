@@ -1,16 +1,15 @@
 package kontiki.kvstore.mvcc;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import kontiki.kvstore.api.EtcdError;
-import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.AlarmMember;
-import kontiki.kvstore.api.pb.EncodedRangeResponse;
 import kontiki.kvstore.api.pb.Member;
 import kontiki.kvstore.api.pb.RangeRequest;
 import kontiki.kvstore.api.pb.RangeResponse;
@@ -77,49 +76,25 @@ public final class StoreView implements AutoCloseable {
    * @throws RefusedException if the revision is compacted or in the future
    */
   public RangeResponse range(RangeRequest request) {
-    return range(request, Long.MAX_VALUE);
+    return range(request, Long.MAX_VALUE, _ -> {});
   }
 
   /**
    * Reads a range.
    *
    * @param maxBytes the size limit for the versions in the response
+   * @param memory is told the heap that the response needs while that grows, and may throw
    * @throws RefusedException if the revision is compacted or in the future
    * @throws AnswerTooLargeException if the limit is exceeded
    */
-  public RangeResponse range(RangeRequest request, long maxBytes) {
-    return withLimit(maxBytes, responses -> responses.range(scan(request), request))
-        .setHeader(header())
-        .build();
+  public RangeResponse range(RangeRequest request, long maxBytes, LongConsumer memory) {
+    return responses(maxBytes, memory).range(scan(request), request).setHeader(header()).build();
   }
 
-  /**
-   * Reads a range like {@code range}, with the same wire format, but with serialized key-values.
-   *
-   * @param maxBytes the size limit for the versions in the response
-   * @throws RefusedException if the revision is compacted or in the future
-   * @throws AnswerTooLargeException if the limit is exceeded
-   */
-  public EncodedRangeResponse encodedRange(RangeRequest request, long maxBytes) {
-    RangeResponse parsed = range(request, maxBytes);
-    EncodedRangeResponse.Builder response = EncodedRangeResponse.newBuilder();
-    parsed.getKvsList().forEach(kv -> response.addKvs(kv.toByteString()));
-    return response
-        .setHeader(header())
-        .setMore(parsed.getMore())
-        .setCount(parsed.getCount())
-        .build();
-  }
-
-  private <T> T withLimit(long maxBytes, Function<ResponseValues, T> read) {
-    long heapBytes = maxBytes == Long.MAX_VALUE ? maxBytes : context.limits().responseBytes();
-    ResponseValues responses = new ResponseValues(engine, heapBytes);
+  private ResponseValues responses(long maxBytes, LongConsumer memory) {
+    ResponseValues responses = new ResponseValues(engine, memory);
     responses.begin(maxBytes);
-    T response = read.apply(responses);
-    if (!responses.isComplete()) {
-      throw new AnswerTooLargeException(heapBytes);
-    }
-    return response;
+    return responses;
   }
 
   ResponseHeader header() {
@@ -130,13 +105,13 @@ public final class StoreView implements AutoCloseable {
    * Runs a read-only transaction.
    *
    * @param maxRangeBytes the combined size limit for its ranges
+   * @param memory as for a range
    * @throws RefusedException if a range cannot be read or the limit is exceeded
    */
-  public TxnResponse read(TxnRequest request, long maxRangeBytes) {
+  public TxnResponse read(TxnRequest request, long maxRangeBytes, LongConsumer memory) {
     try {
-      return withLimit(
-              maxRangeBytes,
-              responses -> new TxnExecutor(engine, state, context, responses, null).run(request))
+      return new TxnExecutor(engine, state, context, responses(maxRangeBytes, memory), null)
+          .run(request)
           .setHeader(header())
           .build();
     } catch (AnswerTooLargeException e) {
@@ -215,14 +190,17 @@ public final class StoreView implements AutoCloseable {
   /**
    * Returns the lease's keys, in key order.
    *
-   * @throws AnswerTooLargeException if they would need more than a third of the heap
+   * @param memory is told the heap that the keys need while that grows, and may throw
    */
-  public List<ByteString> leaseKeys(long id) {
-    long heapBytes = context.limits().responseBytes();
-    List<ByteString> keys = LeaseTable.keys(engine, id, ByteString.EMPTY, heapBytes);
-    if (!keys.isEmpty()
-        && !LeaseTable.keys(engine, id, keys.getLast().concat(KeyRange.ZERO), 1).isEmpty()) {
-      throw new AnswerTooLargeException(heapBytes);
+  public List<ByteString> leaseKeys(long id, LongConsumer memory) {
+    List<ByteString> keys = new ArrayList<>();
+    long heapBytes = 0;
+    try (Cursor cursor = LeaseTable.keyCursor(engine, id, ByteString.EMPTY)) {
+      for (; cursor.valid(); cursor.next()) {
+        keys.add(LeaseTable.keyAt(cursor));
+        heapBytes += keys.getLast().size() + LeaseTable.KEY_OBJECT_BYTES;
+        memory.accept(heapBytes);
+      }
     }
     return keys;
   }

@@ -138,8 +138,6 @@ class EngineDifferentialTest {
       }
       RangeResponse response = rocksView.range(request);
       assertThat(response).isEqualTo(twinView.range(request));
-      ByteString encoded = rocksView.encodedRange(request, Long.MAX_VALUE).toByteString();
-      assertThat(RangeResponse.parseFrom(encoded)).isEqualTo(response);
       RangeRequest plain =
           RangeRequest.newBuilder()
               .setKey(request.getKey())

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.KeyRange;
+import kontiki.kvstore.api.pb.DeleteRangeResponse;
+import kontiki.kvstore.api.pb.KeyValue;
 import kontiki.kvstore.api.pb.RangeRequest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** With tiny memory limits, ordinary random entries take the paths of very large ones. */
 class LargeEntryTest {
   private static final HeaderIds IDS = new HeaderIds(7, 8);
-  private static final MemoryLimits TINY = new MemoryLimits(300, 1_000, 700, 400);
+  private static final MemoryLimits TINY = new MemoryLimits(300, 1_000, 400);
   private static final RangeRequest ALL =
       RangeRequest.newBuilder().setKey(KeyRange.ZERO).setRangeEnd(KeyRange.ZERO).build();
 
@@ -23,7 +26,6 @@ class LargeEntryTest {
   void memoryLimitsChangeNeitherStateNorResponses(long seed) {
     Random random = new Random(seed);
     RandomCommandGenerator commands = new RandomCommandGenerator(random);
-    int unanswered = 0;
     int withoutChanges = 0;
     try (MvccStore roomy = new MvccStore(new MemoryEngine(), IDS);
         MvccStore tight = new MvccStore(new MemoryEngine(), IDS, TINY)) {
@@ -32,14 +34,7 @@ class LargeEntryTest {
         long revisionBefore = roomy.state().revision();
         Applied expected = roomy.apply(index, 1, entry, true);
         Applied applied = tight.apply(index, 1, entry, true);
-        for (int i = 0; i < entry.commands().size(); i++) {
-          if (applied.outcomes().get(i) instanceof Outcome.Unanswered) {
-            assertThat(expected.outcomes().get(i)).isInstanceOf(Outcome.Done.class);
-            unanswered++;
-          } else {
-            assertThat(applied.outcomes().get(i)).isEqualTo(expected.outcomes().get(i));
-          }
-        }
+        assertThat(applied.outcomes()).isEqualTo(expected.outcomes());
         assertThat(expected.changes())
             .allMatch(change -> change.revision().main() > revisionBefore);
         if (applied.complete()) {
@@ -52,7 +47,6 @@ class LargeEntryTest {
         compareRead(commands.range(roomy.state()), roomy, tight);
       }
     }
-    assertThat(unanswered).isPositive();
     assertThat(withoutChanges).isPositive();
   }
 
@@ -88,7 +82,7 @@ class LargeEntryTest {
   @ValueSource(longs = {1_000, 8_000, 1 << 20})
   void cachedCountsAreRightAtEveryRevision(long changeBytes) {
     RandomCommandGenerator commands = new RandomCommandGenerator(new Random(changeBytes));
-    MemoryLimits limits = new MemoryLimits(300, changeBytes, 700, 400);
+    MemoryLimits limits = new MemoryLimits(300, changeBytes, 400);
     try (MvccStore store = new MvccStore(new MemoryEngine(), IDS, limits)) {
       for (int index = 0; index < 2_000; index++) {
         store.apply(index, 1, commands.entry(store.state()), false);
@@ -105,6 +99,50 @@ class LargeEntryTest {
         }
       }
     }
+  }
+
+  /** Were the measurement too low, a deletion could be refused however often it is retried. */
+  @ParameterizedTest
+  @ValueSource(longs = {8, 9})
+  void measuredSizesCoverWhatACommandReturnsAndWrites(long seed) {
+    RandomCommandGenerator commands = new RandomCommandGenerator(new Random(seed));
+    int measured = 0;
+    try (MvccStore store = new MvccStore(new MemoryEngine(), IDS)) {
+      for (int index = 0; index < 1_000; index++) {
+        Entry entry = commands.entry(store.state());
+        Command first = entry.commands().isEmpty() ? null : entry.commands().getFirst();
+        if (!(first instanceof Command.DeleteRange delete)) {
+          store.apply(index, 1, entry, false);
+          continue;
+        }
+        var request = delete.request().toBuilder().setPrevKv(true).build();
+        ResponseSize size;
+        long diskBytes;
+        try (StoreView view = store.view()) {
+          size = new ResponseSize(view, Long.MAX_VALUE);
+          size.add(request);
+          diskBytes = new DeletionSize(delete).scan(view, Long.MAX_VALUE);
+          assertThat(new DeletionSize(delete).scan(view, diskBytes / 2 - 1))
+              .as("a partial scan must not look like a small deletion")
+              .isEqualTo(Long.MAX_VALUE);
+        }
+        List<Command> bounded = List.of(new Command.DeleteRange(request, size.bytes()));
+        Applied applied = store.apply(index, 1, new Entry(entry.origin(), 0, bounded), true);
+        if (applied.outcomes().getFirst() instanceof Outcome.Done(DeleteRangeResponse response)) {
+          var deleted = response.getPrevKvsList();
+          assertThat(size.heapBytes())
+              .isGreaterThanOrEqualTo(
+                  deleted.stream().mapToLong(KeyValue::getSerializedSize).sum());
+          assertThat(diskBytes)
+              .isGreaterThanOrEqualTo(deleted.stream().mapToLong(kv -> kv.getKey().size()).sum());
+          measured += deleted.size();
+        } else {
+          assertThat(applied.outcomes())
+              .doesNotContain(new Outcome.Refused(EtcdError.DELETE_ANSWER_TOO_LARGE));
+        }
+      }
+    }
+    assertThat(measured).isPositive();
   }
 
   private static void assertRecovers(Engine disk, List<String> expected, boolean crashAgain) {

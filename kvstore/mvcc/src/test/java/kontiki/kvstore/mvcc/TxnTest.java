@@ -81,7 +81,7 @@ class TxnTest extends MvccStoreTestBase {
     assertThat(store.apply(++index, 1, read, false).outcomes()).containsExactly(refused);
     assertThat(store.state().revision()).isEqualTo(2);
     try (StoreView view = store.view()) {
-      assertThatThrownBy(() -> view.read(nested, 500))
+      assertThatThrownBy(() -> view.read(nested, 500, _ -> {}))
           .isInstanceOf(RefusedException.class)
           .hasMessage(EtcdError.TXN_ANSWER_TOO_LARGE.message());
     }

@@ -13,6 +13,7 @@ import kontiki.kvstore.server.auth.TokenProvider;
 import kontiki.kvstore.server.front.CompactionWorker;
 import kontiki.kvstore.server.front.LeaseService;
 import kontiki.kvstore.server.lease.Lessor;
+import kontiki.kvstore.server.memory.LeaseMemory;
 import kontiki.kvstore.server.metrics.StoreMetrics;
 import kontiki.kvstore.server.raft.ApplyListener;
 import kontiki.kvstore.server.raft.RaftNode;
@@ -36,6 +37,7 @@ final class ApplyEventDispatcher implements ApplyListener {
       TokenProvider tokens) {}
 
   private final StoreMetrics meters;
+  private final LeaseMemory leaseMemory;
   private final Consumer<Throwable> onFault;
   private final AtomicBoolean faulted = new AtomicBoolean();
   private volatile @Nullable Components components;
@@ -43,7 +45,8 @@ final class ApplyEventDispatcher implements ApplyListener {
   private volatile Runnable onApplied = () -> {};
   private long compactRevision;
 
-  ApplyEventDispatcher(StoreMetrics meters, Consumer<Throwable> onFault) {
+  ApplyEventDispatcher(StoreMetrics meters, LeaseMemory leaseMemory, Consumer<Throwable> onFault) {
+    this.leaseMemory = leaseMemory;
     this.meters = meters;
     this.onFault = onFault;
   }
@@ -79,6 +82,7 @@ final class ApplyEventDispatcher implements ApplyListener {
     meters.recordApply(entry.commands(), applied, nanos);
     targets.hub.applied(applied);
     targets.lessor.applied(applied.leases());
+    leaseMemory.applied(applied.leases());
     targets.rewriter.changed();
     onApplied.run();
     if (targets.tokens instanceof SimpleTokenProvider simple && !applied.tokens().isEmpty()) {
@@ -92,6 +96,9 @@ final class ApplyEventDispatcher implements ApplyListener {
     Components targets = requireConnected();
     store.readPreviousValuesIf(targets.hub::needsPreviousValues);
     targets.hub.replaced(store.state().revision());
+    try (StoreView view = store.view()) {
+      leaseMemory.reset(view.leases().size());
+    }
     if (targets.tokens instanceof SimpleTokenProvider simple) {
       simple.replaced();
     }

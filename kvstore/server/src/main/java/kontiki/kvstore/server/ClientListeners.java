@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import kontiki.kvstore.server.front.ClientHttpHandler;
+import kontiki.kvstore.server.memory.ClientMemory;
+import kontiki.kvstore.server.memory.GrpcCallMemory;
 import kontiki.pki.transport.HttpHandler;
 import kontiki.pki.transport.TlsIdentity;
 import kontiki.pki.transport.TlsServer;
@@ -37,7 +39,8 @@ final class ClientListeners {
       TransportLimits limits,
       ClientHttpHandler httpHandler,
       List<ServerServiceDefinition> services,
-      Predicate<String> neverBlocks)
+      Predicate<String> neverBlocks,
+      ClientMemory memory)
       throws IOException {
     ClientListeners listeners = new ClientListeners();
     EtcdConfig.Certificates certificates = config.client();
@@ -49,7 +52,7 @@ final class ClientListeners {
     List<String> metrics = config.http().metricsUrls();
     try {
       TlsServer.Builder main = builder("--listen-client-urls", config.listenClient(), identity);
-      main.grpc(services).neverBlocks(neverBlocks);
+      main.grpc(services).neverBlocks(neverBlocks).trace(new GrpcCallMemory(memory));
       listeners.add(http.isEmpty() ? main.http(httpHandler) : main, clientAuth, limits);
       if (!http.isEmpty()) {
         TlsServer.Builder httpOnly = builder("--listen-client-http-urls", http, identity);

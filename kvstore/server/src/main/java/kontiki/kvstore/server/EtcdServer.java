@@ -28,6 +28,7 @@ import kontiki.kvstore.server.front.CallTrackingInterceptor;
 import kontiki.kvstore.server.front.ClientHttpHandler;
 import kontiki.kvstore.server.front.ClusterService;
 import kontiki.kvstore.server.front.CompactionWorker;
+import kontiki.kvstore.server.front.DeletionSpace;
 import kontiki.kvstore.server.front.EtcdRequestLimits;
 import kontiki.kvstore.server.front.EtcdRequestLogger;
 import kontiki.kvstore.server.front.GarbageReclaimer;
@@ -38,6 +39,7 @@ import kontiki.kvstore.server.front.LeaderMonitor;
 import kontiki.kvstore.server.front.LearnerInterceptor;
 import kontiki.kvstore.server.front.LeaseService;
 import kontiki.kvstore.server.front.MaintenanceService;
+import kontiki.kvstore.server.front.SpaceAlarm;
 import kontiki.kvstore.server.front.SpaceQuota;
 import kontiki.kvstore.server.front.WatchService;
 import kontiki.kvstore.server.gateway.JsonGateway;
@@ -49,6 +51,8 @@ import kontiki.kvstore.server.membership.MemberBootstrap;
 import kontiki.kvstore.server.membership.MemberIdentity;
 import kontiki.kvstore.server.membership.MemberPublisher;
 import kontiki.kvstore.server.membership.MembershipReconciler;
+import kontiki.kvstore.server.memory.ClientMemory;
+import kontiki.kvstore.server.memory.LeaseMemory;
 import kontiki.kvstore.server.metrics.GrpcServerMetrics;
 import kontiki.kvstore.server.metrics.MemberMetricsExporter;
 import kontiki.kvstore.server.metrics.PeerProber;
@@ -100,6 +104,7 @@ public final class EtcdServer implements AutoCloseable {
   private final RaftNode node;
   private final WatchHub hub;
   private final Lessor lessor;
+  private final SpaceQuota quota;
   private final CompactionWorker compaction;
   private final StorageRewriter rewriter;
   private final LeaderMonitor leaderMonitor;
@@ -146,7 +151,8 @@ public final class EtcdServer implements AutoCloseable {
             config.minLeaseTtlSeconds(),
             config.raft().election().multipliedBy(NO_LEADER_ELECTION_TIMEOUTS),
             config.limits().maxRangeBytes());
-    ApplyEventDispatcher dispatcher = new ApplyEventDispatcher(meters, onFault);
+    ClientMemory memory = ClientMemory.forHeap(limits.maxRangeBytes());
+    var dispatcher = new ApplyEventDispatcher(meters, new LeaseMemory(memory), onFault);
     List<SocketAddress> peerPorts =
         EndpointUrl.parseAll("--listen-peer-urls", config.listenPeer()).stream()
             .map(EndpointUrl::socketAddress)
@@ -175,26 +181,28 @@ public final class EtcdServer implements AutoCloseable {
     this.corruption = new CorruptionCheck(node, membership, config.corruption(), System::nanoTime);
     dispatcher.setFaultExplainer(membership::diagnose);
     this.hub = new WatchHub(config.watch(), ids, node::store, TaskScheduler.system());
+    this.compaction =
+        new CompactionWorker(
+            node::store, config.limits().compactionRecords(), config.limits().compactionPause());
+    SpaceAlarm spaceAlarm = new SpaceAlarm(node, self.getID(), directory.member());
+    this.quota =
+        new SpaceQuota(
+            node,
+            spaceAlarm,
+            new DeletionSpace(node::store, scans),
+            config.limits().quotaBytes(),
+            new GarbageReclaimer(node::store, compaction));
     this.lessor =
         new Lessor(
             TaskScheduler.system(),
             this::expireLease,
             node.proposer()::proposeAsLeader,
             config.leaseCheckpoints());
-    this.compaction =
-        new CompactionWorker(
-            node::store, config.limits().compactionRecords(), config.limits().compactionPause());
     this.rewriter =
         new StorageRewriter(
             node::store, directory.member().toFile()::getUsableSpace, TaskScheduler.system());
     this.leaderMonitor = new LeaderMonitor(node::role, background, limits.noLeaderTimeout());
     AuthInterceptor authInterceptor = new AuthInterceptor(node, tokens);
-    SpaceQuota quota =
-        new SpaceQuota(
-            node,
-            self.getID(),
-            config.limits().quotaBytes(),
-            new GarbageReclaimer(node::store, compaction));
     LeaseService leases =
         new LeaseService(
             node,
@@ -202,14 +210,14 @@ public final class EtcdServer implements AutoCloseable {
             lessor,
             limits,
             quota,
+            memory,
             new LeaseIdGenerator(self.getID(), clock)::next);
     dispatcher.connect(node, hub, lessor, compaction, rewriter, leases, tokens);
     this.housekeeping =
         new EtcdPeriodicTasks(config, node, quota, membership, leaderMonitor, corruption);
     dispatcher.onApplied(housekeeping::onApplied);
     startRaft();
-    HealthService health = new HealthService(() -> node.role().hasLeader());
-    leaderMonitor.onTick(health::tick);
+    spaceAlarm.start();
     leaderMonitor.onTick(() -> {
       if (hub.watcherCount() > 0) {
         node.subscribeToCommits();
@@ -231,7 +239,7 @@ public final class EtcdServer implements AutoCloseable {
             new LearnerInterceptor(membership::isLearner),
             leaderMonitor,
             kv,
-            new WatchService(hub, node, authInterceptor),
+            new WatchService(hub, node, authInterceptor, memory),
             leases,
             new ClusterService(node, membership, clock),
             new MaintenanceService(
@@ -244,9 +252,9 @@ public final class EtcdServer implements AutoCloseable {
             new AuthService(
                 node, authInterceptor, tokens, new PasswordHasher(config.auth().bcryptCost())),
             ConcurrencyServices.of(kv, leases, hub),
-            health);
+            new HealthService());
     // Base64 is a third larger than the bytes it encodes.
-    this.gateway = new JsonGateway(services, 2 * config.limits().maxRequestBytes());
+    this.gateway = new JsonGateway(services, 2 * config.limits().maxRequestBytes(), memory);
     if (isRestart && node.members().view().voters().size() > 1) {
       new StartupCatchUp(() -> node.role().hasLeader(), node.reads()::barrier)
           .await(limits.noLeaderTimeout(), StartupCatchUp.TIMEOUT);
@@ -259,7 +267,8 @@ public final class EtcdServer implements AutoCloseable {
             new ClientHttpHandler(
                 node, membership::isLearner, metrics(rpcs), gateway, config.http().access()),
             services,
-            kv::neverBlocks);
+            kv::neverBlocks,
+            memory);
   }
 
   /**
@@ -426,7 +435,7 @@ public final class EtcdServer implements AutoCloseable {
 
   private CompletableFuture<?> expireLease(long lease, long term) {
     meters.leaseExpired();
-    return node.proposer().proposeAsLeader(new Command.LeaseExpire(lease), term);
+    return quota.proposeAsLeader(new Command.LeaseExpire(lease), term);
   }
 
   private static TransportLimits transportLimits(EtcdConfig config) {

@@ -94,9 +94,10 @@ class DiskLimitsTest {
         KvClient client = cluster.client(1)) {
       write(client, 30);
       Path filler = disk.fill(24 * MIB);
+      long bytesBefore = bytes(cluster, "snapshots");
       assertThatThrownBy(() -> readSnapshot(client))
           .hasMessageContaining(EtcdError.NO_SPACE.message());
-      assertThat(bytes(cluster, "snapshots")).isZero();
+      assertThat(bytes(cluster, "snapshots")).isEqualTo(bytesBefore);
       client.put(KEY, KEY);
       assertNoAlarm(client);
       Files.delete(filler);

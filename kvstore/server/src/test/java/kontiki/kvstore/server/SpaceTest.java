@@ -19,6 +19,8 @@ import kontiki.kvstore.api.KvClient;
 import kontiki.kvstore.api.pb.AlarmMember;
 import kontiki.kvstore.api.pb.AlarmRequest;
 import kontiki.kvstore.api.pb.AlarmType;
+import kontiki.kvstore.api.pb.AuthGrpc;
+import kontiki.kvstore.api.pb.AuthRoleAddRequest;
 import kontiki.kvstore.api.pb.CompactionRequest;
 import kontiki.kvstore.api.pb.DefragmentRequest;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
@@ -26,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an exceeded quota and a full disk. */
 class SpaceTest {
@@ -104,28 +108,59 @@ class SpaceTest {
     }
   }
 
-  @Test
-  void nearlyFullDiskRaisesAlarmAndRecovers() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void alarmForAFullDiskEndsWhenTheSpaceIsBack(boolean restarts) throws Exception {
     try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 64);
-        TestCluster cluster = TestCluster.started(disk.path(), 1);
-        KvClient client = cluster.client(1)) {
-      client.put(KEY, KEY);
-      String alarmMetric = "kontiki_datastore_alarm_active{type=\"%s\"} %d";
-      assertThat(cluster.get(1, "/metrics").lines()).contains(alarmMetric.formatted("NOSPACE", 0));
-      Path filler = disk.fill(4 << 20);
-      TestCluster.await("the alarm", () -> alarms(client).contains(AlarmType.NOSPACE));
-      assertThat(cluster.get(1, "/metrics").lines())
-          .contains(alarmMetric.formatted("NOSPACE", 1), alarmMetric.formatted("CORRUPT", 0));
-      assertThat(error(() -> client.put(KEY, LARGE))).isEqualTo(EtcdError.NO_SPACE.message());
-      assertThat(client.range(KeyRange.single("k")).getKvs(0).getValue()).isEqualTo(KEY);
-      client.delete(DeleteRangeRequest.newBuilder().setKey(KEY).build());
+        TestCluster cluster = TestCluster.started(disk.path(), 1)) {
+      Path filler;
+      try (KvClient client = cluster.client(1)) {
+        client.put(KEY, KEY);
+        String metric = "kontiki_datastore_alarm_active{type=\"%s\"} %d";
+        assertThat(cluster.get(1, "/metrics").lines()).contains(metric.formatted("NOSPACE", 0));
+        filler = disk.fill(4 << 20);
+        TestCluster.await("the alarm", () -> alarms(client).contains(AlarmType.NOSPACE));
+        assertThat(cluster.get(1, "/metrics").lines())
+            .contains(metric.formatted("NOSPACE", 1), metric.formatted("CORRUPT", 0));
+        assertThat(error(() -> client.put(KEY, LARGE))).isEqualTo(EtcdError.NO_SPACE.message());
+        assertThat(client.range(KeyRange.single("k")).getKvs(0).getValue()).isEqualTo(KEY);
+        client.delete(DeleteRangeRequest.newBuilder().setKey(KEY).build());
+      }
+      if (restarts) {
+        cluster.stop(1);
+      }
       Files.delete(filler);
-      TestCluster.await(
-          "a disarmed alarm",
-          () -> {
-            disarm(client);
-            return alarms(client).isEmpty() && error(() -> client.put(KEY, LARGE)).equals("none");
-          });
+      if (restarts) {
+        cluster.startAll();
+      }
+      try (KvClient client = cluster.client(1)) {
+        TestCluster.await("the alarm to end", () -> alarms(client).isEmpty());
+        assertThat(error(() -> client.put(KEY, LARGE))).isEqualTo("none");
+      }
+    }
+  }
+
+  @Test
+  void alarmFromAClientStaysAcrossARestart() throws Exception {
+    try (TestCluster cluster = TestCluster.started(directory, 1)) {
+      Path marker = cluster.dataDirectory(1).resolve("member/lasting-alarm");
+      try (KvClient client = cluster.client(1)) {
+        var alarm = AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.ACTIVATE);
+        alarm.setAlarm(AlarmType.NOSPACE).setMemberID(cluster.server(1).role().self());
+        var _ = client.maintenance().alarm(alarm.build());
+        TestCluster.await("the marker", () -> Files.exists(marker));
+      }
+      cluster.stop(1);
+      cluster.startAll();
+      try (KvClient client = cluster.client(1)) {
+        // A defragmentation ends with a measurement of the disk.
+        var _ = client.maintenance().defragment(DefragmentRequest.getDefaultInstance());
+        assertThat(error(() -> client.put(KEY, KEY))).isEqualTo(EtcdError.NO_SPACE.message());
+        client.delete(DeleteRangeRequest.newBuilder().setKey(KEY).build());
+        assertThat(alarms(client)).containsExactly(AlarmType.NOSPACE);
+        disarm(client);
+        TestCluster.await("the marker to go", () -> !Files.exists(marker));
+      }
     }
   }
 
@@ -141,8 +176,11 @@ class SpaceTest {
       try (KvClient client = cluster.client(cluster.runningMembers(), Duration.ofSeconds(3))) {
         client.put(KEY, KEY);
         filler = disk.fill(0);
-        // Deletions are allowed during the alarm, until the log runs out of space.
-        while (error(() -> client.delete(deletion())).equals("none")) {
+        // As in etcd, roles can be added during the alarm, until the log runs out of space.
+        var auth = AuthGrpc.newBlockingStub(client.channel());
+        var role = AuthRoleAddRequest.newBuilder();
+        while (error(() -> auth.roleAdd(role.setName(role.getName() + "r".repeat(10_000)).build()))
+            .equals("none")) {
           acknowledged++;
         }
       }
@@ -157,12 +195,7 @@ class SpaceTest {
       cluster.awaitServing();
       try (KvClient client = cluster.client(cluster.runningMembers(), Duration.ofSeconds(3))) {
         assertThat(client.range(KeyRange.single("k")).getCount()).isEqualTo(1);
-        TestCluster.await(
-            "a put",
-            () -> {
-              disarm(client);
-              return error(() -> client.put(KEY, LARGE)).equals("none");
-            });
+        TestCluster.await("a put", () -> error(() -> client.put(KEY, LARGE)).equals("none"));
       }
     }
   }
@@ -196,10 +229,6 @@ class SpaceTest {
   }
 
   private record Interval(long begin, long end) {}
-
-  private static DeleteRangeRequest deletion() {
-    return DeleteRangeRequest.newBuilder().setKey(LARGE).build();
-  }
 
   private static ByteString incompressible(int size) {
     byte[] bytes = new byte[size];

@@ -175,7 +175,7 @@ class WatchTest {
       put("large/" + i, "x".repeat(1 << 20));
     }
     WatchClient stream = new WatchClient(true);
-    stream.create(create().setPrevKv(true));
+    stream.create(create().setPrevKv(true).setFragment(true));
     assertThat(stream.next().getCreated()).isTrue();
     KeyRange large = KeyRange.prefix(prefix + "large/");
     client.delete(

@@ -2,6 +2,7 @@ package kontiki.pki.transport;
 
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerStreamTracer;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -164,6 +165,7 @@ public final class TlsServer implements AutoCloseable {
     private final List<SocketAddress> plain = new ArrayList<>();
     private final List<ServerServiceDefinition> services = new ArrayList<>();
     private final List<ServerInterceptor> interceptors = new ArrayList<>();
+    private final List<ServerStreamTracer.Factory> tracers = new ArrayList<>();
     private @Nullable TlsIdentity identity;
     private ClientAuth clientAuth = ClientAuth.REQUIRED;
     private @Nullable HttpHandler http;
@@ -216,6 +218,12 @@ public final class TlsServer implements AutoCloseable {
     /** Adds an interceptor for all gRPC methods. The last added runs first, as in grpc-java. */
     public Builder intercept(ServerInterceptor interceptor) {
       interceptors.add(interceptor);
+      return this;
+    }
+
+    /** Adds a tracer, which sees the bytes of each gRPC call as they arrive. */
+    public Builder trace(ServerStreamTracer.Factory tracer) {
+      tracers.add(tracer);
       return this;
     }
 
@@ -279,6 +287,7 @@ public final class TlsServer implements AutoCloseable {
           new GrpcServerAdapter(
               services,
               interceptors,
+              tracers,
               new GrpcCallExecutor(
                   executor == null ? Executors.newVirtualThreadPerTaskExecutor() : executor,
                   neverBlocks));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import kontiki.kvstore.mvcc.Engine;
@@ -33,6 +34,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.LevelMetaData;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -53,7 +55,6 @@ public final class RocksEngine implements Engine {
   private static final double BLOOM_BITS = 10;
   private static final long LOG_FILE_BYTES = 4 << 20;
   private static final int LOG_FILES = 2;
-  private static final long INDEX_LEVEL_BYTES = 4 << 20;
 
   /**
    * Each shard has its share of a cache's capacity. The default of 64 shards makes it too small.
@@ -69,6 +70,7 @@ public final class RocksEngine implements Engine {
 
   private final List<RocksObject> owned = new ArrayList<>();
   private final List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
+  private final RocksSettings settings;
   private final DBOptions dbOptions;
   private final RocksDB db;
   private final List<ColumnFamilyHandle> families;
@@ -79,12 +81,14 @@ public final class RocksEngine implements Engine {
   private final ReentrantLock reclaiming = new ReentrantLock();
   private final Consumer<EngineException> onDamage;
   private final CompletableFuture<Void> freed = new CompletableFuture<>();
+  private final AtomicBoolean hasSmallSteps = new AtomicBoolean();
   private int refCount = 1;
   private boolean closed;
 
   private RocksEngine(Path directory, RocksSettings settings, Consumer<EngineException> onDamage)
       throws RocksDBException {
     this.onDamage = onDamage;
+    this.settings = settings;
     Cache cache = own(new LRUCache(settings.blockCacheBytes(), CACHE_SHARD_BITS));
     BlockBasedTableConfig blocks =
         new BlockBasedTableConfig()
@@ -95,18 +99,11 @@ public final class RocksEngine implements Engine {
             .setIndexType(IndexType.kTwoLevelIndexSearch)
             .setPartitionFilters(true)
             .setFilterPolicy(own(new BloomFilter(BLOOM_BITS)));
-    ColumnFamilyOptions family =
+    ColumnFamilyOptions common =
         own(new ColumnFamilyOptions())
             .setTableFormatConfig(blocks)
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
-            .setWriteBufferSize(settings.writeBufferBytes())
             .setLevelCompactionDynamicLevelBytes(true);
-    // A flush adds little to the other tables, at scattered keys. With the default sizes, each few
-    // flushes would rewrite a first level of up to 256 MiB.
-    ColumnFamilyOptions index =
-        own(new ColumnFamilyOptions(family))
-            .setMaxBytesForLevelBase(INDEX_LEVEL_BYTES)
-            .setTargetFileSizeBase(INDEX_LEVEL_BYTES);
     this.dbOptions =
         own(new DBOptions())
             .setCreateIfMissing(true)
@@ -121,8 +118,9 @@ public final class RocksEngine implements Engine {
             .setMaxLogFileSize(LOG_FILE_BYTES)
             .setKeepLogFileNum(LOG_FILES);
     for (Table table : Table.values()) {
-      descriptors.add(
-          new ColumnFamilyDescriptor(familyName(table), table == Table.HISTORY ? family : index));
+      ColumnFamilyOptions options = own(new ColumnFamilyOptions(common));
+      CompactionSizes.usual(settings, table).applyTo(options);
+      descriptors.add(new ColumnFamilyDescriptor(familyName(table), options));
     }
     this.families = new ArrayList<>();
     this.db = RocksDB.open(dbOptions, directory.toString(), descriptors, families);
@@ -239,6 +237,26 @@ public final class RocksEngine implements Engine {
           : failure("cannot compact the store's data", e);
     } finally {
       reclaiming.unlock();
+    }
+  }
+
+  @Override
+  public void rewriteInSmallSteps(boolean isEnabled) {
+    if (hasSmallSteps.getAndSet(isEnabled) == isEnabled) {
+      return;
+    }
+    retain();
+    try {
+      for (Table table : Table.values()) {
+        var options = MutableColumnFamilyOptions.builder();
+        (isEnabled ? CompactionSizes.small(settings) : CompactionSizes.usual(settings, table))
+            .applyTo(options);
+        db.setOptions(family(table), options.build());
+      }
+    } catch (RocksDBException e) {
+      throw failure("cannot change the size of RocksDB's compactions", e);
+    } finally {
+      release();
     }
   }
 

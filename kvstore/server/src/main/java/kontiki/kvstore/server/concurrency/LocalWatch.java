@@ -39,6 +39,7 @@ final class LocalWatch implements WatchSink, AutoCloseable {
             .setKey(key)
             .setRangeEnd(end)
             .setStartRevision(fromRevision)
+            .setFragment(true)
             .build());
     return this;
   }

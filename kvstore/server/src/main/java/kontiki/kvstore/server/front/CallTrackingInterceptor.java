@@ -155,6 +155,8 @@ public final class CallTrackingInterceptor implements ServerInterceptor {
             started,
             now);
       }
+      // The call stays open until the client has read the encoded response.
+      response = null;
     }
   }
 

@@ -10,8 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Defragments RocksDB when the quota or the disk runs low. It does so at most once for each
- * compaction of the history, which is what leaves garbage, and only if the disk has space for a
- * second copy of the data. Thread-safe.
+ * compaction of the history, which is what leaves garbage. Thread-safe.
  */
 public final class GarbageReclaimer {
   private static final Logger LOG = LoggerFactory.getLogger(GarbageReclaimer.class);
@@ -41,8 +40,11 @@ public final class GarbageReclaimer {
       return disk.isLow() || (hasGrown && (isNearQuota || (isNearDiskLimit && hasGarbage)));
     }
 
-    boolean hasSpaceForCopy() {
-      return inUseBytes < disk.availableBytes();
+    /**
+     * On a nearly full disk, RocksDB rewrites its files in steps that fit in half of the reserve.
+     */
+    boolean hasSpaceToRewrite() {
+      return disk.freeBytes() > disk.reservedBytes() / 2;
     }
   }
 
@@ -68,7 +70,7 @@ public final class GarbageReclaimer {
    */
   synchronized boolean start(Runnable onFinished) {
     long revision = store.get().state().compactRevision();
-    if (running.isDone() && revision > reclaimedRevision && usage.hasSpaceForCopy()) {
+    if (running.isDone() && revision > reclaimedRevision && usage.hasSpaceToRewrite()) {
       reclaimedRevision = revision;
       running =
           CompletableFuture.runAsync(

@@ -1,16 +1,20 @@
 package kontiki.kvstore.server.front;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.mvcc.AnswerTooLargeException;
 import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.RangeAnswer;
 import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.StoreClosedException;
+import kontiki.kvstore.server.memory.CallMemory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +63,36 @@ final class GrpcResponses {
     send(response, client);
   }
 
+  /**
+   * Like {@link #respond}, for a source that charges its response to the {@link CallMemory}. If
+   * other calls use the memory, the source runs again on the executor once that is free.
+   */
+  static <T> void respondWithinMemory(
+      ResponseSupplier<T> source, Executor executor, StreamObserver<T> client) {
+    T response;
+    try {
+      response = source.get();
+    } catch (CallMemory.ShortageException shortage) {
+      CallMemory memory = CallMemory.current();
+      Runnable again = Context.current().wrap(() -> respondWithinMemory(source, executor, client));
+      var _ =
+          memory
+              .reserveResponse(shortage.bytes())
+              .thenAccept(isReserved -> {
+                if (isReserved) {
+                  executor.execute(again);
+                } else {
+                  client.onError(memory.refuse().asException());
+                }
+              });
+      return;
+    } catch (RuntimeException e) {
+      fail(e, client);
+      return;
+    }
+    send(response, client);
+  }
+
   /** Blocks on a read barrier; throws {@link RefusedException} if it fails. */
   static void awaitBarrier(CompletableFuture<Outcome> barrier) {
     if (barrier.join() instanceof Outcome.Refused refused) {
@@ -67,7 +101,9 @@ final class GrpcResponses {
   }
 
   static void fail(Throwable failure, StreamObserver<?> client) {
-    if (failure instanceof RefusedException refused) {
+    if (failure instanceof CompletionException && failure.getCause() != null) {
+      fail(failure.getCause(), client);
+    } else if (failure instanceof RefusedException refused) {
       client.onError(refused.error().asException());
     } else if (failure instanceof StoreClosedException) {
       client.onError(EtcdError.STOPPED.asException());

@@ -49,7 +49,8 @@ public final class GrpcServices {
     return Stream.concat(plain, encoded)
         .map(service -> {
           rpcs.add(service);
-          return ServerInterceptors.intercept(service, leaders, learners, authInterceptor, calls);
+          return ServerInterceptors.intercept(
+              service, new RequestFlowControl(), leaders, learners, authInterceptor, calls);
         })
         .toList();
   }

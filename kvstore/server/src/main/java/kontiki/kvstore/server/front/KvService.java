@@ -30,8 +30,10 @@ import kontiki.kvstore.mvcc.Outcome;
 import kontiki.kvstore.mvcc.RangeAnswer;
 import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.RequestChecks;
+import kontiki.kvstore.mvcc.ResponseSize;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.auth.AuthInterceptor;
+import kontiki.kvstore.server.memory.CallMemory;
 import kontiki.kvstore.server.metrics.StoreMetrics;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.telemetry.EtcdRequestTrace;
@@ -52,12 +54,10 @@ public final class KvService extends KVGrpc.KVImplBase {
   /** Overhead of a write in an etcd log entry; etcd applies the size limit to the entry. */
   private static final int ENVELOPE_BYTES = 18;
 
-  private static final long ANY_NUMBER = Integer.MAX_VALUE;
-
   private final RaftNode node;
   private final AuthInterceptor authInterceptor;
   private final EtcdRequestLimits limits;
-  private final SpaceQuota quota;
+  private final WriteResponseMemory writes;
   private final CompactionWorker compaction;
   private final StoreMetrics meters;
   private final Executor scans;
@@ -78,7 +78,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     this.node = node;
     this.authInterceptor = authInterceptor;
     this.limits = limits;
-    this.quota = quota;
+    this.writes = new WriteResponseMemory(node::store, quota::propose, limits, scans);
     this.compaction = compaction;
   }
 
@@ -102,17 +102,36 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void range(RangeRequest request, StreamObserver<RangeResponse> client) {
-    range(request, StoreView::range, client);
+    range(request, KvService::parsed, client);
   }
 
   private void encodedRange(RangeRequest request, StreamObserver<Object> client) {
     range(request, KvService::encoded, client);
   }
 
+  private static RangeResponse parsed(StoreView view, RangeRequest request, long maxBytes) {
+    return view.range(request, maxBytes, CallMemory.current()::requireResponse);
+  }
+
   private static Object encoded(StoreView view, RangeRequest request, long maxBytes) {
-    return RangeAnswer.suits(view, request)
-        ? RangeAnswer.of(view, request, maxBytes)
-        : view.range(request, maxBytes);
+    if (!RangeAnswer.suits(view, request)) {
+      return parsed(view, request, maxBytes);
+    }
+    CallMemory memory = CallMemory.current();
+    RangeAnswer response = RangeAnswer.of(view, request, maxBytes);
+    long bytes =
+        switch (memory.protocol()) {
+          case GRPC -> response.size();
+          case JSON -> ResponseSize.heapBytes(response.size(), response.keys());
+        };
+    try {
+      memory.requireResponse(bytes);
+    } catch (RuntimeException e) {
+      response.close();
+      throw e;
+    }
+    memory.shrinkResponse(bytes);
+    return response;
   }
 
   private interface RangeReader<T> {
@@ -146,8 +165,8 @@ public final class KvService extends KVGrpc.KVImplBase {
     Runnable response =
         Context.current()
             .wrap(
-                EtcdRequestTrace.propagate(
-                    () -> GrpcResponses.respond(() -> fromView(reader), client)));
+                EtcdRequestTrace.propagate(() ->
+                    GrpcResponses.respondWithinMemory(() -> fromView(reader), executor, client)));
     if (serializable) {
       executor.execute(response);
       return;
@@ -208,7 +227,7 @@ public final class KvService extends KVGrpc.KVImplBase {
       return;
     }
     GrpcResponses.respondWhenDone(
-        authInterceptor.propose(new Command.Put(request), quota::propose),
+        authInterceptor.propose(new Command.Put(request), writes::propose),
         PutResponse.class,
         client);
   }
@@ -219,12 +238,10 @@ public final class KvService extends KVGrpc.KVImplBase {
         || rejectIfTooLarge(request, client)) {
       return;
     }
-    Command.DeleteRange delete =
-        maxReturnedKeys(request) > 1
-            ? new Command.DeleteRange(request, limits.maxRangeBytes())
-            : new Command.DeleteRange(request);
     GrpcResponses.respondWhenDone(
-        authInterceptor.propose(delete), DeleteRangeResponse.class, client);
+        authInterceptor.propose(new Command.DeleteRange(request), writes::propose),
+        DeleteRangeResponse.class,
+        client);
   }
 
   @Override
@@ -248,13 +265,10 @@ public final class KvService extends KVGrpc.KVImplBase {
     if (rejectIfTooLarge(request, client)) {
       return;
     }
-    // With a size limit, a range that has a sort order counts in full, whatever its key limit.
-    Command.Txn txn =
-        maxReturnedKeys(request) > Math.max(1, limits.maxRangeBytes() / limits.maxRequestBytes())
-            ? new Command.Txn(request, limits.maxRangeBytes())
-            : new Command.Txn(request);
     GrpcResponses.respondWhenDone(
-        authInterceptor.propose(txn, quota::propose), TxnResponse.class, client);
+        authInterceptor.propose(new Command.Txn(request), writes::propose),
+        TxnResponse.class,
+        client);
   }
 
   /**
@@ -296,7 +310,8 @@ public final class KvService extends KVGrpc.KVImplBase {
 
   private TxnResponse read(StoreView view, TxnRequest request) {
     authInterceptor.access(view).check(request);
-    TxnResponse response = view.read(request, limits.maxRangeBytes());
+    TxnResponse response =
+        view.read(request, limits.maxRangeBytes(), CallMemory.current()::requireResponse);
     meters.recordRead(request.getCompareCount() + response.getResponsesCount());
     return response;
   }
@@ -341,46 +356,9 @@ public final class KvService extends KVGrpc.KVImplBase {
     };
   }
 
-  /**
-   * Returns how many keys the response may hold. A few keys, as in Kubernetes updates, are no
-   * larger than the requests that wrote them and need no size limit.
-   */
-  private static long maxReturnedKeys(TxnRequest txn) {
-    return Math.max(maxReturnedKeys(txn.getSuccessList()), maxReturnedKeys(txn.getFailureList()));
-  }
-
-  private static long maxReturnedKeys(List<RequestOp> ops) {
-    long keys = 0;
-    for (RequestOp op : ops) {
-      keys +=
-          switch (op.getRequestCase()) {
-            case REQUEST_RANGE -> maxReturnedKeys(op.getRequestRange());
-            case REQUEST_TXN -> maxReturnedKeys(op.getRequestTxn());
-            case REQUEST_DELETE_RANGE -> maxReturnedKeys(op.getRequestDeleteRange());
-            case REQUEST_PUT -> op.getRequestPut().getPrevKv() ? 1 : 0;
-            case REQUEST_NOT_SET -> 0;
-          };
-    }
-    return keys;
-  }
-
-  private static long maxReturnedKeys(RangeRequest range) {
-    if (range.getRangeEnd().isEmpty()) {
-      return 1;
-    }
-    return range.getLimit() > 0 ? Math.min(range.getLimit(), ANY_NUMBER) : ANY_NUMBER;
-  }
-
-  private static long maxReturnedKeys(DeleteRangeRequest delete) {
-    if (!delete.getPrevKv()) {
-      return 0;
-    }
-    return delete.getRangeEnd().isEmpty() ? 1 : ANY_NUMBER;
-  }
-
   private static boolean readsOneKey(TxnRequest txn) {
     return txn.getCompareList().stream().allMatch(compare -> compare.getRangeEnd().isEmpty())
-        && maxReturnedKeys(txn) <= 1
+        && WriteResponseMemory.maxReturnedKeys(txn) <= 1
         && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
             .allMatch(op -> !op.hasRequestTxn() && op.getRequestRange().getRangeEnd().isEmpty());
   }

@@ -2,6 +2,8 @@ package kontiki.kvstore.server.front;
 
 import io.grpc.stub.StreamObserver;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,9 @@ import kontiki.kvstore.mvcc.StoreState;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.auth.AuthInterceptor;
 import kontiki.kvstore.server.lease.Lessor;
+import kontiki.kvstore.server.memory.CallMemory;
+import kontiki.kvstore.server.memory.ClientMemory;
+import kontiki.kvstore.server.memory.LeaseMemory;
 import kontiki.kvstore.server.raft.PeerMessage;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.RaftStatus;
@@ -42,11 +47,15 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private static final long LEADER_TIMEOUT_SECONDS = 5;
   private static final long RETRY_MILLIS = 50;
 
+  /** An estimate of the heap that each lease needs in a list. */
+  private static final long LEASE_STATUS_BYTES = 80;
+
   private final RaftNode node;
   private final AuthInterceptor authInterceptor;
   private final Lessor lessor;
   private final EtcdRequestLimits limits;
   private final SpaceQuota quota;
+  private final ClientMemory memory;
   private final LongSupplier ids;
 
   /**
@@ -58,7 +67,9 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       Lessor lessor,
       EtcdRequestLimits limits,
       SpaceQuota quota,
+      ClientMemory memory,
       LongSupplier ids) {
+    this.memory = memory;
     this.node = node;
     this.authInterceptor = authInterceptor;
     this.lessor = lessor;
@@ -73,6 +84,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
       client.onError(EtcdError.LEASE_TTL_TOO_LARGE.asException());
       return;
     }
+    if (!memory.hasRoomForLasting(LeaseMemory.LEASE_BYTES)) {
+      client.onError(memory.refuse().asException());
+      return;
+    }
     long id = request.getID() == 0 ? ids.getAsLong() : request.getID();
     long ttl = Math.max(request.getTTL(), limits.minLeaseTtlSeconds());
     GrpcResponses.respondWhenDone(
@@ -84,7 +99,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   @Override
   public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> client) {
     GrpcResponses.respondWhenDone(
-        authInterceptor.propose(new Command.LeaseRevoke(request.getID())),
+        authInterceptor.propose(new Command.LeaseRevoke(request.getID()), quota::propose),
         LeaseRevokeResponse.class,
         client);
   }
@@ -137,7 +152,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   @Override
   public void leaseTimeToLive(
       LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> client) {
-    GrpcResponses.respond(
+    GrpcResponses.respondWithinMemory(
         () -> {
           GrpcResponses.awaitBarrier(node.reads().barrier());
           LeaseTimeToLiveResponse.Builder response =
@@ -152,7 +167,8 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             }
             long millis = queryLeader(new PeerMessage.LeaseRemaining(request.getID()));
             if (request.getKeys()) {
-              response.addAllKeys(view.leaseKeys(request.getID()));
+              response.addAllKeys(
+                  view.leaseKeys(request.getID(), CallMemory.current()::requireResponse));
             }
             return response
                 .setTTL(millis < 0 ? -1 : TimeUnit.MILLISECONDS.toSeconds(millis))
@@ -160,25 +176,29 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 .build();
           }
         },
+        node.background(),
         client);
   }
 
   @Override
   public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> client) {
-    GrpcResponses.respond(
+    GrpcResponses.respondWithinMemory(
         () -> {
           GrpcResponses.awaitBarrier(node.reads().barrier());
           LeaseLeasesResponse.Builder response =
               LeaseLeasesResponse.newBuilder().setHeader(header());
           try (StoreView view = node.store().view()) {
             Access access = authInterceptor.access(view);
-            for (LeaseTable.Lease lease : view.leases()) {
+            List<LeaseTable.Lease> leases = view.leases();
+            CallMemory.current().requireResponse(leases.size() * LEASE_STATUS_BYTES);
+            for (LeaseTable.Lease lease : leases) {
               access.leaseReads(lease.id());
               response.addLeases(LeaseStatus.newBuilder().setID(lease.id()));
             }
           }
           return response.build();
         },
+        node.background(),
         client);
   }
 
@@ -191,14 +211,17 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
   }
 
   private long handleAsLeader(PeerMessage message) {
-    LongSupplier query =
+    CompletableFuture<Long> query =
         switch (message) {
-          case PeerMessage.LeaseRenew renew -> () -> lessor.renew(renew.id());
-          case PeerMessage.LeaseRemaining remaining -> () -> lessor.remainingMillis(remaining.id());
+          case PeerMessage.LeaseRenew renew ->
+              lessor.renewAsLeader(node::role, node.reads(), renew.id());
+          case PeerMessage.LeaseRemaining remaining ->
+              lessor.queryAsLeader(
+                  node::role, node.reads(), () -> lessor.remainingMillis(remaining.id()));
           default -> throw new IllegalArgumentException("not a lease message: " + message);
         };
     try {
-      long result = lessor.queryAsLeader(node::role, node.reads(), query).join();
+      long result = query.join();
       boolean mustRetry =
           result > 0
               && message instanceof PeerMessage.LeaseRenew renew

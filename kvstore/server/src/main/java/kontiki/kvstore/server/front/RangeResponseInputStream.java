@@ -1,9 +1,8 @@
 package kontiki.kvstore.server.front;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -51,9 +50,9 @@ final class RangeResponseInputStream extends InputStream implements Drainable, K
   private InputStream buffered() throws IOException {
     InputStream stream = buffered;
     if (stream == null) {
-      ByteArrayOutputStream bytes = new ByteArrayOutputStream(response.size());
+      ByteString.Output bytes = ByteString.newOutput(response.size());
       response.writeTo(bytes);
-      stream = new ByteArrayInputStream(bytes.toByteArray());
+      stream = bytes.toByteString().newInput();
       buffered = stream;
     }
     return stream;

@@ -4,17 +4,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import kontiki.kvstore.api.EtcdError;
-import kontiki.kvstore.api.pb.AlarmMember;
-import kontiki.kvstore.api.pb.AlarmType;
 import kontiki.kvstore.api.pb.PutRequest;
 import kontiki.kvstore.api.pb.RequestOp;
 import kontiki.kvstore.api.pb.TxnRequest;
 import kontiki.kvstore.mvcc.Command;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.Outcome;
-import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.raft.health.HealthMonitor.Quorum;
 import kontiki.kvstore.server.raft.storage.DiskSpace;
@@ -24,10 +20,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Enforces the storage quota and keeps the disk from filling up. A write that would not fit is
  * rejected before it is proposed, and the member raises the NOSPACE alarm through raft; every
- * member then rejects such writes until the alarm is disarmed. Usage is measured periodically, and
- * writes admitted since the last measurement count as used. The quota is not enforced while garbage
- * is being reclaimed, and a full disk raises no alarm while a majority can serve without this
- * member. Thread-safe.
+ * member then rejects such writes until the {@link SpaceAlarm} is disarmed. Usage is measured
+ * periodically, and writes admitted since the last measurement count as used. The quota is not
+ * enforced while garbage is being reclaimed, and a full disk raises no alarm while a majority can
+ * serve without this member. Thread-safe.
  */
 public final class SpaceQuota {
   private static final Logger LOG = LoggerFactory.getLogger(SpaceQuota.class);
@@ -45,8 +41,12 @@ public final class SpaceQuota {
 
   private static final long WAIT_MILLIS = 200;
 
+  /** The free space that RocksDB's usual compactions can need, however large the data is. */
+  private static final long MAX_REWRITE_BYTES = 512 << 20;
+
   private final RaftNode node;
-  private final AlarmMember alarm;
+  private final SpaceAlarm alarm;
+  private final DeletionSpace deletions;
   private final long quotaBytes;
   private final GarbageReclaimer reclaimer;
   private final AtomicLong quotaRemaining = new AtomicLong(Long.MAX_VALUE);
@@ -57,9 +57,15 @@ public final class SpaceQuota {
   /**
    * @param quotaBytes negative for no quota
    */
-  public SpaceQuota(RaftNode node, long memberId, long quotaBytes, GarbageReclaimer reclaimer) {
+  public SpaceQuota(
+      RaftNode node,
+      SpaceAlarm alarm,
+      DeletionSpace deletions,
+      long quotaBytes,
+      GarbageReclaimer reclaimer) {
     this.node = node;
-    this.alarm = AlarmMember.newBuilder().setMemberID(memberId).setAlarm(AlarmType.NOSPACE).build();
+    this.alarm = alarm;
+    this.deletions = deletions;
     this.quotaBytes = quotaBytes;
     this.reclaimer = reclaimer;
   }
@@ -70,11 +76,18 @@ public final class SpaceQuota {
    */
   public CompletableFuture<Outcome> propose(Command command) {
     long cost = cost(command);
-    return cost == 0 ? node.proposer().propose(command) : propose(command, cost, MAX_WAITS);
+    return deletions.admit(
+        command,
+        () -> cost == 0 ? node.proposer().propose(command) : propose(command, cost, MAX_WAITS));
+  }
+
+  /** Proposes the command as the leader of this term, if there is space for its deletions. */
+  public CompletableFuture<Outcome> proposeAsLeader(Command command, long term) {
+    return deletions.admit(command, () -> node.proposer().proposeAsLeader(command, term));
   }
 
   private CompletableFuture<Outcome> propose(Command command, long cost, int waits) {
-    if (isRaised(other -> other.getAlarm() == AlarmType.NOSPACE)) {
+    if (alarm.isRaisedByAnyMember()) {
       return CompletableFuture.completedFuture(new Outcome.Refused(EtcdError.NO_SPACE));
     }
     if (diskRemaining.getAndAdd(-cost) <= 0) {
@@ -88,7 +101,7 @@ public final class SpaceQuota {
     if (quotaRemaining.addAndGet(-cost) > 0 || reclaimer.start(this::measureAfterReclaim)) {
       return node.proposer().propose(command);
     }
-    return raiseAlarm().thenApply(_ -> new Outcome.Refused(EtcdError.NO_SPACE));
+    return alarm.raiseForQuota().thenApply(_ -> new Outcome.Refused(EtcdError.NO_SPACE));
   }
 
   /** Returns the quota; negative if there is none. */
@@ -117,6 +130,10 @@ public final class SpaceQuota {
     long usedBytes = store.engine().sizeBytes();
     var usage =
         new GarbageReclaimer.Usage(usedBytes, store.engine().sizeInUseBytes(), node.disks().data());
+    store
+        .engine()
+        .rewriteInSmallSteps(
+            Math.min(usedBytes, MAX_REWRITE_BYTES) > usage.disk().availableBytes());
     long quotaLeft = quotaBytes < 0 ? Long.MAX_VALUE : quotaBytes - usedBytes;
     if ((reclaimer.isDue(usage, quotaBytes) || quotaLeft <= 0) && mayReclaim) {
       isReclaiming |= reclaimer.start(this::measureAfterReclaim);
@@ -130,12 +147,17 @@ public final class SpaceQuota {
     Quorum quorum = node.health().quorumWithFullDisk();
     quotaRemaining.set(quotaLeft);
     diskRemaining.set(quorum == Quorum.WITHOUT_MEMBER ? Long.MAX_VALUE : disk.availableBytes());
+    if (quorum == Quorum.WITHOUT_MEMBER) {
+      deletions.admitAll();
+    } else {
+      deletions.measured(disk, usedBytes, store.state().keys());
+    }
     isLow = Math.min(quotaLeft, disk.availableBytes()) < 1L << 30;
     long revision = store.state().revision();
     boolean hasNewWrites = revision > measuredRevision.getAndSet(revision);
     boolean isDiskFull = quorum == Quorum.NEEDS_MEMBER;
     if (shouldRaiseAlarm(quotaLeft <= 0 && !isReclaiming, isDiskFull, hasNewWrites)
-        && !isRaised(alarm::equals)) {
+        && !alarm.isRaised()) {
       LOG.warn(
           "no space: only reads, deletions and compactions are allowed; {} used_bytes={}"
               + " quota_bytes={} disk_free_bytes={}",
@@ -143,7 +165,15 @@ public final class SpaceQuota {
           usedBytes,
           quotaBytes,
           disk.freeBytes());
-      var _ = raiseAlarm();
+      if (isDiskFull) {
+        alarm.raiseForDisk();
+      } else {
+        var _ = alarm.raiseForQuota();
+      }
+    } else {
+      // The margin keeps a disk at the threshold from raising and disarming the alarm repeatedly.
+      alarm.update(
+          quorum == Quorum.WITHOUT_MEMBER || disk.availableBytes() > disk.reservedBytes() / 4);
     }
   }
 
@@ -194,17 +224,5 @@ public final class SpaceQuota {
       }
     }
     return sum;
-  }
-
-  private CompletableFuture<Outcome> raiseAlarm() {
-    return isRaised(alarm::equals)
-        ? CompletableFuture.completedFuture(Outcome.Unanswered.UNANSWERED)
-        : node.proposer().propose(new Command.SetAlarm(alarm, true));
-  }
-
-  private boolean isRaised(Predicate<AlarmMember> filter) {
-    try (StoreView view = node.store().view()) {
-      return view.alarms().stream().anyMatch(filter);
-    }
   }
 }

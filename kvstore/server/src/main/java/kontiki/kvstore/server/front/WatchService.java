@@ -16,6 +16,7 @@ import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.mvcc.StoreClosedException;
 import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.auth.AuthInterceptor;
+import kontiki.kvstore.server.memory.ClientMemory;
 import kontiki.kvstore.server.raft.RaftNode;
 import kontiki.kvstore.server.watch.ServerWatchStream;
 import kontiki.kvstore.server.watch.WatchHub;
@@ -29,8 +30,11 @@ public final class WatchService {
   private final WatchHub hub;
   private final RaftNode node;
   private final AuthInterceptor authInterceptor;
+  private final ClientMemory memory;
 
-  public WatchService(WatchHub hub, RaftNode node, AuthInterceptor authInterceptor) {
+  public WatchService(
+      WatchHub hub, RaftNode node, AuthInterceptor authInterceptor, ClientMemory memory) {
+    this.memory = memory;
     this.hub = hub;
     this.node = node;
     this.authInterceptor = authInterceptor;
@@ -45,7 +49,7 @@ public final class WatchService {
   private StreamObserver<WatchRequest> watch(StreamObserver<Object> client) {
     var out = (ServerCallStreamObserver<Object>) client;
     out.setOnReadyThreshold(UNSENT_BYTES);
-    ServerWatchStream stream = hub.open(new Sink(out));
+    ServerWatchStream stream = hub.open(new Sink(out, memory));
     out.setOnReadyHandler(() -> hub.ready(stream));
     out.setOnCancelHandler(() -> hub.close(stream));
     return new RequestObserver(stream);
@@ -107,7 +111,22 @@ public final class WatchService {
     return "rpc error: code = " + code + " desc = " + status.getDescription();
   }
 
-  private record Sink(ServerCallStreamObserver<Object> out) implements WatchSink {
+  private record Sink(ServerCallStreamObserver<Object> out, ClientMemory memory)
+      implements WatchSink {
+    @Override
+    public boolean tryHold(long bytes) {
+      boolean hasRoom = memory.hasRoomForLasting(bytes);
+      if (hasRoom) {
+        memory.addLasting(bytes);
+      }
+      return hasRoom;
+    }
+
+    @Override
+    public void release(long bytes) {
+      memory.addLasting(-bytes);
+    }
+
     @Override
     public boolean ready() {
       return out.isReady();

@@ -9,9 +9,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import kontiki.kvstore.mvcc.RefusedException;
+import kontiki.kvstore.server.memory.CallMemory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,20 +47,24 @@ final class GatewayJson {
     /**
      * @param limit the maximum size of one value, in bytes
      */
-    RequestReader(InputStream body, Message prototype, int limit) {
-      this.body = new JsonValueLimitStream(body, limit);
+    RequestReader(InputStream body, Message prototype, int limit, CallMemory memory) {
+      this.body = new JsonValueLimitStream(body, limit, memory);
       this.values = new JsonStreamParser(new InputStreamReader(this.body, StandardCharsets.UTF_8));
       this.prototype = prototype;
     }
 
-    /** Blocks until the client sends the next request. Returns null at the end of the body. */
+    /**
+     * Blocks until the client sends the next request. Returns null at the end of the body.
+     *
+     * @throws RefusedException if there is no memory for the request
+     */
     @Nullable Message next() throws BadJsonException {
       try {
+        body.nextValue();
         if (!values.hasNext()) {
           return null;
         }
         JsonElement value = values.next();
-        body.nextValue();
         Message.Builder message = prototype.newBuilderForType();
         PARSER.merge(value.toString(), message);
         return message.build();
@@ -76,6 +83,10 @@ final class GatewayJson {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot convert the message to JSON", e);
     }
+  }
+
+  static void write(Message message, Appendable out) throws IOException {
+    PRINTER.appendTo(message, out);
   }
 
   /** Returns an error body. The text appears twice, for clients of both grpc-gateway versions. */

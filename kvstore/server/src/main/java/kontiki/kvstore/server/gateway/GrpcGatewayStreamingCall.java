@@ -37,21 +37,24 @@ final class GrpcGatewayStreamingCall extends ClientCall.Listener<Message> {
             channel.newCall(method, CallOptions.DEFAULT),
             !method.getType().clientSendsOneMessage());
     started.call.start(started, new Metadata());
-    started.call.request(1);
     return started;
   }
 
-  /** Waits for a message. Returns null if the call succeeded, and throws if it failed. */
+  /**
+   * Waits for a message. Returns null if the call succeeded, and throws if it failed. The message
+   * is requested only now, so the server counts the previous one as unsent while it is being
+   * written.
+   */
   @Nullable Message read() throws InterruptedException, StatusException {
     lock.lockInterruptibly();
     try {
+      call.request(1);
       while (received == null && closeStatus == null) {
         changed.await();
       }
       Message next = received;
       if (next != null) {
         received = null;
-        call.request(1);
         return next;
       }
       if (closeStatus != null && !closeStatus.isOk()) {

@@ -1,5 +1,6 @@
 package kontiki.kvstore.server.gateway;
 
+import com.google.common.io.ByteStreams;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -18,7 +19,9 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -26,9 +29,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import kontiki.kvstore.mvcc.RefusedException;
 import kontiki.kvstore.server.gateway.GatewayJson.BadJsonException;
 import kontiki.kvstore.server.gateway.GatewayJson.RequestReader;
 import kontiki.kvstore.server.gateway.GrpcGatewayPathTable.Route;
+import kontiki.kvstore.server.memory.CallMemory;
+import kontiki.kvstore.server.memory.ClientMemory;
 import kontiki.pki.transport.Headers;
 import kontiki.pki.transport.HttpExchange;
 import kontiki.pki.transport.ResponseBody;
@@ -48,9 +54,14 @@ public final class JsonGateway implements AutoCloseable {
   private static final Pattern METADATA_NAME = Pattern.compile("[0-9a-z._-]+");
   private static final Pattern BETA_PREFIX = Pattern.compile("^/v3beta/");
 
+  /** A response up to this size is converted at once, and sent with its length. */
+  private static final int MAX_BUFFERED_BYTES = 16 << 10;
+
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final GrpcGatewayPathTable routes;
   private final int maxBodyBytes;
+  private final ClientMemory budget;
+  private final GatewayCallMemory calls = new GatewayCallMemory();
   private final Server server;
   private final ManagedChannel channel;
 
@@ -58,7 +69,9 @@ public final class JsonGateway implements AutoCloseable {
    * @param services all services that etcd's gateway exposes
    * @param maxBodyBytes the maximum size of one JSON value
    */
-  public JsonGateway(List<ServerServiceDefinition> services, int maxBodyBytes) {
+  public JsonGateway(
+      List<ServerServiceDefinition> services, int maxBodyBytes, ClientMemory budget) {
+    this.budget = budget;
     this.routes = new GrpcGatewayPathTable(services);
     this.maxBodyBytes = maxBodyBytes;
     String name = InProcessServerBuilder.generateName();
@@ -67,6 +80,7 @@ public final class JsonGateway implements AutoCloseable {
           InProcessServerBuilder.forName(name)
               .executor(executor)
               .addServices(services)
+              .intercept(calls)
               .build()
               .start();
     } catch (IOException e) {
@@ -99,26 +113,38 @@ public final class JsonGateway implements AutoCloseable {
     } else {
       Context.CancellableContext caller = Context.ROOT.withCancellation();
       Context previous = caller.attach();
-      try {
+      Metadata headers = metadata(exchange);
+      try (CallMemory memory = new CallMemory(budget, CallMemory.Protocol.JSON)) {
+        calls.add(headers, memory);
         exchange.onClose(() -> executor.execute(() -> caller.cancel(null)));
-        call(exchange, route);
+        call(exchange, route, headers, memory);
       } finally {
+        calls.remove(headers);
         caller.detach(previous);
         caller.cancel(null);
       }
     }
   }
 
-  private void call(HttpExchange exchange, Route route) throws IOException, InterruptedException {
+  private void call(HttpExchange exchange, Route route, Metadata headers, CallMemory memory)
+      throws IOException, InterruptedException {
     Channel intercepted =
-        ClientInterceptors.intercept(
-            channel, MetadataUtils.newAttachHeadersInterceptor(metadata(exchange)));
-    RequestReader requests = new RequestReader(exchange.body(), route.prototype(), maxBodyBytes);
+        ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    RequestReader requests =
+        new RequestReader(exchange.body(), route.prototype(), maxBodyBytes, memory);
     Message first;
     try {
       first = requests.next();
     } catch (BadJsonException e) {
       fail(exchange, Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
+      return;
+    } catch (RefusedException e) {
+      memory.releaseRequest();
+      if (route.method().getType().clientSendsOneMessage()) {
+        // Many HTTP/1.1 clients read no response before they have sent their whole request.
+        ByteStreams.exhaust(ByteStreams.limit(exchange.body(), maxBodyBytes));
+      }
+      fail(exchange, e.error().status());
       return;
     }
     if (route.method().getType() == MethodType.UNARY) {
@@ -134,7 +160,7 @@ public final class JsonGateway implements AutoCloseable {
   }
 
   private static void unary(
-      HttpExchange exchange, Channel intercepted, Route route, Message request) {
+      HttpExchange exchange, Channel intercepted, Route route, Message request) throws IOException {
     Message response;
     try {
       response =
@@ -143,7 +169,11 @@ public final class JsonGateway implements AutoCloseable {
       fail(exchange, e.getStatus());
       return;
     }
-    exchange.respond(200, JSON, GatewayJson.toJson(response).getBytes(StandardCharsets.UTF_8));
+    if (response.getSerializedSize() <= MAX_BUFFERED_BYTES) {
+      exchange.respond(200, JSON, GatewayJson.toJson(response).getBytes(StandardCharsets.UTF_8));
+    } else {
+      write(exchange.stream(200, JSON), "", response, "");
+    }
   }
 
   /** Forwards requests on a separate thread, because a client may keep sending while it reads. */
@@ -160,7 +190,7 @@ public final class JsonGateway implements AutoCloseable {
       Message response = call.read();
       while (response != null) {
         out = out == null ? exchange.stream(200, JSON) : out;
-        write(out, "{\"result\":" + GatewayJson.toJson(response) + "}");
+        write(out, "{\"result\":", response, "}\n");
         response = call.read();
       }
       if (out == null) {
@@ -184,7 +214,7 @@ public final class JsonGateway implements AutoCloseable {
         next = requests.next();
       }
       call.halfClose();
-    } catch (BadJsonException e) {
+    } catch (BadJsonException | RefusedException e) {
       call.cancel(e.getMessage(), e);
     } catch (IllegalStateException e) {
       // The call is already closed. The reading thread reports its status.
@@ -197,6 +227,14 @@ public final class JsonGateway implements AutoCloseable {
   private static void write(ResponseBody out, String line) throws IOException {
     out.write((line + "\n").getBytes(StandardCharsets.UTF_8));
     out.flush();
+  }
+
+  /** Converts the message while it is sent, because its JSON can be many times its size. */
+  private static void write(ResponseBody out, String before, Message message, String after)
+      throws IOException {
+    Writer text = new OutputStreamWriter(out, StandardCharsets.UTF_8);
+    GatewayJson.write(message, text.append(before));
+    text.append(after).flush();
   }
 
   private static void fail(HttpExchange exchange, Status status) {

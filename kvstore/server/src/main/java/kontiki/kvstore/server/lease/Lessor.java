@@ -231,6 +231,25 @@ public final class Lessor implements AutoCloseable {
   }
 
   /**
+   * Like {@link #queryAsLeader} with {@link #renew}. As in etcd, the renewal of a running lease
+   * does not wait for earlier entries to be applied, because the lease could expire behind a slow
+   * one.
+   */
+  public CompletableFuture<Long> renewAsLeader(
+      Supplier<RaftStatus> role, ReadIndex reads, long lease) {
+    RaftStatus before = role.get();
+    return reads
+        .confirmLeadership()
+        .thenCompose(isConfirmed -> {
+          long ttl =
+              isConfirmed && role.get().equals(before) ? queryIfLeading(() -> renew(lease)) : 0;
+          return ttl > 0
+              ? CompletableFuture.completedFuture(ttl)
+              : queryAsLeader(role, reads, () -> renew(lease));
+        });
+  }
+
+  /**
    * Runs {@link #renew} or {@link #remainingMillis} for a client, or completes with {@link
    * #NOT_LEADER}. The timers are valid only on the leader, which may have been deposed without
    * noticing, so a quorum must confirm first. The same barrier makes recent grants through other

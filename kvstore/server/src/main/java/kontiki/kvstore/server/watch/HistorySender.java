@@ -7,8 +7,8 @@ import kontiki.kvstore.mvcc.StoreView;
 
 /**
  * Sends one watcher the next events from the history, and advances its position. A response has
- * whole revisions, unless one is too large: that is sent in fragments, over several calls.
- * Single-use.
+ * whole revisions, unless one is too large: that is sent in fragments, over several calls, if the
+ * watcher has requested them. Otherwise the watcher waits for memory. Single-use.
  */
 final class HistorySender {
   private final Watcher watcher;
@@ -27,15 +27,16 @@ final class HistorySender {
   }
 
   /** Sends the window's revisions while the client can receive them. */
-  void sendWindow(HistoryWindow window, int batchBytes) {
-    window.forEach(watcher, change -> !watcher.matches(change) || add(change, batchBytes));
+  void sendWindow(HistoryWindow window, int batchBytes, long nowNanos) {
+    window.forEach(
+        watcher, change -> !watcher.matches(change) || add(change, batchBytes, nowNanos));
     if (!stopped) {
       batch.addAll(current);
       send(Math.max(watcher.nextRevision(), window.end()));
     }
   }
 
-  private boolean add(Change change, int batchBytes) {
+  private boolean add(Change change, int batchBytes, long nowNanos) {
     Revision at = change.revision();
     if (at.main() != currentStart.main()) {
       batch.addAll(current);
@@ -49,9 +50,13 @@ final class HistorySender {
     if (!stopped) {
       current.add(watcher.event(change));
     }
-    if (!stopped && stream.needsFragments(watcher, current)) {
+    if (!stopped && stream.isTooLarge(watcher, current)) {
       send(at.main());
-      watcher.fragmentStart(currentStart);
+      if (watcher.fragments()) {
+        watcher.fragmentStart(currentStart);
+      } else {
+        watcher.waitForMemory(current.heapBytes(), nowNanos);
+      }
       stopped = true;
     }
     return !stopped;

@@ -47,6 +47,10 @@ public final class ServerWatchStream {
     this.totalBuffered = totalBuffered;
   }
 
+  WatchSink sink() {
+    return sink;
+  }
+
   TreeMap<Long, Watcher> watchers() {
     return watchers;
   }
@@ -86,10 +90,14 @@ public final class ServerWatchStream {
    * Returns whether the events of a revision are too large for one response. If the watcher has not
    * requested fragments, that is so only if they also exceed the free memory for responses.
    */
-  boolean needsFragments(Watcher watcher, EventBatch batch) {
+  boolean isTooLarge(Watcher watcher, EventBatch batch) {
     return batch.bytes() > limits.fragmentBytes()
-        && (watcher.fragments()
-            || batch.heapBytes() > limits.totalBufferBytes() - totalBuffered.get());
+        && (watcher.fragments() || batch.heapBytes() > freeBytes());
+  }
+
+  /** Returns the memory for responses that no stream uses now. */
+  long freeBytes() {
+    return limits.totalBufferBytes() - totalBuffered.get();
   }
 
   synchronized boolean isClosed() {

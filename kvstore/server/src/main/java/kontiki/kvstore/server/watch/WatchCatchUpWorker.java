@@ -10,6 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import kontiki.kvstore.api.pb.ResponseHeader;
+import kontiki.kvstore.api.pb.WatchResponse;
 import kontiki.kvstore.mvcc.HeaderIds;
 import kontiki.kvstore.mvcc.MvccStore;
 import kontiki.kvstore.mvcc.Revision;
@@ -30,6 +31,13 @@ final class WatchCatchUpWorker implements AutoCloseable {
   /** Watchers that arrive in a burst start in groups, instead of each reading the history. */
   private static final long START_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  /**
+   * How long a watcher waits for other clients to read, so that a large revision fits in memory.
+   */
+  private static final long MAX_MEMORY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final long MEMORY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final WatchLimits limits;
   private final HeaderIds ids;
   private final Supplier<MvccStore> store;
@@ -40,13 +48,15 @@ final class WatchCatchUpWorker implements AutoCloseable {
   private final TaskScheduler scheduler;
   private final PollDriver driver;
   private long nextStartNanos;
+  private boolean isWaitingForMemory;
 
   /** The reason a watcher is released to the hub. */
   sealed interface Result {
     /** The watcher has been sent all events before its next revision. */
     record Synced() implements Result {}
 
-    record Compacted(long compactRevision) implements Result {}
+    /** The watcher is canceled with this response. */
+    record Canceled(WatchResponse response) implements Result {}
   }
 
   WatchCatchUpWorker(
@@ -116,11 +126,15 @@ final class WatchCatchUpWorker implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    return serve(round) ? 0 : waitNanos;
+    if (serve(round)) {
+      return 0;
+    }
+    return isWaitingForMemory ? Math.min(waitNanos, MEMORY_POLL_NANOS) : waitNanos;
   }
 
   /** Returns true if any watcher can be served again immediately. */
   private boolean serve(List<Watcher> round) {
+    isWaitingForMemory = false;
     if (round.isEmpty()) {
       return false;
     }
@@ -136,12 +150,19 @@ final class WatchCatchUpWorker implements AutoCloseable {
       List<Watcher> ready = new ArrayList<>();
       for (Watcher watcher : round) {
         Revision fragmentStart = watcher.fragmentStart();
+        Watcher.MemoryWait wait = watcher.memoryWait();
         if (watcher.canceled() || watcher.stream().isClosed()) {
           release(watcher, new Result.Synced());
         } else if (!watcher.stream().hasCapacity(watcher)) {
           continue;
         } else if (watcher.nextRevision() < state.compactRevision()) {
-          release(watcher, new Result.Compacted(state.compactRevision()));
+          cancel(
+              watcher,
+              WatchResponses.compacted(ids.header(0, 0), watcher.id(), state.compactRevision()));
+        } else if (wait != null && isWaitOver(wait)) {
+          cancel(watcher, WatchResponses.tooLarge(header, watcher.id(), watcher.nextRevision()));
+        } else if (wait != null && wait.bytes() > watcher.stream().freeBytes()) {
+          isWaitingForMemory = true;
         } else if (fragmentStart != null) {
           new HistorySender(watcher, header).sendFragment(view, fragmentStart, fragmentBytes);
           served = true;
@@ -169,7 +190,8 @@ final class WatchCatchUpWorker implements AutoCloseable {
           new HistoryWindow(view, ready.subList(next, ready.size()), limits.catchUpBytes());
       for (Watcher watcher : window.watchers()) {
         if (watcher.stream().hasCapacity(watcher)) {
-          new HistorySender(watcher, header).sendWindow(window, limits.catchUpBytes());
+          new HistorySender(watcher, header)
+              .sendWindow(window, limits.catchUpBytes(), scheduler.nanoTime());
         }
         if (watcher.nextRevision() > view.state().revision()) {
           release(watcher, new Result.Synced());
@@ -177,6 +199,15 @@ final class WatchCatchUpWorker implements AutoCloseable {
       }
       next += window.watchers().size();
     }
+  }
+
+  private boolean isWaitOver(Watcher.MemoryWait wait) {
+    return wait.bytes() > limits.totalBufferBytes()
+        || scheduler.nanoTime() - wait.sinceNanos() > MAX_MEMORY_WAIT_NANOS;
+  }
+
+  private void cancel(Watcher watcher, WatchResponse response) {
+    release(watcher, new Result.Canceled(response));
   }
 
   private void release(Watcher watcher, Result result) {

@@ -273,7 +273,7 @@ public final class WatchHub implements AutoCloseable {
           return false;
         }
         batch.add(watcher.event(change));
-        if (stream.needsFragments(watcher, batch)) {
+        if (stream.isTooLarge(watcher, batch)) {
           return false;
         }
       }
@@ -327,6 +327,8 @@ public final class WatchHub implements AutoCloseable {
       rejectNow(stream, "mvcc: watcher range is empty");
     } else if (duplicateId) {
       rejectNow(stream, "mvcc: duplicate watch ID provided on the WatchStream");
+    } else if (!stream.sink().tryHold(Watcher.heapBytes(request))) {
+      rejectNow(stream, EtcdError.REQUEST_TOO_MANY_REQUESTS.message());
     } else {
       long id = request.getWatchId() != 0 ? request.getWatchId() : stream.nextFreeId();
       long start = request.getStartRevision();
@@ -363,14 +365,10 @@ public final class WatchHub implements AutoCloseable {
         return;
       }
       switch (result) {
-        case WatchCatchUpWorker.Result.Compacted compacted -> {
+        case WatchCatchUpWorker.Result.Canceled canceled -> {
           watcher.stream().watchers().remove(watcher.id());
           unregister(watcher);
-          watcher.stream()
-              .sendLast(
-                  watcher,
-                  WatchResponses.compacted(
-                      ids.header(0, 0), watcher.id(), compacted.compactRevision()));
+          watcher.stream().sendLast(watcher, canceled.response());
           catchUp.wake();
           sendRequestedProgress(watcher.stream());
         }
@@ -421,6 +419,7 @@ public final class WatchHub implements AutoCloseable {
 
   private void unregister(Watcher watcher) {
     watcher.cancel();
+    watcher.stream().sink().release(watcher.heapBytes());
     synced.remove(watcher);
     watcherCount.decrementAndGet();
     previousValueWatchers.addAndGet(watcher.wantsPreviousValues() ? -1 : 0);

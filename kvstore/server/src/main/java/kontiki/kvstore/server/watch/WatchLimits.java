@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param streamBufferBytes maximum buffered responses per stream; beyond it, the stream's watchers
  *     catch up from history
  * @param totalBufferBytes the same limit for all streams together; a larger revision is sent in
- *     fragments
+ *     fragments, or cancels a watcher that has not requested them
  * @param catchUpBytes size of one batch of events read from history for a watcher
  * @param fragmentBytes responses to a watcher that requests fragments stay below this size, unless
  *     a single event is larger

@@ -1,5 +1,6 @@
 package kontiki.kvstore.server.watch;
 
+import kontiki.kvstore.api.EtcdError;
 import kontiki.kvstore.api.pb.ResponseHeader;
 import kontiki.kvstore.api.pb.WatchResponse;
 
@@ -34,6 +35,18 @@ final class WatchResponses {
    */
   static WatchResponse compacted(ResponseHeader header, long id, long revision) {
     return builder(header, id).setCanceled(true).setCompactRevision(revision).build();
+  }
+
+  /**
+   * Cancels a watcher that cannot be sent this revision. The compact revision makes etcd's clients
+   * read the keys again, where they would otherwise request the same revision.
+   */
+  static WatchResponse tooLarge(ResponseHeader header, long id, long revision) {
+    return builder(header, id)
+        .setCanceled(true)
+        .setCompactRevision(revision + 1)
+        .setCancelReason(EtcdError.REVISION_TOO_LARGE.message())
+        .build();
   }
 
   /** Reports that the watcher has been sent all events up to the header's revision. */

@@ -14,6 +14,14 @@ public interface WatchSink {
    */
   void send(MessageLite response);
 
+  /** Charges the memory of a new watcher. Returns false if there is no room for it. */
+  default boolean tryHold(long bytes) {
+    return true;
+  }
+
+  /** Returns the memory of a watcher that was removed. */
+  default void release(long bytes) {}
+
   /** Closes the stream, with an error unless the status is OK. */
   void end(Status status);
 }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * thread owns the next revision while {@link #catchingUp} is true.
  */
 final class Watcher {
+  /** An estimate of the heap for a watcher and its entries in the indexes, besides its request. */
+  private static final int OBJECT_BYTES = 400;
+
   private final ServerWatchStream stream;
   private final long id;
   private final KeyRange range;
@@ -21,6 +24,7 @@ final class Watcher {
   private final boolean noDelete;
   private long nextRevision;
   private @Nullable Revision fragmentStart;
+  private @Nullable MemoryWait memoryWait;
   private boolean catchingUp;
   private boolean eventSent;
   private volatile boolean canceled;
@@ -41,6 +45,14 @@ final class Watcher {
     this.nextRevision = nextRevision;
     this.noPut = request.getFiltersList().contains(FilterType.NOPUT);
     this.noDelete = request.getFiltersList().contains(FilterType.NODELETE);
+  }
+
+  static long heapBytes(WatchCreateRequest request) {
+    return OBJECT_BYTES + request.getSerializedSize();
+  }
+
+  long heapBytes() {
+    return heapBytes(request);
   }
 
   ServerWatchStream stream() {
@@ -83,6 +95,7 @@ final class Watcher {
   }
 
   void nextRevision(long revision) {
+    memoryWait = revision == nextRevision ? memoryWait : null;
     nextRevision = revision;
     fragmentStart = null;
   }
@@ -94,6 +107,18 @@ final class Watcher {
 
   void fragmentStart(Revision position) {
     fragmentStart = position;
+  }
+
+  /** The next revision needs at least this much memory to be sent whole. */
+  record MemoryWait(long bytes, long sinceNanos) {}
+
+  /** Returns null unless the next revision did not fit in the free memory. */
+  @Nullable MemoryWait memoryWait() {
+    return memoryWait;
+  }
+
+  void waitForMemory(long bytes, long nowNanos) {
+    memoryWait = new MemoryWait(bytes, memoryWait == null ? nowNanos : memoryWait.sinceNanos());
   }
 
   boolean catchingUp() {

@@ -37,7 +37,7 @@ class CallTrackingInterceptorTest {
   @BeforeEach
   void start() throws IOException {
     GrpcServerMetrics meters = new GrpcServerMetrics();
-    ServerServiceDefinition health = new HealthService(() -> true).bindService();
+    ServerServiceDefinition health = new HealthService().bindService();
     meters.add(health);
     calls =
         new CallTrackingInterceptor(

@@ -22,8 +22,8 @@ class GarbageReclaimerTest {
   void isDueOnATightDiskWhileACopyStillFits() {
     assertThat(usage(1000, 1000, 1500).isDue(-1, 0)).isFalse();
     assertThat(usage(1000, 500, 1500).isDue(-1, 0)).isTrue();
-    assertThat(usage(1000, 500, 1500).hasSpaceForCopy()).isTrue();
-    assertThat(usage(1000, 500, 550).hasSpaceForCopy()).isFalse();
+    assertThat(usage(1000, 500, 40).hasSpaceToRewrite()).isTrue();
+    assertThat(usage(1000, 500, 30).hasSpaceToRewrite()).isFalse();
     assertThat(usage(10, 10, 100).isDue(-1, 10 * MIB)).isTrue();
   }
 

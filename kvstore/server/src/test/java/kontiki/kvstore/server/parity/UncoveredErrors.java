@@ -48,6 +48,8 @@ final class UncoveredErrors {
               Map.entry(EtcdError.NO_INFLIGHT_DOWNGRADE, DOWNGRADE),
               Map.entry(EtcdError.CANCELED, "the client has disconnected"),
               Map.entry(EtcdError.DEADLINE_EXCEEDED, "raised by the client"),
+              Map.entry(EtcdError.NO_SPACE_TO_DELETE, "only in Kontiki; etcd exits on a full disk"),
+              Map.entry(EtcdError.REVISION_TOO_LARGE, "only in Kontiki; etcd has no such limit"),
               Map.entry(EtcdError.TXN_ANSWER_TOO_LARGE, "only in Kontiki; etcd has no such limit"),
               Map.entry(
                   EtcdError.DELETE_ANSWER_TOO_LARGE, "only in Kontiki; etcd has no such limit")));

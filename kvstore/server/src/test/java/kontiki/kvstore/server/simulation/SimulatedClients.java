@@ -76,7 +76,7 @@ final class SimulatedClients {
         member,
         member
             .lessor
-            .queryAsLeader(member::role, member.reads, () -> member.lessor.renew(lease))
+            .renewAsLeader(member::role, member.reads, lease)
             .handle((ttl, failure) -> {
               if (failure == null) {
                 clock.check(

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import kontiki.kvstore.api.KeyRange;
 import kontiki.kvstore.api.pb.DeleteRangeRequest;
 import kontiki.kvstore.api.pb.Event;
@@ -29,6 +30,7 @@ import kontiki.kvstore.mvcc.StoreView;
 import kontiki.kvstore.server.simulation.SimulatedProcess;
 import kontiki.kvstore.server.simulation.SimulationClock;
 import kontiki.kvstore.server.simulation.SingleThreadEngine;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,6 +51,7 @@ class WatchDeliveryTest {
     final Map<Long, WatchCreateRequest> requests = new HashMap<>();
     final Map<Long, List<Event>> events = new HashMap<>();
     final Set<Long> canceled = new HashSet<>();
+    final Map<Long, Long> tooLargeAt = new HashMap<>();
     final List<Event> fragments = new ArrayList<>();
     ServerWatchStream stream;
     long fragmentsOf;
@@ -72,12 +75,14 @@ class WatchDeliveryTest {
       fragments.addAll(response.getEventsList());
       fragmentsOf = id;
       if (response.getFragment()) {
+        assertThat(requests.get(id).getFragment()).as("fragments were requested").isTrue();
         fragmentCount++;
         return;
       }
       List<Event> received = events.computeIfAbsent(id, _ -> new ArrayList<>());
       if (response.getCanceled()) {
         canceled.add(id);
+        tooLargeAt.put(id, response.getCompactRevision() - 1);
       } else if (!response.getCreated()) {
         assertThat(response.getEventsList()).as("looks like progress").isNotEmpty();
         if (!received.isEmpty()) {
@@ -130,6 +135,47 @@ class WatchDeliveryTest {
       assertThat(client.largestResponse).isLessThan(2_500);
     }
     assertThat(clients.stream().mapToInt(client -> client.fragmentCount).sum()).isPositive();
+  }
+
+  @Test
+  void revisionThatCannotBeSentWholeCancelsOnlyWatchersWithoutFragments() {
+    WatchHub hub = start(TINY);
+    apply(hub, IntStream.range(0, 100).mapToObj(key -> put(key, 1)).toList());
+    Client client = open(hub);
+    receive(hub, client, Integer.MAX_VALUE);
+    create(hub, client, all(1).build());
+    create(hub, client, all(2).setFragment(true).build());
+    clock.advance(100);
+    apply(hub, List.of(put(0, 1), delete(KeyRange.all())));
+    clock.advance(1_000);
+    assertThat(client.events.get(1L)).as("the put before the deletion").hasSize(1);
+    assertThat(client.tooLargeAt).isEqualTo(Map.of(1L, store.state().revision()));
+    assertThat(client.events.get(2L)).hasSize(101);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, false", "11000, true"})
+  void watcherWaitsForTheMemoryThatASlowClientHolds(int stalledMillis, boolean isCanceled) {
+    WatchHub hub = start(TINY);
+    Client slow = open(hub);
+    Client fast = open(hub);
+    receive(hub, fast, Integer.MAX_VALUE);
+    create(hub, slow, all(1).build());
+    clock.advance(100);
+    apply(hub, List.of(put(0, 1_000)));
+    clock.advance(100);
+    create(hub, fast, all(1).setStartRevision(store.state().revision()).build());
+    clock.advance(stalledMillis);
+    assertThat(fast.events.get(1L)).isEmpty();
+    receive(hub, slow, Integer.MAX_VALUE);
+    clock.advance(1_000);
+    assertThat(fast.canceled.contains(1L)).isEqualTo(isCanceled);
+    assertThat(fast.events.get(1L)).hasSize(isCanceled ? 0 : 1);
+  }
+
+  private static WatchCreateRequest.Builder all(long id) {
+    KeyRange all = KeyRange.all();
+    return WatchCreateRequest.newBuilder().setWatchId(id).setKey(all.key()).setRangeEnd(all.end());
   }
 
   @ParameterizedTest

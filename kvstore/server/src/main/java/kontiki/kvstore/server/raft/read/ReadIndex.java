@@ -100,6 +100,16 @@ public final class ReadIndex {
     return confirmations.join();
   }
 
+  /** Completes with whether a majority still accepts this member as the leader. */
+  public CompletableFuture<Boolean> confirmLeadership() {
+    return confirmedIndex().thenApply(index -> index != UNCONFIRMED);
+  }
+
+  /** Completes when this member has applied the entry. */
+  public CompletableFuture<Void> whenApplied(long index) {
+    return applied.reaches(index);
+  }
+
   /** Fails the reads that are still waiting for a leader. */
   public void close() {
     closed = true;

@@ -48,6 +48,11 @@ record TimedStorageEngine(Engine engine, Histogram writes) implements Engine {
   }
 
   @Override
+  public void rewriteInSmallSteps(boolean isEnabled) {
+    engine.rewriteInSmallSteps(isEnabled);
+  }
+
+  @Override
   public long sizeBytes() {
     return engine.sizeBytes();
   }

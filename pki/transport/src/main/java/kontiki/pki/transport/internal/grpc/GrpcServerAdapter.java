@@ -44,6 +44,7 @@ public final class GrpcServerAdapter implements InternalServer {
   public GrpcServerAdapter(
       List<ServerServiceDefinition> services,
       List<ServerInterceptor> interceptors,
+      List<ServerStreamTracer.Factory> callTracers,
       GrpcCallExecutor executor) {
     this.executor = executor;
     ServerImplBuilder builder =
@@ -52,6 +53,7 @@ public final class GrpcServerAdapter implements InternalServer {
     builder.setTracingEnabled(false);
     services.forEach(builder::addService);
     interceptors.forEach(builder::intercept);
+    callTracers.forEach(builder::addStreamTracerFactory);
     builder.intercept(new GrpcCallerIdentityInterceptor());
     this.server = builder.build();
   }

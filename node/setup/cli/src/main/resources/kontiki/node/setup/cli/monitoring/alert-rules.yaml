@@ -88,7 +88,7 @@ groups:
       severity: critical
     annotations:
       summary: The datastore rejects writes because its disk or quota is full.
-      description: Free some space, then run 'kontiki kv alarm disarm'.
+      description: Free some space. If the quota was exceeded, then run 'kontiki kv alarm disarm'.
   - alert: KontikiDatastoreCorrupt
     expr: max by (cluster) (kontiki_datastore_alarm_active{type="CORRUPT"}) == 1
     labels:
