@@ -142,6 +142,7 @@ public final class ObjectWriter {
       RestoredObjects.keepSavedFields(stored, saved);
     }
     stored = ObjectPruningAndDefaulting.normalize(resource.type(), stored);
+    NumberRange.check(stored, null);
 
     List<FieldError> errors = ObjectPruningAndDefaulting.validate(call, stored, null);
     errors.addAll(strategy.validate(stored));
@@ -300,6 +301,7 @@ public final class ObjectWriter {
     DisabledFields.drop(call, stored, old);
     stored = prepareForUpdate(call, stored, old);
     stored = ObjectPruningAndDefaulting.normalize(resource.type(), stored);
+    NumberRange.check(stored, old);
     ManagedFieldsTracker.keepTimesIfUnchanged(stored, old);
     List<FieldError> errors = ObjectPruningAndDefaulting.validate(call, stored, old);
     errors.addAll(SubresourceRules.validate(call.subresource(), stored, old));
